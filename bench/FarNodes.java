@@ -1,7 +1,7 @@
-import holdfast.lab.embedded.Authority;
-import holdfast.lab.embedded.Input;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.CertificateAuthority;
+import holdfast.lab.embedded.CommandInput;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -114,8 +114,8 @@ public final class FarNodes {
     private static Map<String, Node> nodes(Path directory, int count, String program) throws Exception {
         Map<String, Node> nodes = new LinkedHashMap<>();
         Random random = new Random(20);
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            cluster.nodes().forEach(PracticeNode::record);
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            cluster.nodes().forEach(SimulatedNode::record);
             List<Map<String, byte[]>> recorded = List.of();
             // A probe can time out on a busy machine, so the scan is repeated.
             for (int attempt = 0;
@@ -142,16 +142,16 @@ public final class FarNodes {
                     cluster.directory().resolve("id_ed25519"),
                     directory.resolve("key"),
                     StandardCopyOption.REPLACE_EXISTING);
-            PracticeNode.Exchange exchange = last(cluster.node(1));
+            SimulatedNode.Exchange exchange = last(cluster.node(1));
             Files.writeString(directory.resolve("command"), exchange.line() + "\n", StandardCharsets.ISO_8859_1);
             writeAsSent(exchange.input(), directory.resolve("input"));
             String root = cluster.node(1).read("/etc/pve/pve-root-ca.pem");
-            Authority authority = null;
+            CertificateAuthority authority = null;
             for (int i = 0; i < count; i++) {
                 if (i % 3 == 0) {
-                    authority = new Authority("c" + i / 3);
+                    authority = new CertificateAuthority("c" + i / 3);
                 }
-                PracticeNode original = cluster.node(1 + i % 3);
+                SimulatedNode original = cluster.node(1 + i % 3);
                 String name = "c%dn%d".formatted(i / 3, 1 + i % 3);
                 Map<String, String> other = Map.of(
                         root,
@@ -184,7 +184,7 @@ public final class FarNodes {
         }
     }
 
-    private static PracticeNode.Exchange last(PracticeNode node) {
+    private static SimulatedNode.Exchange last(SimulatedNode node) {
         return node.exchanges().stream()
                 .filter(one ->
                         one.printed().contains(" index\n") && one.printed().endsWith(" end\n"))
@@ -281,7 +281,7 @@ public final class FarNodes {
         SshServer server = SshServer.setUpDefaultServer();
         server.setHost("127.0.0.1");
         server.setPort(0);
-        var key = PracticeNode.newKey();
+        var key = SimulatedNode.newKey();
         server.setKeyPairProvider(KeyPairProvider.wrap(key));
         // The server runs no commands and only replays output, so it accepts any key.
         server.setPublickeyAuthenticator((user, any, session) -> true);
@@ -337,7 +337,7 @@ public final class FarNodes {
                     byte[] sent = line.startsWith("echo ")
                             ? Base64.getDecoder().decode(line.split(" ")[1])
                             : in.readAllBytes();
-                    String input = new Input(sent).text();
+                    String input = new CommandInput(sent).text();
                     Matcher nonce = NONCE.matcher(input);
                     String word = nonce.find() ? nonce.group() : "?";
                     String clock = "%.6f".formatted(System.currentTimeMillis() / 1e3);

@@ -21,7 +21,7 @@ public final class ScanProfile {
     private static final List<Part> PARTS = List.of(
             new Part("history", "holdfast\\.store\\."),
             new Part("parsing output", "holdfast\\.probe\\.Probe\\$\\w+\\.read"),
-            new Part("compressing output", "holdfast\\.(session\\.PackedAnswers|run\\.Spool)"),
+            new Part("compressing output", "holdfast\\.(session\\.PackedOutputs|run\\.Spool)"),
             new Part("evaluation and findings", "holdfast\\.run\\.Assessor"),
             new Part("reporting", "holdfast\\.report\\."),
             new Part("SSH: key exchange and signatures", "org\\.bouncycastle\\.|.*\\.kex\\."),

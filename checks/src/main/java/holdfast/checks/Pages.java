@@ -38,7 +38,7 @@ public final class Pages {
                 check.info().severity().label(),
                 check instanceof Check.OfCluster ? "cluster" : "node",
                 String.join(", ", check.info().tags()),
-                why(check).strip(),
+                explanation(check).strip(),
                 check.probe(Policies.builtIn().base())
                         .commands()
                         .map(command -> "- `%s`, with a timeout of %d s on the node"
@@ -54,7 +54,7 @@ public final class Pages {
     /**
      * Returns the Markdown file next to the check's class, with the sections "Why", "How to fix it" and "When not to".
      */
-    public static String why(Check<?> check) {
+    public static String explanation(Check<?> check) {
         String file = check.id().substring(check.id().indexOf('.') + 1).toLowerCase(Locale.ROOT) + ".md";
         try (InputStream text = check.getClass().getResourceAsStream(file)) {
             if (text == null) {

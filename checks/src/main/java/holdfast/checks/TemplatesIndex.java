@@ -1,7 +1,7 @@
 package holdfast.checks;
 
 import holdfast.checks.backup.ClusterConfig;
-import holdfast.checks.backup.DailyCopy;
+import holdfast.checks.backup.DailyBackup;
 import holdfast.checks.host.BruteForce;
 import holdfast.checks.host.Fail2ban;
 import holdfast.checks.sshd.Crypto;
@@ -22,14 +22,17 @@ public final class TemplatesIndex {
 
     /** Sorted by name. Each new template needs an entry here. */
     public static final List<Snippet> ALL = List.of(
-            new Snippet("backup/copy.sh", DailyCopy.SCRIPT, new ClusterConfig().id(), DailyCopy.Script.class),
+            new Snippet("backup/copy.sh", DailyBackup.SCRIPT, new ClusterConfig().id(), DailyBackup.Script.class),
             new Snippet(
                     "backup/holdfast-backup.service",
-                    DailyCopy.SERVICE,
+                    DailyBackup.SERVICE,
                     new ClusterConfig().id(),
-                    DailyCopy.Service.class),
+                    DailyBackup.Service.class),
             new Snippet(
-                    "backup/holdfast-backup.timer", DailyCopy.TIMER, new ClusterConfig().id(), DailyCopy.Timer.class),
+                    "backup/holdfast-backup.timer",
+                    DailyBackup.TIMER,
+                    new ClusterConfig().id(),
+                    DailyBackup.Timer.class),
             new Snippet(
                     "host/fail2ban-defaults.conf", Fail2ban.DEFAULTS, new BruteForce().id(), Fail2ban.Defaults.class),
             new Snippet("host/fail2ban-filter.conf", Fail2ban.FILTER, new BruteForce().id(), Fail2ban.Filter.class),

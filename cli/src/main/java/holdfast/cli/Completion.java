@@ -47,13 +47,13 @@ record Completion(String kind, Map<String, String> words) {
     private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}_.,:@%+=/~-]*");
 
     /** Limits the candidates, because the shell lists all of them. */
-    private static final int MOST = 300;
+    private static final int MAX_CANDIDATES = 300;
 
     /** Returns the kind, followed by one line per candidate with a tab before its description. */
     String text() {
         StringBuilder text = new StringBuilder(kind).append('\n');
         words.entrySet().stream()
-                .limit(MOST)
+                .limit(MAX_CANDIDATES)
                 .forEach(word -> text.append(word.getKey())
                         .append('\t')
                         .append(Clean.line(word.getValue(), 100))
@@ -70,39 +70,39 @@ record Completion(String kind, Map<String, String> words) {
         List<String> words = typed.isEmpty() ? List.of("") : typed;
         String last = words.get(words.size() - 1);
         CommandLine root = Main.line(environment, words.size() == 1 ? new String[0] : words.toArray(String[]::new));
-        Place place = Place.before(environment, root, words.subList(0, words.size() - 1));
+        Cursor place = Cursor.before(environment, root, words.subList(0, words.size() - 1));
         if (place.awaiting().isPresent()) {
             return value(place, place.awaiting().get(), "", last);
         }
         int equals = last.indexOf('=');
         if (!place.literal() && last.startsWith("--") && equals > 0) {
-            OptionSpec option = place.verb().findOption(last.substring(0, equals));
+            OptionSpec option = place.command().findOption(last.substring(0, equals));
             return option == null
                     ? NOTHING
                     : value(place, option, last.substring(0, equals + 1), last.substring(equals + 1));
         }
         if (!place.literal() && last.startsWith("-")) {
-            return options(place.verb(), last);
+            return options(place.command(), last);
         }
-        Completion verbs = verbs(place.verb(), last);
+        Completion subcommands = subcommands(place.command(), last);
         Completion values = positional(place, last);
-        if (verbs.words().isEmpty()) {
+        if (subcommands.words().isEmpty()) {
             return values;
         }
-        Map<String, String> both = new LinkedHashMap<>(verbs.words());
+        Map<String, String> both = new LinkedHashMap<>(subcommands.words());
         both.putAll(values.words());
         return new Completion("words", both);
     }
 
-    private static Completion positional(Place place, String last) {
-        return place.verb().positionalParameters().stream()
+    private static Completion positional(Cursor place, String last) {
+        return place.command().positionalParameters().stream()
                 .filter(parameter -> !parameter.hidden() && parameter.index().contains(place.positionals()))
                 .findFirst()
                 .map(parameter -> value(place, parameter, "", last))
                 .orElseGet(() -> last.isEmpty()
                                 && !place.literal()
-                                && place.verb().subcommands().isEmpty()
-                        ? options(place.verb(), "")
+                                && place.command().subcommands().isEmpty()
+                        ? options(place.command(), "")
                         : NOTHING);
     }
 
@@ -114,16 +114,16 @@ record Completion(String kind, Map<String, String> words) {
      * @param literal whether {@code --} has ended the options
      * @param inventory the values of {@code -i} so far
      */
-    private record Place(
+    private record Cursor(
             Environment environment,
-            CommandSpec verb,
+            CommandSpec command,
             Optional<ArgSpec> awaiting,
             int positionals,
             boolean literal,
             List<String> inventory) {
 
-        static Place before(Environment environment, CommandLine root, List<String> words) {
-            CommandSpec verb = root.getCommandSpec();
+        static Cursor before(Environment environment, CommandLine root, List<String> words) {
+            CommandSpec command = root.getCommandSpec();
             Optional<ArgSpec> awaiting = Optional.empty();
             List<String> inventory = new ArrayList<>();
             int positionals = 0;
@@ -136,14 +136,14 @@ record Completion(String kind, Map<String, String> words) {
                     awaiting = Optional.empty();
                 } else if (!literal && word.equals("--")) {
                     // After "--", schedule accepts the options of scan.
-                    boolean scan = verb.qualifiedName().contains(" schedule ");
-                    verb = scan
+                    boolean scan = command.qualifiedName().contains(" schedule ");
+                    command = scan
                             ? new CommandLine(new ScanCommand(environment), Commands.factory(environment))
                                     .getCommandSpec()
-                            : verb;
+                            : command;
                     literal = !scan;
                 } else if (!literal && word.startsWith("-") && word.length() > 1) {
-                    OptionSpec option = option(verb, word);
+                    OptionSpec option = option(command, word);
                     if (option != null && option.arity().min() > 0) {
                         if (!word.contains("=")) {
                             awaiting = Optional.of(option);
@@ -151,19 +151,19 @@ record Completion(String kind, Map<String, String> words) {
                             inventory.add(word.substring(word.indexOf('=') + 1));
                         }
                     }
-                } else if (verb.subcommands().containsKey(word)) {
-                    verb = verb.subcommands().get(word).getCommandSpec();
+                } else if (command.subcommands().containsKey(word)) {
+                    command = command.subcommands().get(word).getCommandSpec();
                 } else {
                     positionals++;
                 }
             }
-            return new Place(environment, verb, awaiting, positionals, literal, inventory);
+            return new Cursor(environment, command, awaiting, positionals, literal, inventory);
         }
 
         /** In a cluster of short options, only the last one can take a value. */
-        private static OptionSpec option(CommandSpec verb, String word) {
+        private static OptionSpec option(CommandSpec command, String word) {
             String name = word.replaceFirst("=.*", "");
-            return verb.findOption(name.startsWith("--") ? name : "-" + name.charAt(name.length() - 1));
+            return command.findOption(name.startsWith("--") ? name : "-" + name.charAt(name.length() - 1));
         }
 
         private static boolean isInventory(ArgSpec argument) {
@@ -171,24 +171,25 @@ record Completion(String kind, Map<String, String> words) {
         }
     }
 
-    private static Completion options(CommandSpec verb, String begun) {
+    private static Completion options(CommandSpec command, String partial) {
         Map<String, String> words = new LinkedHashMap<>();
-        for (OptionSpec option : verb.options()) {
+        for (OptionSpec option : command.options()) {
             if (!option.hidden()) {
-                String name =
-                        begun.length() == 2 && List.of(option.names()).contains(begun) ? begun : option.longestName();
+                String name = partial.length() == 2 && List.of(option.names()).contains(partial)
+                        ? partial
+                        : option.longestName();
                 words.put(name, first(option.description()));
             }
         }
-        return starting(words, "", begun);
+        return starting(words, "", partial);
     }
 
-    private static Completion verbs(CommandSpec verb, String begun) {
+    private static Completion subcommands(CommandSpec command, String partial) {
         Map<String, String> words = new LinkedHashMap<>();
-        verb.subcommands()
+        command.subcommands()
                 .forEach((name, sub) -> words.put(
                         name, first(sub.getCommandSpec().usageMessage().description())));
-        return starting(words, "", begun);
+        return starting(words, "", partial);
     }
 
     private static String first(String[] description) {
@@ -196,36 +197,38 @@ record Completion(String kind, Map<String, String> words) {
     }
 
     /** Completes a value based on its parameter label, as shown in the help. */
-    private static Completion value(Place place, ArgSpec argument, String before, String begun) {
+    private static Completion value(Cursor place, ArgSpec argument, String before, String partial) {
         Map<String, String> offered = new LinkedHashMap<>();
         if (argument.completionCandidates() != null) {
             argument.completionCandidates().forEach(word -> offered.put(word, ""));
-            return starting(offered, before, begun);
+            return starting(offered, before, partial);
         }
         if (argument instanceof OptionSpec option && option.longestName().equals("--notify")) {
-            return begun.startsWith("webhook=@")
-                    ? files(before + "webhook=@", begun.substring("webhook=@".length()))
-                    : starting(named(List.of("mail", "webhook", "command"), "="), before, begun);
+            return partial.startsWith("webhook=@")
+                    ? files(before + "webhook=@", partial.substring("webhook=@".length()))
+                    : starting(named(List.of("mail", "webhook", "command"), "="), before, partial);
         }
         return switch (argument.paramLabel()) {
-            case "FILE", "FILE|URL", "SOURCE" -> before.isEmpty() ? FILES : files(before, begun);
-            case "DIR" -> before.isEmpty() ? DIRECTORIES : files(before, begun);
-            case "NAME=FILE" -> begun.contains("=") ? files(before + upTo(begun, '='), after(begun, '=')) : NOTHING;
+            case "FILE", "FILE|URL", "SOURCE" -> before.isEmpty() ? FILES : files(before, partial);
+            case "DIR" -> before.isEmpty() ? DIRECTORIES : files(before, partial);
+            case "NAME=FILE" ->
+                partial.contains("=") ? files(before + upTo(partial, '='), after(partial, '=')) : NOTHING;
             case "FORMAT=FILE" ->
-                begun.contains("=")
-                        ? files(before + upTo(begun, '='), after(begun, '='))
-                        : starting(named(ReportFormat.labels(), "="), before, begun);
-            case "VARS" -> begun.startsWith("@") ? files(before + "@", begun.substring(1)) : NOTHING;
-            case "TOPIC" -> listed(named(Topic.labels(), ""), before, begun);
-            case "ID" -> listed(checks(), before, begun);
-            case "TAG" -> listed(tags(), before, begun);
+                partial.contains("=")
+                        ? files(before + upTo(partial, '='), after(partial, '='))
+                        : starting(named(ReportFormat.labels(), "="), before, partial);
+            case "VARS" -> partial.startsWith("@") ? files(before + "@", partial.substring(1)) : NOTHING;
+            case "TOPIC" -> listed(named(Topic.labels(), ""), before, partial);
+            case "ID" -> listed(checks(), before, partial);
+            case "TAG" -> listed(tags(), before, partial);
             case "RUN", "EARLIER", "LATER" ->
-                place.verb().name().equals("undo") || place.verb().name().equals("fix")
-                        ? starting(RunNames.changing(place.environment()), before, begun)
-                        : runs(place, argument, before, begun);
-            case "NODE", "PATTERN" -> listed(NodeNames.of(place.environment(), place.inventory()), before, begun);
+                place.command().name().equals("undo") || place.command().name().equals("fix")
+                        ? starting(RunNames.changing(place.environment()), before, partial)
+                        : runs(place, argument, before, partial);
+            case "NODE", "PATTERN" -> listed(NodeNames.of(place.environment(), place.inventory()), before, partial);
             case "NAME" ->
-                argument instanceof PositionalParamSpec && place.verb().name().equals("templates")
+                argument instanceof PositionalParamSpec
+                                && place.command().name().equals("templates")
                         ? starting(
                                 named(
                                         TemplatesIndex.ALL.stream()
@@ -233,16 +236,16 @@ record Completion(String kind, Map<String, String> words) {
                                                 .toList(),
                                         ""),
                                 before,
-                                begun)
+                                partial)
                         : NOTHING;
             default -> NOTHING;
         };
     }
 
-    private static Completion runs(Place place, ArgSpec argument, String before, String begun) {
+    private static Completion runs(Cursor place, ArgSpec argument, String before, String partial) {
         // A run can also be a report file. File names contain a slash or an extension; run IDs never do.
-        boolean report = argument instanceof PositionalParamSpec && (begun.contains("/") || begun.contains("."));
-        return report && before.isEmpty() ? FILES : starting(RunNames.newest(place.environment()), before, begun);
+        boolean report = argument instanceof PositionalParamSpec && (partial.contains("/") || partial.contains("."));
+        return report && before.isEmpty() ? FILES : starting(RunNames.newest(place.environment()), before, partial);
     }
 
     private static Map<String, String> checks() {
@@ -266,20 +269,20 @@ record Completion(String kind, Map<String, String> words) {
     }
 
     /** Completes the last entry of a comma-separated list. */
-    private static Completion listed(Map<String, String> words, String before, String begun) {
-        int comma = begun.lastIndexOf(',') + 1;
-        return starting(words, before + begun.substring(0, comma), begun.substring(comma));
+    private static Completion listed(Map<String, String> words, String before, String partial) {
+        int comma = partial.lastIndexOf(',') + 1;
+        return starting(words, before + partial.substring(0, comma), partial.substring(comma));
     }
 
-    private static Completion starting(Map<String, String> words, String before, String begun) {
-        Map<String, String> fitting = new LinkedHashMap<>();
-        words.forEach((word, meaning) -> {
-            if (word.startsWith(begun)
-                    && PLAIN.matcher(word.substring(begun.length())).matches()) {
-                fitting.put(before + word, meaning);
+    private static Completion starting(Map<String, String> words, String before, String partial) {
+        Map<String, String> matching = new LinkedHashMap<>();
+        words.forEach((word, description) -> {
+            if (word.startsWith(partial)
+                    && PLAIN.matcher(word.substring(partial.length())).matches()) {
+                matching.put(before + word, description);
             }
         });
-        return new Completion("words", fitting);
+        return new Completion("words", matching);
     }
 
     private static String upTo(String text, char last) {
@@ -291,14 +294,14 @@ record Completion(String kind, Map<String, String> words) {
     }
 
     /** Completes a path that follows a prefix in the same word, which shells cannot do themselves. */
-    private static Completion files(String before, String begun) {
-        int slash = begun.lastIndexOf('/') + 1;
-        String directory = begun.substring(0, slash);
+    private static Completion files(String before, String partial) {
+        int slash = partial.lastIndexOf('/') + 1;
+        String directory = partial.substring(0, slash);
         Map<String, String> files = new TreeMap<>();
         try (Stream<Path> entries = Files.list(Path.of(home(directory.isEmpty() ? "." : directory)))) {
             entries.forEach(entry -> {
                 String name = String.valueOf(entry.getFileName());
-                boolean shown = !name.startsWith(".") || begun.startsWith(".", slash);
+                boolean shown = !name.startsWith(".") || partial.startsWith(".", slash);
                 if (shown) {
                     files.put(directory + name + (Files.isDirectory(entry) ? "/" : ""), "");
                 }
@@ -306,7 +309,7 @@ record Completion(String kind, Map<String, String> words) {
         } catch (IOException | InvalidPathException e) {
             return NOTHING;
         }
-        return starting(files, before, begun);
+        return starting(files, before, partial);
     }
 
     /** Expands a leading tilde, which the shell leaves in a word that is being completed. */

@@ -7,8 +7,8 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.AnsibleOptions;
 import holdfast.cli.options.FormatOption;
-import holdfast.cli.settings.Key;
 import holdfast.cli.settings.Setting;
+import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.store.StoreAddress;
 import holdfast.store.StoreException;
@@ -66,10 +66,10 @@ final class ConfigCommand implements Callable<Integer> {
             return 0;
         }
         List<Row> rows = new ArrayList<>();
-        for (Key key : Key.values()) {
+        for (SettingKey key : SettingKey.values()) {
             rows.add(settings.get(key)
-                    .map(setting -> new Row(key.label(), String.join(", ", shown(setting)), source(setting)))
-                    .orElseGet(() -> new Row(key.label(), usual(key), "")));
+                    .map(setting -> new Row(key.label(), String.join(", ", displayValues(setting)), source(setting)))
+                    .orElseGet(() -> new Row(key.label(), defaultValue(key), "")));
         }
         int keys = rows.stream().mapToInt(row -> row.key().length()).max().orElse(0);
         int values = rows.stream()
@@ -86,7 +86,7 @@ final class ConfigCommand implements Callable<Integer> {
                                     row.source().isEmpty() ? "" : "  " + row.source()));
         }
         terminal.out().println();
-        settings.own().ifPresent(file -> terminal.out().println("user:     " + file(file)));
+        settings.userFile().ifPresent(file -> terminal.out().println("user:     " + file(file)));
         terminal.out()
                 .println("project:  "
                         + settings.project()
@@ -112,7 +112,7 @@ final class ConfigCommand implements Callable<Integer> {
     }
 
     /** Describes the default of a key that is not set. */
-    private String usual(Key key) {
+    private String defaultValue(SettingKey key) {
         return switch (key) {
             case INVENTORY -> {
                 List<String> sources = new AnsibleOptions().configuration().inventory();
@@ -127,9 +127,9 @@ final class ConfigCommand implements Callable<Integer> {
         };
     }
 
-    private static List<String> shown(Setting setting) {
+    private static List<String> displayValues(Setting setting) {
         return setting.values().stream()
-                .map(value -> Clean.line(setting.key() == Key.STORE ? store(value) : withoutSecrets(value)))
+                .map(value -> Clean.line(setting.key() == SettingKey.STORE ? store(value) : withoutSecrets(value)))
                 .toList();
     }
 
@@ -153,11 +153,11 @@ final class ConfigCommand implements Callable<Integer> {
         JsonMapper mapper = JsonMapper.builder().build();
         ObjectNode root = mapper.createObjectNode().put("schema", "holdfast.config/1");
         ArrayNode all = root.putArray("settings");
-        for (Key key : Key.values()) {
+        for (SettingKey key : SettingKey.values()) {
             Optional<Setting> setting = settings.get(key);
             setting.ifPresent(found -> {
                 ObjectNode node = all.addObject().put("key", key.label()).put("source", found.source());
-                shown(found).forEach(node.putArray("values")::add);
+                displayValues(found).forEach(node.putArray("values")::add);
             });
         }
         settings.ignored().forEach(root.putArray("ignored")::add);

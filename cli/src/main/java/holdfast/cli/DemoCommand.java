@@ -8,7 +8,7 @@ import holdfast.cli.console.Version;
 import holdfast.cli.options.ColourOption;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.Settings;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.store.ExecutableDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ final class DemoCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         System.setProperty(Settings.PROPERTY, "none");
         String program = RunOptions.program();
-        if (!PracticeCluster.hasPerlLibrary()) {
+        if (!SimulatedCluster.hasPerlLibrary()) {
             throw new UsageError(
                     "cannot start the demo: the simulated nodes require Perl's standard library (real scans do not). On Debian: apt install perl");
         }
@@ -67,7 +67,7 @@ final class DemoCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new UsageError("cannot start the demo: " + e.getMessage());
         }
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.closeAtExit();
             terminal.out()
                     .println("Started a simulated three-node cluster on 127.0.0.1. Each node has deliberate problems.");
@@ -81,9 +81,9 @@ final class DemoCommand implements Callable<Integer> {
                     cluster.sshConfig().toString());
             List<String> words = new ArrayList<>(where);
             words.add(0, "scan");
-            String again = program + " " + String.join(" ", words);
+            String scanCommand = program + " " + String.join(" ", words);
             // Keep simulated nodes out of the user's history.
-            words.addAll(List.of("--store", "none", "--called-as", keep ? again + " -u ops -b" : ""));
+            words.addAll(List.of("--store", "none", "--called-as", keep ? scanCommand + " -u ops -b" : ""));
             if (verbose) {
                 words.add("-v");
             }
@@ -98,7 +98,7 @@ final class DemoCommand implements Callable<Integer> {
             }
             if (keep) {
                 terminal.out().println("The nodes keep running until you press Ctrl-C. Try these in another terminal:");
-                terminal.out().println("  %s -v".formatted(again));
+                terminal.out().println("  %s -v".formatted(scanCommand));
                 // Log in as ops: as root, the plan would refuse the changes that lock root out.
                 String fix = "%s fix %s -u ops -b".formatted(program, String.join(" ", where));
                 terminal.out().println("  %s --check --diff     # preview the changes".formatted(fix));
@@ -115,7 +115,7 @@ final class DemoCommand implements Callable<Integer> {
                 terminal.out()
                         .println("  %s inventory discover pve1 -F %s    # discover the cluster from one node"
                                 .formatted(program, cluster.sshConfig()));
-                terminal.out().println("  %s --since last    # run twice to see what changed".formatted(again));
+                terminal.out().println("  %s --since last    # run twice to see what changed".formatted(scanCommand));
                 terminal.out().println("  %s report show last --format html -o demo.html".formatted(program));
                 terminal.out()
                         .println("  %s history                    # list the runs; to undo one:".formatted(program));

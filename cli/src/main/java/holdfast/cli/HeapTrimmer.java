@@ -7,7 +7,7 @@ package holdfast.cli;
 final class HeapTrimmer {
 
     /** Small scans never reach this threshold. */
-    private static final long LEAST = 56L << 20;
+    private static final long MIN_THRESHOLD = 56L << 20;
 
     /** Room for the young generation, plus enough garbage to make a collection worthwhile. */
     private static final long SLACK = 28L << 20;
@@ -22,14 +22,14 @@ final class HeapTrimmer {
 
     private static void watch() {
         try {
-            long limit = LEAST;
+            long limit = MIN_THRESHOLD;
             while (true) {
                 Thread.sleep(PAUSE_MILLIS);
                 if (used() > limit) {
                     System.gc();
                     long live = used();
                     // The cost of a collection grows with the live data.
-                    limit = Math.max(LEAST, live + live / 8 + SLACK);
+                    limit = Math.max(MIN_THRESHOLD, live + live / 8 + SLACK);
                 }
             }
         } catch (InterruptedException e) {

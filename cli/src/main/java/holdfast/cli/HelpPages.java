@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 final class HelpPages {
 
     /** Commands with fewer options get no headings. */
-    private static final int MANY = 14;
+    private static final int MIN_OPTIONS_FOR_HEADINGS = 14;
 
     private static final String COMMENT = "    # ";
 
@@ -70,7 +70,7 @@ final class HelpPages {
         List<OptionSpec> shown = help.commandSpec().options().stream()
                 .filter(option -> !option.hidden())
                 .toList();
-        if (shown.size() < MANY) {
+        if (shown.size() < MIN_OPTIONS_FOR_HEADINGS) {
             return help.optionListExcludingGroups(shown);
         }
         Map<String, List<OptionSpec>> groups = new LinkedHashMap<>();

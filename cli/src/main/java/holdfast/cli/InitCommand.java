@@ -130,17 +130,17 @@ final class InitCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         ssh.validate();
-        String asked = answer(
+        String seedHost = valueOrPrompt(
                 member,
                 "SSH address of any cluster member ([USER@]HOST): ",
                 "",
                 "specify a cluster member, for example root@pve1.example.com");
-        if (asked.isEmpty()) {
+        if (seedHost.isEmpty()) {
             throw new UsageError("specify a cluster member, for example: holdfast init root@pve1.example.com");
         }
-        Path where =
-                Path.of(answer(directory == null ? null : directory.toString(), "Output directory [.]: ", ".", ""));
-        String chosen = answer(profile, "Policy profile, baseline or enhanced [baseline]: ", "baseline", "");
+        Path where = Path.of(
+                valueOrPrompt(directory == null ? null : directory.toString(), "Output directory [.]: ", ".", ""));
+        String chosen = valueOrPrompt(profile, "Policy profile, baseline or enhanced [baseline]: ", "baseline", "");
         if (!chosen.equals("baseline") && !chosen.equals("enhanced")) {
             throw new UsageError("--profile must be baseline or enhanced, not '%s'".formatted(chosen));
         }
@@ -152,27 +152,27 @@ final class InitCommand implements Callable<Integer> {
                             "--admin-network: '%s' is not a valid network; use CIDR notation, such as 203.0.113.0/24 or 203.0.113.7/32"
                                     .formatted(network));
                 });
-        List<String> rescuers =
+        List<String> breakGlassUsers =
                 words(breakGlass, "Break-glass users, with SSH key login and root access (leave empty for none): ");
-        rescuers.stream().filter(user -> !Names.isLinuxUser(user)).forEach(user -> {
+        breakGlassUsers.stream().filter(user -> !Names.isLinuxUser(user)).forEach(user -> {
             throw new UsageError("--break-glass: '%s' is not a valid user name".formatted(user));
         });
         directory(where);
-        Made files = new Made(where);
+        GeneratedFiles files = new GeneratedFiles(where);
         OutputFile policy = new OutputFile("--directory", files.policy()).check(force);
         new OutputFile("--directory", files.inventory()).check(force);
-        int found = discover(asked, files);
+        int found = discover(seedHost, files);
         if (found == 2 || !Files.exists(files.inventory())) {
             return found;
         }
-        policy.write(policy(chosen, admin, rescuers), force);
-        say("wrote " + files.policy());
-        say("");
+        policy.write(policy(chosen, admin, breakGlassUsers), force);
+        println("wrote " + files.policy());
+        println("");
         return baseline(files, found);
     }
 
     /** The files that init creates. */
-    private record Made(Path directory) {
+    private record GeneratedFiles(Path directory) {
         Path inventory() {
             return directory.resolve("fleet.yml").normalize();
         }
@@ -184,25 +184,25 @@ final class InitCommand implements Callable<Integer> {
 
     // ------------------------------------------------------------------ prompts
 
-    private String answer(@Nullable String given, String question, String otherwise, String missing) {
+    private String valueOrPrompt(@Nullable String given, String question, String defaultValue, String missing) {
         if (given != null) {
             return given.strip();
         }
         if (yes || !Boolean.getBoolean("holdfast.stdin.terminal")) {
-            if (otherwise.isEmpty() && !missing.isEmpty()) {
+            if (defaultValue.isEmpty() && !missing.isEmpty()) {
                 throw new UsageError(missing);
             }
-            return otherwise;
+            return defaultValue;
         }
-        String input = terminal.line(question);
-        return input.isEmpty() ? otherwise : input;
+        String input = terminal.readLine(question);
+        return input.isEmpty() ? defaultValue : input;
     }
 
     private List<String> words(List<String> given, String question) {
         if (!given.isEmpty()) {
             return given;
         }
-        String input = answer(null, question, "", "");
+        String input = valueOrPrompt(null, question, "", "");
         return input.isEmpty() ? List.of() : List.of(input.split("[\\s,]+"));
     }
 
@@ -218,16 +218,16 @@ final class InitCommand implements Callable<Integer> {
 
     // ------------------------------------------------------------------ inventory, policy and baseline
 
-    private int discover(String asked, Made files) {
+    private int discover(String seedHost, GeneratedFiles files) {
         List<String> words = new ArrayList<>(List.of(
                 "inventory",
                 "discover",
-                asked,
+                seedHost,
                 "-o",
                 files.inventory().toString(),
                 "--known-hosts",
                 keys().toString()));
-        words.addAll(ssh.words());
+        words.addAll(ssh.arguments());
         words.add("--step");
         if (force) {
             words.add("--force");
@@ -277,17 +277,17 @@ final class InitCommand implements Callable<Integer> {
                 """).toString();
     }
 
-    private int baseline(Made files, int found) {
+    private int baseline(GeneratedFiles files, int found) {
         List<String> scan = new ArrayList<>(List.of(
                 "scan",
                 "-i",
                 files.inventory().toString(),
                 "--policy",
                 files.policy().toString()));
-        scan.addAll(onlyHow());
-        String again =
+        scan.addAll(connectionOptions());
+        String scanCommand =
                 RunOptions.program() + " " + scan.stream().map(Shell::word).collect(Collectors.joining(" "));
-        scan.addAll(store.words());
+        scan.addAll(store.arguments());
         List<String> first = new ArrayList<>(scan);
         // Suppress the scan's next-step hint; init prints its own.
         first.addAll(List.of("--called-as", ""));
@@ -295,34 +295,34 @@ final class InitCommand implements Callable<Integer> {
         if (scanned == 2 || scanned > 3) {
             return scanned;
         }
-        say("");
-        List<String> unread = unread();
-        if (!unread.isEmpty()) {
-            say("baseline not approved: %s could not be read, and a baseline must cover every node"
-                    .formatted(String.join(", ", unread)));
-            say(
+        println("");
+        List<String> unreadableNodes = unreadableNodes();
+        if (!unreadableNodes.isEmpty()) {
+            println("baseline not approved: %s could not be read, and a baseline must cover every node"
+                    .formatted(String.join(", ", unreadableNodes)));
+            println(
                     "next: resolve the errors above (host keys are read from UserKnownHostsFile in your SSH configuration), then run:");
-            say("  %s".formatted(again));
-            say("  %s approve last --why '…'".formatted(RunOptions.program()));
+            println("  %s".formatted(scanCommand));
+            println("  %s approve last --why '…'".formatted(RunOptions.program()));
             return 3;
         }
         List<String> approve = new ArrayList<>(List.of("approve", "last", "--why", why));
-        approve.addAll(store.words());
+        approve.addAll(store.arguments());
         int approved = run(approve);
         if (approved != 0) {
             return approved;
         }
-        say("");
-        say("next: preview the fixes, compare against this baseline, or schedule a daily scan:");
-        String rest = again.substring((RunOptions.program() + " scan").length());
-        say("  %s fix%s --check --diff".formatted(RunOptions.program(), rest));
-        say("  %s scan%s --since approved --fail-on-drift".formatted(RunOptions.program(), rest));
-        say("  %s schedule print --%s --since approved".formatted(RunOptions.program(), rest));
+        println("");
+        println("next: preview the fixes, compare against this baseline, or schedule a daily scan:");
+        String rest = scanCommand.substring((RunOptions.program() + " scan").length());
+        println("  %s fix%s --check --diff".formatted(RunOptions.program(), rest));
+        println("  %s scan%s --since approved --fail-on-drift".formatted(RunOptions.program(), rest));
+        println("  %s schedule print --%s --since approved".formatted(RunOptions.program(), rest));
         return scanned == 3 || found == 3 ? 3 : 0;
     }
 
     /** Returns the nodes that the latest stored scan could not read. */
-    private List<String> unread() {
+    private List<String> unreadableNodes() {
         try (Archive archive = Archive.existing(store, new Notices(environment, false))) {
             return archive.runs().run(RunLookup.LAST).nodes().stream()
                     .filter(node -> node.state() != NodeResult.State.OK)
@@ -332,8 +332,8 @@ final class InitCommand implements Callable<Integer> {
     }
 
     /** Returns the SSH options without the user and {@code -b}, which are already in the inventory. */
-    private List<String> onlyHow() {
-        List<String> words = new ArrayList<>(ssh.words());
+    private List<String> connectionOptions() {
+        List<String> words = new ArrayList<>(ssh.arguments());
         int user = words.indexOf("-u");
         if (user >= 0) {
             words.subList(user, user + 2).clear();
@@ -351,7 +351,7 @@ final class InitCommand implements Callable<Integer> {
         return Main.run(environment, all.toArray(String[]::new));
     }
 
-    private void say(String line) {
+    private void println(String line) {
         terminal.out().println(line);
     }
 }

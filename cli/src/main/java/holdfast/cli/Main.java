@@ -2,12 +2,12 @@ package holdfast.cli;
 
 import holdfast.cli.access.AccessCommand;
 import holdfast.cli.backup.BackupCommand;
-import holdfast.cli.console.Awaited;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.console.UsageErrorListener;
 import holdfast.cli.console.Version;
 import holdfast.cli.firewall.FirewallCommand;
 import holdfast.cli.fix.FixCommand;
@@ -99,7 +99,7 @@ public final class Main implements Runnable {
             code = 0;
         } else {
             HeapTrimmer.start();
-            code = bounded(environment, args);
+            code = runCatchingOutOfMemory(environment, args);
         }
         terminal.out().flush();
         terminal.err().flush();
@@ -107,7 +107,7 @@ public final class Main implements Runnable {
     }
 
     /** Maps running out of memory to its own exit code, so that a pipeline does not treat it as a finding. */
-    private static int bounded(Environment environment, String... args) {
+    private static int runCatchingOutOfMemory(Environment environment, String... args) {
         try {
             return run(environment, args);
         } catch (OutOfMemoryError e) {
@@ -139,10 +139,10 @@ public final class Main implements Runnable {
         line.getCommandSpec().usageMessage().width(HELP_WIDTH);
         line.setUsageHelpAutoWidth(false);
         line.setCaseInsensitiveEnumValuesAllowed(true);
-        Commands.collectMistakes(line);
+        Commands.collectErrors(line);
         line.setExecutionStrategy(Main::execute);
-        line.setParameterExceptionHandler(Main::misused);
-        line.setExecutionExceptionHandler((problem, command, parsed) -> failed(problem, terminal));
+        line.setParameterExceptionHandler(Main::handleUsageError);
+        line.setExecutionExceptionHandler((problem, command, parsed) -> handleException(problem, terminal));
         return line.execute(args);
     }
 
@@ -151,8 +151,8 @@ public final class Main implements Runnable {
      * they are also sent to the notification channels.
      */
     private static int execute(ParseResult parsed) {
-        for (ParseResult verb = parsed; verb != null; verb = verb.subcommand()) {
-            if (verb.isUsageHelpRequested()) {
+        for (ParseResult command = parsed; command != null; command = command.subcommand()) {
+            if (command.isUsageHelpRequested()) {
                 HelpPages.layOut(parsed.commandSpec().commandLine());
             }
         }
@@ -160,18 +160,18 @@ public final class Main implements Runnable {
         if (helped != null) {
             return helped;
         }
-        for (ParseResult verb = parsed; ; verb = verb.subcommand()) {
-            if (!verb.errors().isEmpty() && verb.errors().get(0) instanceof ParameterException mistake) {
-                if (verb.commandSpec().userObject() instanceof Awaited awaited) {
+        for (ParseResult command = parsed; ; command = command.subcommand()) {
+            if (!command.errors().isEmpty() && command.errors().get(0) instanceof ParameterException error) {
+                if (command.commandSpec().userObject() instanceof UsageErrorListener listener) {
                     try {
-                        awaited.misused(Commands.reason(mistake));
+                        listener.onUsageError(Commands.reason(error));
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }
                 }
-                throw mistake;
+                throw error;
             }
-            if (!verb.hasSubcommand()) {
+            if (!command.hasSubcommand()) {
                 return new CommandLine.RunLast().execute(parsed);
             }
         }
@@ -192,17 +192,17 @@ public final class Main implements Runnable {
         throw new ParameterException(spec.commandLine(), "missing command");
     }
 
-    private static int misused(ParameterException problem, String[] args) {
+    private static int handleUsageError(ParameterException problem, String[] args) {
         CommandLine line = problem.getCommandLine();
         PrintWriter err = line.getErr();
-        Mistake mistake = Mistake.of(problem);
-        err.println("holdfast: " + Clean.line(mistake.message(), 1000));
-        mistake.option().ifPresent(option -> err.print(HelpPages.entry(line, option)));
+        CommandLineError error = CommandLineError.of(problem);
+        err.println("holdfast: " + Clean.line(error.message(), 1000));
+        error.option().ifPresent(option -> err.print(HelpPages.entry(line, option)));
         err.println("try: " + line.getCommandSpec().qualifiedName() + " --help");
         return ExitCode.USAGE;
     }
 
-    private static int failed(Exception problem, Terminal terminal) {
+    private static int handleException(Exception problem, Terminal terminal) {
         PrintStream err = terminal.err();
         if (problem instanceof ProblemsException problems) {
             problems.problems().forEach(one -> err.println(Clean.line(one.toString(), 1000)));

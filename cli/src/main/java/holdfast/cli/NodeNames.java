@@ -30,11 +30,11 @@ final class NodeNames {
     static Map<String, String> of(Environment environment, List<String> sources) {
         Map<String, String> names = new LinkedHashMap<>();
         try {
-            NodeNames asked = new NodeNames();
+            NodeNames options = new NodeNames();
             List<String> words = new ArrayList<>(List.of("--untrusted-inventory"));
             sources.forEach(source -> words.addAll(List.of("-i", Completion.home(source))));
-            new CommandLine(asked, Commands.factory(environment)).parseArgs(words.toArray(String[]::new));
-            Inventory loaded = asked.inventory.load();
+            new CommandLine(options, Commands.factory(environment)).parseArgs(words.toArray(String[]::new));
+            Inventory loaded = options.inventory.load();
             loaded.hosts().forEach(host -> names.put(host.name(), "in " + String.join(", ", groups(host))));
             loaded.groups().forEach((name, group) -> names.putIfAbsent(name, "group"));
         } catch (UsageError | ProblemsException | CommandLine.ParameterException e) {

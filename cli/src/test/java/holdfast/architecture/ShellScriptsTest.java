@@ -3,7 +3,7 @@ package holdfast.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.checks.TemplatesIndex;
-import holdfast.checks.backup.DailyCopy;
+import holdfast.checks.backup.DailyBackup;
 import holdfast.text.BackupTarget;
 import holdfast.text.Recipient;
 import java.io.IOException;
@@ -26,11 +26,11 @@ final class ShellScriptsTest {
     private Path directory;
 
     /** The backup script as it is installed on a node. */
-    private static String copy() {
+    private static String backupScript() {
         return TemplatesIndex.load(Optional.empty())
                 .render(
                         "backup/copy.sh",
-                        new DailyCopy.Script(
+                        new DailyBackup.Script(
                                 new BackupTarget("root@backup.example.com:/srv/pve"),
                                 14,
                                 List.of(new Recipient("age1" + "q".repeat(58)))));
@@ -52,7 +52,8 @@ final class ShellScriptsTest {
                 files.map(Path::toString).filter(name -> name.endsWith(".sh")).forEach(scripts::add);
             }
         }
-        scripts.add(Files.writeString(directory.resolve("backup.sh"), copy()).toString());
+        scripts.add(Files.writeString(directory.resolve("backup.sh"), backupScript())
+                .toString());
         assertThat(scripts).hasSizeGreaterThan(4);
         List<String> command = new ArrayList<>(List.of("shellcheck", "-s", "sh", "-S", "warning", "-f", "gcc"));
         command.addAll(scripts);

@@ -23,9 +23,9 @@ final class BadInputTest {
     @TempDir
     Path directory = Path.of("");
 
-    private ServerSocketChannel door = openDoor();
+    private ServerSocketChannel listener = openListener();
 
-    private static ServerSocketChannel openDoor() {
+    private static ServerSocketChannel openListener() {
         try {
             ServerSocketChannel channel = ServerSocketChannel.open();
             channel.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -37,20 +37,20 @@ final class BadInputTest {
     }
 
     @BeforeEach
-    void aDoorThatNobodyMayKnockAt() {
-        assertThat(door.isOpen()).isTrue();
+    void listenerIsOpen() {
+        assertThat(listener.isOpen()).isTrue();
     }
 
     @AfterEach
-    void closeTheDoor() throws IOException {
-        door.close();
+    void closeListener() throws IOException {
+        listener.close();
     }
 
     private int port() throws IOException {
-        return ((InetSocketAddress) door.getLocalAddress()).getPort();
+        return ((InetSocketAddress) listener.getLocalAddress()).getPort();
     }
 
-    private String good() throws IOException {
+    private String validInventory() throws IOException {
         return "all:\n  hosts:\n    pve1: { ansible_host: 127.0.0.1, ansible_port: %d }\n".formatted(port());
     }
 
@@ -58,14 +58,14 @@ final class BadInputTest {
         return Files.writeString(directory.resolve(name), text);
     }
 
-    private void refused(String inventory, String message, String... more) throws IOException {
+    private void assertRejected(String inventory, String message, String... more) throws IOException {
         List<String> words = new ArrayList<>(
                 List.of("scan", "-i", file("hosts.yml", inventory).toString()));
         words.addAll(List.of(more));
-        refusedLine(message, words.toArray(String[]::new));
+        assertCommandRejected(message, words.toArray(String[]::new));
     }
 
-    private void refusedLine(String message, String... words) throws IOException {
+    private void assertCommandRejected(String message, String... words) throws IOException {
         Invocation run = Invocation.of(words);
         assertThat(run.err()).contains(message);
         assertThat(run.code()).as(run.err()).isEqualTo(2);
@@ -74,51 +74,57 @@ final class BadInputTest {
                 .as("one message and an optional hint, with the option's help between them")
                 .hasSizeLessThanOrEqualTo(2);
         assertThat(run.err()).doesNotContain("Exception", "bug", "\tat ");
-        assertThat(door.accept()).as("a connection to the node").isNull();
+        assertThat(listener.accept()).as("a connection to the node").isNull();
     }
 
     /** Users habitually type -i and -F as they would for ssh. */
     @Test
     void sshFileGivenAsInventoryIsRecognized() throws IOException {
-        refused("\n# mine\nHost pve1\n  User root\n", "is an SSH configuration file", "-f", "1");
-        refused("-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl\n", "--private-key", "-f", "1");
+        assertRejected("\n# mine\nHost pve1\n  User root\n", "is an SSH configuration file", "-f", "1");
+        assertRejected("-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl\n", "--private-key", "-f", "1");
     }
 
     /** The other tests are meaningful only if a valid command line does connect. */
     @Test
     void validInputContactsNode() throws IOException {
         Invocation run = Invocation.of(
-                "scan", "-i", file("hosts.yml", good()).toString(), "--timeout", "1", "--checks", "time.skew");
+                "scan",
+                "-i",
+                file("hosts.yml", validInventory()).toString(),
+                "--timeout",
+                "1",
+                "--checks",
+                "time.skew");
         assertThat(run.code()).isEqualTo(3);
-        assertThat(door.accept()).isNotNull();
+        assertThat(listener.accept()).isNotNull();
     }
 
     @Test
     void unmatchedHostPatternIsRejected() throws IOException {
-        refused(good(), "nosuchhost", "-l", "nosuchhost");
+        assertRejected(validInventory(), "nosuchhost", "-l", "nosuchhost");
     }
 
     @Test
     void emptySelectionIsRejected() throws IOException {
-        refused(good(), "no host", "-l", "all:!pve1");
-        refused("all:\n  hosts: {}\n", "the inventory is empty");
+        assertRejected(validInventory(), "no host", "-l", "all:!pve1");
+        assertRejected("all:\n  hosts: {}\n", "the inventory is empty");
     }
 
     @Test
     void duplicateHostIsReported() throws IOException {
-        String twice = good() + "    pve1: {}\n";
-        refused(twice, "duplicate key \"pve1\": first defined on line 3", "--strict");
+        String twice = validInventory() + "    pve1: {}\n";
+        assertRejected(twice, "duplicate key \"pve1\": first defined on line 3", "--strict");
 
         Invocation run = Invocation.of("scan", "-i", file("hosts.yml", twice).toString(), "--checks", "time.skew");
 
         assertThat(run.out().replaceAll("\\s+", " ")).contains("hosts.yml:4:5: duplicate key \"pve1\"");
         assertThat(run.code()).isEqualTo(3);
-        assertThat(door.accept()).as("a connection to the node").isNull();
+        assertThat(listener.accept()).as("a connection to the node").isNull();
     }
 
     @Test
     void cyclicGroupIsRejected() throws IOException {
-        refused("""
+        assertRejected("""
                 all:
                   hosts: { pve1: {} }
                   children:
@@ -134,39 +140,41 @@ final class BadInputTest {
             bomb.append("%1$s: &%1$s [%2$s]\n"
                     .formatted(name, ("*" + (char) (name - 1) + ",").repeat(9) + "*" + (char) (name - 1)));
         }
-        refused(bomb.toString(), "alias");
+        assertRejected(bomb.toString(), "alias");
     }
 
     @Test
     void tabIndentationIsRejected() throws IOException {
-        refused("all:\n\thosts:\n\t\tpve1: {}\n", "tab");
+        assertRejected("all:\n\thosts:\n\t\tpve1: {}\n", "tab");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"\"127.0.0.1\\nroot\"", "\"$(id)\"", "\"`id`\"", "\"-oProxyCommand=id\"", "\"a b\"", "\"a;b\""})
     void invalidAddressIsRejected(String value) throws IOException {
-        refused("all:\n  hosts:\n    pve1: { ansible_host: %s }\n".formatted(value), "ansible_host");
+        assertRejected("all:\n  hosts:\n    pve1: { ansible_host: %s }\n".formatted(value), "ansible_host");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\"root\\nid\"", "\"$(id)\"", "\"-x\""})
     void invalidUserIsRejected(String value) throws IOException {
-        refused("all:\n  hosts:\n    pve1: { ansible_user: %s }\n".formatted(value), "ansible_user");
+        assertRejected("all:\n  hosts:\n    pve1: { ansible_user: %s }\n".formatted(value), "ansible_user");
     }
 
     @Test
     void networkWithShellSyntaxIsRejected() throws IOException {
-        refused(
-                good().replace(" }\n", ", holdfast: { firewall: { admin_networks: ['$(id)'] } } }\n"),
+        assertRejected(
+                validInventory().replace(" }\n", ", holdfast: { firewall: { admin_networks: ['$(id)'] } } }\n"),
                 "holdfast.firewall.admin_networks");
     }
 
     @Test
     void unknownPolicyKeySuggestsClosestMatch() throws IOException {
-        refused(good().replace(" }\n", ", holdfast: { sshd: { root_logn: no } } }\n"), "did you mean root_login?");
-        refused(
-                good(),
+        assertRejected(
+                validInventory().replace(" }\n", ", holdfast: { sshd: { root_logn: no } } }\n"),
+                "did you mean root_login?");
+        assertRejected(
+                validInventory(),
                 "did you mean root_login?",
                 "--policy",
                 file("policy.yml", "sshd: { root_logn: no }\n").toString());
@@ -174,50 +182,59 @@ final class BadInputTest {
 
     @Test
     void unreadablePrivateKeyIsRejected() throws IOException {
-        refused(
-                good(),
+        assertRejected(
+                validInventory(),
                 "nokey does not exist",
                 "--private-key",
                 directory.resolve("nokey").toString());
-        refused(good(), "--private-key: cannot read ", "--private-key", directory.toString());
+        assertRejected(validInventory(), "--private-key: cannot read ", "--private-key", directory.toString());
     }
 
     @Test
     void missingFilesAreRejected() throws IOException {
-        refusedLine("nosuch.yml", "scan", "-i", directory.resolve("nosuch.yml").toString());
-        refused(
-                good(),
+        assertCommandRejected(
+                "nosuch.yml", "scan", "-i", directory.resolve("nosuch.yml").toString());
+        assertRejected(
+                validInventory(),
                 "nopolicy.yml",
                 "--policy",
                 directory.resolve("nopolicy.yml").toString());
-        refused(good(), "noconfig", "-F", directory.resolve("noconfig").toString());
+        assertRejected(
+                validInventory(),
+                "noconfig",
+                "-F",
+                directory.resolve("noconfig").toString());
     }
 
     @Test
     void unknownCheckSuggestsClosestMatch() throws IOException {
-        refused(good(), "unknown check 'sshd.root-logn'", "--checks", "sshd.root-logn");
-        refused(good(), "sshd.root-login", "--checks", "sshd.root-logn");
-        refused(good(), "unknown tag 'ssh'", "-t", "ssh");
-        refused(good(), "no checks match this combination", "-t", "sshd", "--skip-tags", "access");
+        assertRejected(validInventory(), "unknown check 'sshd.root-logn'", "--checks", "sshd.root-logn");
+        assertRejected(validInventory(), "sshd.root-login", "--checks", "sshd.root-logn");
+        assertRejected(validInventory(), "unknown tag 'ssh'", "-t", "ssh");
+        assertRejected(validInventory(), "no checks match this combination", "-t", "sshd", "--skip-tags", "access");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "-1", "1001"})
     void forksOutOfRangeAreRejected(String forks) throws IOException {
-        refused(good(), "--forks expects 1 to 1000, not '" + forks + "'", "--forks", forks);
+        assertRejected(validInventory(), "--forks expects 1 to 1000, not '" + forks + "'", "--forks", forks);
     }
 
     @Test
     void nonNumericForksAreRejected() throws IOException {
-        refused(good(), "--forks expects 1 to 1000, not 'many'", "--forks", "many");
+        assertRejected(validInventory(), "--forks expects 1 to 1000, not 'many'", "--forks", "many");
     }
 
     @Test
     void invalidReportTargetIsRejected() throws IOException {
-        refused(good(), "--report expects FORMAT=FILE", "--report", "scan.json");
-        refused(good(), "not 'xml'", "--report", "xml=scan.xml");
-        refused(good(), "--report: cannot write to ", "--report", "json=" + directory.resolve("no/such/scan.json"));
-        refused(good(), "--report: cannot write to ", "--report", "json=" + directory);
+        assertRejected(validInventory(), "--report expects FORMAT=FILE", "--report", "scan.json");
+        assertRejected(validInventory(), "not 'xml'", "--report", "xml=scan.xml");
+        assertRejected(
+                validInventory(),
+                "--report: cannot write to ",
+                "--report",
+                "json=" + directory.resolve("no/such/scan.json"));
+        assertRejected(validInventory(), "--report: cannot write to ", "--report", "json=" + directory);
     }
 
     @Test
@@ -229,16 +246,17 @@ final class BadInputTest {
 
     @Test
     void invalidOptionsAreRejected() throws IOException {
-        refused(good(), "--format expects console, json", "--format", "yaml");
-        refused(good(), "--fail-on expects low, medium, high or critical, not 'never'", "--fail-on", "never");
-        refused(good(), "unknown option '--frobnicate'", "--frobnicate");
-        refused(good(), "--timeout must be 1 to 600 seconds", "--timeout", "0");
-        refused(good(), "a changed host key is always rejected", "--host-keys", "no");
+        assertRejected(validInventory(), "--format expects console, json", "--format", "yaml");
+        assertRejected(
+                validInventory(), "--fail-on expects low, medium, high or critical, not 'never'", "--fail-on", "never");
+        assertRejected(validInventory(), "unknown option '--frobnicate'", "--frobnicate");
+        assertRejected(validInventory(), "--timeout must be 1 to 600 seconds", "--timeout", "0");
+        assertRejected(validInventory(), "a changed host key is always rejected", "--host-keys", "no");
     }
 
     @Test
     void missingInventoryIsRejected() throws IOException {
-        refusedLine("no inventory", "scan");
+        assertCommandRejected("no inventory", "scan");
     }
 
     @Test
@@ -251,7 +269,7 @@ final class BadInputTest {
 
     @Test
     void passwordPromptWithoutTerminalIsRejected() throws IOException {
-        refused(good(), "standard input is not a terminal", "-K");
+        assertRejected(validInventory(), "standard input is not a terminal", "-K");
     }
 
     @Test

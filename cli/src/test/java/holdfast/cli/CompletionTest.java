@@ -44,10 +44,11 @@ final class CompletionTest {
     }
 
     private static List<String> after(String... typed) {
-        Invocation asked = Invocation.of(Stream.concat(Stream.of("completion", "--candidates", "--"), Stream.of(typed))
-                .toArray(String[]::new));
-        assertThat(asked.err()).isEmpty();
-        return asked.out().lines().map(line -> line.split("\t", 2)[0]).toList();
+        Invocation completion =
+                Invocation.of(Stream.concat(Stream.of("completion", "--candidates", "--"), Stream.of(typed))
+                        .toArray(String[]::new));
+        assertThat(completion.err()).isEmpty();
+        return completion.out().lines().map(line -> line.split("\t", 2)[0]).toList();
     }
 
     @ParameterizedTest
@@ -118,32 +119,32 @@ final class CompletionTest {
         builder.environment().put("TERM", "dumb");
         builder.environment().put("PATH", directory + ":" + System.getenv("PATH"));
         Process process = builder.start();
-        StringBuilder said = new StringBuilder();
+        StringBuilder screen = new StringBuilder();
         try (InputStream output = process.getInputStream()) {
             process.getOutputStream().write((before + "; echo re''ady\n").getBytes(UTF_8));
             process.getOutputStream().flush();
-            await(process, output, said, "\nready");
+            await(process, output, screen, "\nready");
             process.getOutputStream().write(keys.getBytes(UTF_8));
             process.getOutputStream().flush();
-            await(process, output, said, shown);
+            await(process, output, screen, shown);
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
     }
 
-    private static void await(Process process, InputStream output, StringBuilder said, String expected)
+    private static void await(Process process, InputStream output, StringBuilder screen, String expected)
             throws IOException, InterruptedException {
         long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        int from = said.length();
-        while (!said.substring(from)
+        int from = screen.length();
+        while (!screen.substring(from)
                 .replaceAll("\\e\\[[?0-9;]*[a-zA-Z]|[\\r\\x07]", "")
                 .contains(expected)) {
             assertThat(System.nanoTime() < end && process.isAlive())
-                    .as("'%s' in: %s", expected, said)
+                    .as("'%s' in: %s", expected, screen)
                     .isTrue();
             if (output.available() > 0) {
-                said.append(new String(output.readNBytes(output.available()), UTF_8));
+                screen.append(new String(output.readNBytes(output.available()), UTF_8));
             } else {
                 Thread.sleep(20);
             }
@@ -200,9 +201,9 @@ final class CompletionTest {
             builder.environment().put("PATH", directory + ":" + System.getenv("PATH"));
             builder.environment().put("HOME", directory.toString());
             Process process = builder.start();
-            String said = new String(process.getInputStream().readAllBytes(), UTF_8);
+            String screen = new String(process.getInputStream().readAllBytes(), UTF_8);
             String[] words = one.get(1).strip().split(" ");
-            assertThat(said.lines().map(line -> line.split("\t", 2)[0])).containsExactly(words[words.length - 1]);
+            assertThat(screen.lines().map(line -> line.split("\t", 2)[0])).containsExactly(words[words.length - 1]);
         }
     }
 }

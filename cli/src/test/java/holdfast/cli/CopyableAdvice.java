@@ -31,15 +31,15 @@ public final class CopyableAdvice {
         List<String> broken = new ArrayList<>();
         for (String step : steps) {
             Advice advice = Advice.of(step);
-            boolean command = !advice.copy().isEmpty() && !advice.copy().matches("[a-z_]+: \\{.*");
-            if (COMMAND.matcher(advice.say()).find() || (command && !isUnderstood(advice.copy()))) {
+            boolean command = !advice.command().isEmpty() && !advice.command().matches("[a-z_]+: \\{.*");
+            if (COMMAND.matcher(advice.instruction()).find() || (command && !isValidShell(advice.command()))) {
                 broken.add(step);
             }
         }
         assertThat(broken).isEmpty();
     }
 
-    private static boolean isUnderstood(String command) throws IOException, InterruptedException {
+    private static boolean isValidShell(String command) throws IOException, InterruptedException {
         Process shell = new ProcessBuilder("/bin/sh", "-n", "-c", command).start();
         return shell.waitFor(20, TimeUnit.SECONDS) && shell.exitValue() == 0;
     }

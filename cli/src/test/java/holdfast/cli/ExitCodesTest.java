@@ -17,12 +17,12 @@ final class ExitCodesTest {
 
     private static final Path PAGE = Path.of("../docs/exit-codes.md");
 
-    private static void collect(CommandLine verb, SortedMap<String, Map<String, String>> all) {
-        Map<String, String> codes = verb.getCommandSpec().usageMessage().exitCodeList();
+    private static void collect(CommandLine command, SortedMap<String, Map<String, String>> all) {
+        Map<String, String> codes = command.getCommandSpec().usageMessage().exitCodeList();
         if (!codes.isEmpty()) {
-            all.put(verb.getCommandSpec().qualifiedName().replaceFirst("^holdfast ", ""), codes);
+            all.put(command.getCommandSpec().qualifiedName().replaceFirst("^holdfast ", ""), codes);
         }
-        verb.getSubcommands().values().forEach(sub -> collect(sub, all));
+        command.getSubcommands().values().forEach(sub -> collect(sub, all));
     }
 
     @Test
@@ -39,8 +39,8 @@ final class ExitCodesTest {
                 | Command | Code | Meaning |
                 | --- | --- | --- |
                 """);
-        all.forEach((verb, codes) -> codes.forEach((code, meaning) ->
-                page.append("| `%s` | %s | %s |%n".formatted(verb, code.strip(), meaning.replace("|", "\\|")))));
+        all.forEach((command, codes) -> codes.forEach((code, meaning) ->
+                page.append("| `%s` | %s | %s |%n".formatted(command, code.strip(), meaning.replace("|", "\\|")))));
         if (Boolean.getBoolean("golden.write")) {
             Files.writeString(PAGE, page);
         }

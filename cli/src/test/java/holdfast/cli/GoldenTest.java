@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.check.Severity;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Typed;
+import holdfast.cli.console.TypedCommand;
 import holdfast.cli.scan.ConsoleView;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.node.Phase;
 import holdfast.policy.Waiver;
 import holdfast.result.ClusterResult;
@@ -38,9 +38,9 @@ public final class GoldenTest {
     private static final Instant START = Instant.parse("2026-11-22T00:00:00Z");
 
     /** Terminal capabilities and display options. */
-    record Look(boolean unicode, boolean colour, boolean verbose, boolean all, int columns) {}
+    record Display(boolean unicode, boolean colour, boolean verbose, boolean all, int columns) {}
 
-    private static final Look PLAIN = new Look(true, false, false, false, 80);
+    private static final Display PLAIN = new Display(true, false, false, false, 80);
 
     public static void compare(String name, int code, String text) {
         Path file = GOLDEN.resolve("%s.exit%d.txt".formatted(name, code));
@@ -58,14 +58,14 @@ public final class GoldenTest {
     // ------------------------------------------------------------------ real scans
 
     /** Masks what differs between runs: directories, digests, dates and durations. */
-    private static String settled(String text, PracticeCluster cluster) {
+    private static String masked(String text, SimulatedCluster cluster) {
         return text.replace(cluster.directory().toString(), "/practice")
                 .replaceAll("[0-9a-f]{64}", "<sha-256>")
                 .replaceAll("20\\d\\d-\\d\\d-\\d\\d", "<date>")
                 .replaceAll("\\d+\\.\\d s\\b", "<time>");
     }
 
-    private static void scanned(String name, PracticeCluster cluster, String... more) {
+    private static void scanned(String name, SimulatedCluster cluster, String... more) {
         List<String> words = new java.util.ArrayList<>(List.of(
                 "scan",
                 "-i",
@@ -76,13 +76,13 @@ public final class GoldenTest {
         // Wide enough that line breaks do not depend on the directory name.
         Invocation scan = Program.of(cluster).runWithColumns(400, words.toArray(String[]::new));
         assertThat(scan.err()).isEmpty();
-        compare(name, scan.code(), settled(scan.out(), cluster));
+        compare(name, scan.code(), masked(scan.out(), cluster));
     }
 
     @Test
     @Tag("integration")
     void healthyCluster() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             scanned("healthy", cluster);
         }
     }
@@ -90,7 +90,7 @@ public final class GoldenTest {
     @Test
     @Tag("integration")
     void clusterWithDemoFaults() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             scanned("faults", cluster);
         }
     }
@@ -147,12 +147,19 @@ public final class GoldenTest {
                 clusters);
     }
 
-    static String shown(String name, Run run, Look look) {
+    static String shown(String name, Run run, Display display) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream stream = new PrintStream(out, true, StandardCharsets.UTF_8);
         Terminal terminal = new Terminal(
-                stream, stream, look.colour(), look.colour(), look.colour(), look.unicode(), look.columns());
-        new ConsoleView(terminal, look.verbose(), look.all(), Typed.of("holdfast", "scan -i fleet.yml")).show(run);
+                stream,
+                stream,
+                display.colour(),
+                display.colour(),
+                display.colour(),
+                display.unicode(),
+                display.columns());
+        new ConsoleView(terminal, display.verbose(), display.all(), TypedCommand.of("holdfast", "scan -i fleet.yml"))
+                .show(run);
         String text = out.toString(StandardCharsets.UTF_8);
         compare(name, run.exitCode(Severity.LOW), text);
         return text;
@@ -167,7 +174,7 @@ public final class GoldenTest {
                 "192.0.2.4",
                 Optional.empty(),
                 NodeResult.State.UNREACHABLE,
-                Optional.of(new NodeResult.Trouble(Phase.CONNECT, "no route to host (192.0.2.4:22)")),
+                Optional.of(new NodeResult.NodeError(Phase.CONNECT, "no route to host (192.0.2.4:22)")),
                 Optional.empty(),
                 5000,
                 CHECKS.stream()
@@ -231,34 +238,34 @@ public final class GoldenTest {
 
     @Test
     void everyStatusWithEvidence() {
-        shown("everything-verbose", everything(), new Look(true, false, true, false, 100));
+        shown("everything-verbose", everything(), new Display(true, false, true, false, 100));
     }
 
     @Test
     void asciiTerminal() {
-        shown("everything-ascii", everything(), new Look(false, false, false, false, 100));
+        shown("everything-ascii", everything(), new Display(false, false, false, false, 100));
         assertThat(GOLDEN.resolve("everything-ascii.exit3.txt")).content().matches("\\A\\p{ASCII}*\\z");
     }
 
     @Test
     void colorTerminal() {
-        shown("everything-colour", everything(), new Look(true, true, false, false, 100));
+        shown("everything-colour", everything(), new Display(true, true, false, false, 100));
     }
 
     /** The table contains everything that scripts may search the output for. */
     @Test
     void everyStatusInTable() {
-        shown("everything-all", everything(), new Look(true, false, false, true, 100));
+        shown("everything-all", everything(), new Display(true, false, false, true, 100));
     }
 
     @Test
     void narrowTerminal() {
-        shown("everything-narrow", everything(), new Look(true, false, false, false, 60));
+        shown("everything-narrow", everything(), new Display(true, false, false, false, 60));
     }
 
     @Test
     void wideTerminalAlsoShowsTitles() {
-        shown("everything-wide", everything(), new Look(true, false, false, true, 160));
+        shown("everything-wide", everything(), new Display(true, false, false, true, 160));
     }
 
     /** With more nodes than columns, counts replace the matrix and a shared reason is shown once. */
@@ -288,6 +295,6 @@ public final class GoldenTest {
                                                 "synchronized")))
                                 .toList(),
                         List.of()),
-                new Look(true, false, false, false, 400));
+                new Display(true, false, false, false, 400));
     }
 }

@@ -134,10 +134,10 @@ final class HelpTest {
                 "token lst | did you mean 'holdfast token list'? | token --help",
                 "checks a b | unexpected argument 'b' | checks --help",
             })
-    void usageErrorSuggestsCorrection(String typed, String told, String entry) {
+    void usageErrorSuggestsCorrection(String typed, String message, String entry) {
         Invocation run = Invocation.of(typed.strip().split(" "));
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains(told.strip(), entry.strip());
+        assertThat(run.err()).contains(message.strip(), entry.strip());
         assertThat(run.err().lines().count()).as("only what helps").isLessThan(6);
     }
 }

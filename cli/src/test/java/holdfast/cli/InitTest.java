@@ -2,7 +2,7 @@ package holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.policy.Policies;
 import holdfast.policy.Policy;
 import holdfast.problem.Problems;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class InitTest extends OwnState {
 
-    private Invocation init(PracticeCluster cluster, String... more) {
+    private Invocation init(SimulatedCluster cluster, String... more) {
         List<String> words = new ArrayList<>(List.of(
                 "init",
                 "pve1",
@@ -34,7 +34,7 @@ class InitTest extends OwnState {
 
     @Test
     void oneMemberIsEnoughForInventoryPolicyAndBaseline() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             Invocation made =
                     init(cluster, "--yes", "--break-glass", "ops", "--admin-network", "192.0.2.0/24,2001:db8::/64");
             assertThat(made.err()).isEmpty();
@@ -61,7 +61,7 @@ class InitTest extends OwnState {
 
     @Test
     void existingFileIsNotOverwritten() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             Path policy = Files.createDirectories(directory.resolve("fleet")).resolve("policy.yml");
             Files.writeString(policy, "profile: enhanced\n");
             Invocation refused = init(cluster, "--yes");
@@ -74,7 +74,7 @@ class InitTest extends OwnState {
 
     @Test
     void invalidInputIsRejectedBeforeConnectingOrWriting() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             assertThat(init(cluster, "--yes", "--profile", "basline").err()).contains("baseline or enhanced");
             assertThat(init(cluster, "--yes", "--admin-network", "192.0.2.0/33").err())
                     .contains("192.0.2.0/33");

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * The result of running the program in a separate process, as an unprivileged user.
  *
- * @param said standard output and standard error
+ * @param output standard output and standard error
  */
-public record Launched(int code, String said) {
+public record Launched(int code, String output) {
 
     /** Starts the program in a directory, from a shell that first runs {@code before}. */
     public static Launched in(Path directory, String before, String... words) throws IOException, InterruptedException {
@@ -53,9 +53,9 @@ public record Launched(int code, String said) {
         Process process = builder.start();
         try {
             process.getOutputStream().close();
-            String said = new String(process.getInputStream().readAllBytes(), UTF_8);
+            String output = new String(process.getInputStream().readAllBytes(), UTF_8);
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-            return new Launched(process.exitValue(), said);
+            return new Launched(process.exitValue(), output);
         } finally {
             process.destroyForcibly();
             OrdinaryUser.lend(directory, false);

@@ -2,9 +2,9 @@ package holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.backup.SomeCopy;
+import holdfast.backup.SampleBackup;
 import holdfast.cli.fix.FixBench;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ final class LaunchedTest extends OwnState {
     }
 
     /** Copies a simulated cluster's client files to the test's directory, so that relative paths can be used. */
-    private void lay(PracticeCluster cluster) throws IOException {
+    private void copyClientFiles(SimulatedCluster cluster) throws IOException {
         OrdinaryUser.give(cluster.directory());
         Files.copy(cluster.inventory(), directory.resolve("fleet.yml"));
         Files.writeString(
@@ -37,18 +37,18 @@ final class LaunchedTest extends OwnState {
         Files.writeString(directory.resolve("policy.yml"), "sshd: { break_glass: [ops] }\n");
     }
 
-    private static String toUndo(String program, String said) {
+    private static String toUndo(String program, String output) {
         Matcher command = Pattern.compile("to undo: +" + Pattern.quote(program) + " undo (\\S+)")
-                .matcher(said);
-        assertThat(command.find()).as(said).isTrue();
+                .matcher(output);
+        assertThat(command.find()).as(output).isTrue();
         return command.group(1);
     }
 
     @Test
     @Tag("exhaustive")
     void printedUndoCommandWorksFromAnyDirectory() throws IOException, InterruptedException {
-        try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
-            lay(cluster);
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
+            copyClientFiles(cluster);
             cluster.node(1).file("/state/sudo", "ops\n");
             Map<String, String> before = FixBench.configuration(cluster.node(1));
             Launched fixed = launch(
@@ -68,11 +68,11 @@ final class LaunchedTest extends OwnState {
                     "--yes",
                     "--checks",
                     "sshd.*");
-            assertThat(fixed.code()).as(fixed.said()).isZero();
+            assertThat(fixed.code()).as(fixed.output()).isZero();
             Map<String, String> after = FixBench.configuration(cluster.node(1));
             assertThat(after).isNotEqualTo(before);
             // This JVM has a different working directory.
-            Invocation undone = program().run("undo", toUndo("./holdfast", fixed.said()), "--yes");
+            Invocation undone = program().run("undo", toUndo("./holdfast", fixed.output()), "--yes");
             assertThat(undone.code()).as(undone.out() + undone.err()).isZero();
             assertThat(FixBench.configuration(cluster.node(1))).isEqualTo(before);
             Invocation again = program().run("undo", toUndo("holdfast", undone.out()), "--yes");
@@ -99,40 +99,40 @@ final class LaunchedTest extends OwnState {
     @Tag("netns")
     @Tag("exhaustive")
     void worksWithNoexecTmpAndReadOnlyHome() throws IOException, InterruptedException {
-        Files.write(directory.resolve("backup.tar.gz"), new SomeCopy().bytes());
+        Files.write(directory.resolve("backup.tar.gz"), new SampleBackup().bytes());
         Launched checked = hardened("backup", "check", "backup.tar.gz");
-        assertThat(checked.code()).as(checked.said()).isZero();
+        assertThat(checked.code()).as(checked.output()).isZero();
 
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
-            lay(cluster);
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            copyClientFiles(cluster);
             Launched scanned =
                     hardened("scan", "-i", "fleet.yml", "-F", "ssh_config", "--private-key", "key", "-t", "sshd");
-            assertThat(scanned.code()).as(scanned.said()).isZero();
-            assertThat(hardened("history").said()).contains(" scan");
+            assertThat(scanned.code()).as(scanned.output()).isZero();
+            assertThat(hardened("history").output()).contains(" scan");
         }
 
-        assertThat(hardened("demo").said()).contains("3 nodes: 0 clean, 3 with failures");
+        assertThat(hardened("demo").output()).contains("3 nodes: 0 clean, 3 with failures");
     }
 
     @Test
     void demoNamesMissingPackage() throws IOException, InterruptedException {
         Launched ended = launch("PATH=/nonexistent; ", "demo");
-        assertThat(ended.code()).as(ended.said()).isEqualTo(2);
-        assertThat(ended.said()).contains("apt install perl");
+        assertThat(ended.code()).as(ended.output()).isEqualTo(2);
+        assertThat(ended.output()).contains("apt install perl");
     }
 
     @Test
     void usageErrorIsNotReportedAsInterruption() throws IOException, InterruptedException {
         Files.writeString(directory.resolve("ssh_config"), "Host \"pve1\n");
         Launched ended = launch("", "scan", "-i", "pve1.invalid,", "-F", "ssh_config", "--store", "none");
-        assertThat(ended.code()).as(ended.said()).isEqualTo(2);
-        assertThat(ended.said()).contains("ssh_config").doesNotContain("interrupted");
+        assertThat(ended.code()).as(ended.output()).isEqualTo(2);
+        assertThat(ended.output()).contains("ssh_config").doesNotContain("interrupted");
     }
 
     @Test
     void fixAbortsWhenJournalCannotBeWritten() throws IOException, InterruptedException {
-        try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
-            lay(cluster);
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
+            copyClientFiles(cluster);
             // Files are limited to 2 KB, so the plan does not fit in the journal.
             Launched ended = launch(
                     "ulimit -f 4; ",
@@ -151,7 +151,7 @@ final class LaunchedTest extends OwnState {
                     "none",
                     "--checks",
                     "sshd.*");
-            assertThat(ended.said())
+            assertThat(ended.output())
                     .contains("journal.jsonl", "nothing was changed")
                     .doesNotContain("interrupted");
             assertThat(ended.code()).isEqualTo(2);

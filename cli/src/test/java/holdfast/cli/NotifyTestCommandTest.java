@@ -45,10 +45,10 @@ final class NotifyTestCommandTest {
                 "--notify mail=a@example.com --notify-smtp smtp://mail.example.com --notify-from x,y | --notify-from requires a single",
                 "--notify fax=1 | supports the channel types command, webhook and mail",
             })
-    void invalidOptionIsRejectedBeforeSending(String options, String told) {
+    void invalidOptionIsRejectedBeforeSending(String options, String message) {
         Invocation run = Invocation.of(
                 ("notify test " + (options == null ? "" : options)).strip().split(" "));
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains(told).doesNotContain("hunter2");
+        assertThat(run.err()).contains(message).doesNotContain("hunter2");
     }
 }

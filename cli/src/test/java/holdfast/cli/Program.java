@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
-import holdfast.journal.Runs;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.journal.JournalDirectory;
+import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.node.Connector;
 import holdfast.node.ssh.Timeouts;
 import java.io.ByteArrayOutputStream;
@@ -29,7 +29,7 @@ public record Program(Path state, Function<Supplier<Connector>, Connector> conne
     }
 
     /** With a state directory that exists as long as the cluster does. */
-    public static Program of(PracticeCluster cluster) {
+    public static Program of(SimulatedCluster cluster) {
         return in(cluster.directory().resolve("controller-state"));
     }
 
@@ -37,7 +37,7 @@ public record Program(Path state, Function<Supplier<Connector>, Connector> conne
         return new Environment(terminal, connector, clock, () -> state, LIMITS);
     }
 
-    public Runs runs() {
+    public JournalDirectory runs() {
         return environment(Terminal.ofProcess()).runs();
     }
 

@@ -3,7 +3,7 @@ package holdfast.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.check.Severity;
-import holdfast.cli.GoldenTest.Look;
+import holdfast.cli.GoldenTest.Display;
 import holdfast.node.Phase;
 import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
@@ -41,7 +41,7 @@ final class ScreensTest {
                     "192.0.2.1",
                     Optional.empty(),
                     NodeResult.State.UNREACHABLE,
-                    Optional.of(new NodeResult.Trouble(
+                    Optional.of(new NodeResult.NodeError(
                             Phase.CONNECT,
                             "unknown host key for pve%03d: log in once with ssh root@pve%03d".formatted(i, i))),
                     Optional.empty(),
@@ -92,7 +92,7 @@ final class ScreensTest {
     @CsvSource({"1, 80", "1, 120", "3, 80", "3, 120", "300, 80", "300, 120"})
     void firstScreenFitsTerminal(int nodes, int columns) {
         String name = "screen-%d-%d".formatted(nodes, columns);
-        String text = GoldenTest.shown(name, run(nodes), new Look(true, false, false, false, columns));
+        String text = GoldenTest.shown(name, run(nodes), new Display(true, false, false, false, columns));
         assertThat(text.lines().filter(line -> line.length() > columns))
                 .as("only commands to be pasted may be wider")
                 .isEmpty();
@@ -105,6 +105,6 @@ final class ScreensTest {
         GoldenTest.shown(
                 "screen-%d-%d-colour".formatted(nodes, columns),
                 run(nodes),
-                new Look(true, true, false, false, columns));
+                new Display(true, true, false, false, columns));
     }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.token.TokenNodes;
 import holdfast.lab.access.LargeAccess;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
-import holdfast.lab.embedded.PracticeNode.Exchange;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
+import holdfast.lab.embedded.SimulatedNode.Exchange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -66,20 +66,20 @@ final class SecretsStayTest {
     private Path directory;
 
     @SuppressWarnings("NullAway.Init")
-    private PracticeCluster cluster;
+    private SimulatedCluster cluster;
 
-    private final Map<String, Invocation> said = new LinkedHashMap<>();
+    private final Map<String, Invocation> invocations = new LinkedHashMap<>();
 
     @BeforeAll
-    static void needs() {
+    static void requirePerl() {
         TokenNodes.assumePerl();
     }
 
     @BeforeEach
-    void remember() throws IOException {
+    void start() throws IOException {
         cluster = TokenNodes.start(3).share(LargeAccess.at(Instant.now(), 8).files());
         PLANTED.forEach((path, text) -> cluster.share(path, text.formatted(LargeAccess.SECRET)));
-        for (PracticeNode node : cluster.nodes()) {
+        for (SimulatedNode node : cluster.nodes()) {
             // Legacy second-factor seeds, an unknown line, and an extra field.
             node.file("/etc/pve/user.cfg", node.read("/etc/pve/user.cfg") + """
                                     user:olaf.oldkeys@pve:1:0:::::%1$s-keys:
@@ -116,7 +116,7 @@ final class SecretsStayTest {
     }
 
     @AfterEach
-    void forget() {
+    void stop() {
         cluster.close();
     }
 
@@ -126,7 +126,7 @@ final class SecretsStayTest {
             all.addAll(with(cluster));
         }
         Invocation one = Program.in(directory.resolve("state")).run(all);
-        said.put(said.size() + " " + String.join(" ", words), one);
+        invocations.put(invocations.size() + " " + String.join(" ", words), one);
         return one;
     }
 
@@ -136,7 +136,7 @@ final class SecretsStayTest {
 
     @Test
     void sshdAndOpensslOutputIsRedacted() {
-        PracticeNode node = cluster.node(1)
+        SimulatedNode node = cluster.node(1)
                 .file(
                         "/etc/ssh/sshd_config",
                         "AuthorizedKeysCommand /usr/bin/ask-ldap -w %s\n".formatted(LargeAccess.SECRET))
@@ -151,7 +151,9 @@ final class SecretsStayTest {
 
         run("scan", "-l", node.name(), "--checks", "sshd.*,pveproxy.*");
 
-        assertThat(node.exchanges().stream().map(PracticeNode.Exchange::printed).collect(Collectors.joining()))
+        assertThat(node.exchanges().stream()
+                        .map(SimulatedNode.Exchange::printed)
+                        .collect(Collectors.joining()))
                 .contains("/usr/bin/ask-ldap", "TLS session ticket:")
                 .doesNotContain(LargeAccess.SECRET);
     }
@@ -229,7 +231,7 @@ final class SecretsStayTest {
         // The drill does not output its secret, so it appears only in the node's response.
         cluster.nodes().stream()
                 .flatMap(node -> node.exchanges().stream())
-                .filter(SecretsStayTest::makes)
+                .filter(SecretsStayTest::createsToken)
                 .forEach(exchange ->
                         secrets.add(exchange.printed().replaceAll("(?s).*\"value\":\"([0-9a-f-]{36})\".*", "$1")));
         assertThat(run(
@@ -257,7 +259,7 @@ final class SecretsStayTest {
         return secrets.stream().distinct().toList();
     }
 
-    private static boolean makes(Exchange exchange) {
+    private static boolean createsToken(Exchange exchange) {
         return exchange.input().contains("pveum user token add ");
     }
 
@@ -274,17 +276,17 @@ final class SecretsStayTest {
 
         List<String> secrets = new ArrayList<>(made);
         secrets.add(LargeAccess.SECRET);
-        printed(secrets);
-        written(secrets);
-        for (PracticeNode node : cluster.nodes()) {
-            kept(node, made);
-            sent(node, made);
+        checkOutput(secrets);
+        checkLocalFiles(secrets);
+        for (SimulatedNode node : cluster.nodes()) {
+            checkNodeFiles(node, made);
+            checkTraffic(node, made);
         }
     }
 
     /** Both streams of every command. */
-    private void printed(List<String> secrets) {
-        said.forEach((command, one) -> {
+    private void checkOutput(List<String> secrets) {
+        invocations.forEach((command, one) -> {
             for (String secret : secrets) {
                 assertThat(one.out()).as("standard output of " + command).doesNotContain(secret);
                 assertThat(one.err()).as("standard error of " + command).doesNotContain(secret);
@@ -294,7 +296,7 @@ final class SecretsStayTest {
     }
 
     /** Checks journals, reports and lists: every file except the sinks. */
-    private void written(List<String> secrets) throws IOException {
+    private void checkLocalFiles(List<String> secrets) throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.walk(directory)) {
             files = all.filter(Files::isRegularFile)
@@ -311,7 +313,7 @@ final class SecretsStayTest {
     }
 
     /** On the node, token secrets exist only where Proxmox VE stores them, and only root can read a fix's backups. */
-    private static void kept(PracticeNode node, List<String> made) {
+    private static void checkNodeFiles(SimulatedNode node, List<String> made) {
         node.snapshot().forEach((path, content) -> {
             if (!path.startsWith("/etc/pve/priv/")) {
                 for (String secret : made) {
@@ -329,7 +331,7 @@ final class SecretsStayTest {
     }
 
     /** Checks everything that was sent over the connections. */
-    private static void sent(PracticeNode node, List<String> made) {
+    private static void checkTraffic(SimulatedNode node, List<String> made) {
         for (Exchange exchange : node.exchanges()) {
             for (String text : List.of(exchange.line(), exchange.input(), exchange.printed())) {
                 assertThat(lines(text, LargeAccess.SECRET)).as(node.name()).isEmpty();
@@ -337,7 +339,7 @@ final class SecretsStayTest {
             for (String secret : made) {
                 // The command line is what ps(1) shows on the node.
                 assertThat(exchange.line()).doesNotContain(secret);
-                if (!makes(exchange)) {
+                if (!createsToken(exchange)) {
                     assertThat(lines(exchange.printed(), secret))
                             .as(exchange.input())
                             .isEmpty();

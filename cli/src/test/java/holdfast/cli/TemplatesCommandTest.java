@@ -13,18 +13,18 @@ final class TemplatesCommandTest {
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
-    private Path own;
+    private Path overrides;
 
     private Invocation golden(String name, String... args) {
         Invocation invocation = Invocation.of(args);
         GoldenTest.compare(
-                name, invocation.code(), (invocation.out() + invocation.err()).replace(own.toString(), "mine"));
+                name, invocation.code(), (invocation.out() + invocation.err()).replace(overrides.toString(), "mine"));
         return invocation;
     }
 
     private void write(String name, String source) throws IOException {
-        Files.createDirectories(own.resolve("sshd"));
-        Files.writeString(own.resolve(name), source);
+        Files.createDirectories(overrides.resolve("sshd"));
+        Files.writeString(overrides.resolve(name), source);
     }
 
     @Test
@@ -37,23 +37,24 @@ final class TemplatesCommandTest {
     void templateIsShownWithVariables() throws IOException {
         Invocation shown = golden("templates-one", "templates", "sshd/root-login.conf");
         write("sshd/root-login.conf.ftl", shown.out());
-        assertThat(Invocation.of("templates", "--templates", own.toString()).code())
+        assertThat(Invocation.of("templates", "--templates", overrides.toString())
+                        .code())
                 .isZero();
     }
 
     @Test
     void overriddenTemplateIsMarked() throws IOException {
         write("sshd/root-login.conf.ftl", "# ours\nPermitRootLogin ${rootLogin}\n");
-        golden("templates-own", "templates", "--templates", own.toString());
-        golden("templates-own-one", "templates", "sshd/root-login.conf.ftl", "--templates", own.toString());
+        golden("templates-own", "templates", "--templates", overrides.toString());
+        golden("templates-own-one", "templates", "sshd/root-login.conf.ftl", "--templates", overrides.toString());
     }
 
     @Test
     void errorsInCustomTemplatesAreReportedTogether() throws IOException {
         write("sshd/root-login.conf.ftl", "# ours\nPermitRootLogin ${rootlogin}\n<#include \"/etc/passwd\">\n");
         write("sshd/root-logn.conf.ftl", "");
-        Invocation told = golden("templates-mistakes", "templates", "--templates", own.toString());
-        assertThat(told.code()).isEqualTo(2);
+        Invocation run = golden("templates-mistakes", "templates", "--templates", overrides.toString());
+        assertThat(run.code()).isEqualTo(2);
     }
 
     @Test

@@ -46,7 +46,7 @@ public final class AccessDiff {
     }
 
     /** The type of object that differs. */
-    public enum What {
+    public enum ObjectType {
         USER,
         GROUP,
         /** A group membership. */
@@ -71,7 +71,7 @@ public final class AccessDiff {
      * @param administrative whether it grants an administrative privilege, directly or indirectly
      */
     public record Difference(
-            Kind kind, What what, String id, String expected, String actual, int line, boolean administrative) {}
+            Kind kind, ObjectType what, String id, String expected, String actual, int line, boolean administrative) {}
 
     /** An id or a state, as displayed and as raw settings. */
     private record Value(String text, String raw) {
@@ -114,28 +114,30 @@ public final class AccessDiff {
         return diff.found;
     }
 
-    private void more(What what, Value id, Value actual, int line, boolean administrative) {
+    private void addExtra(ObjectType what, Value id, Value actual, int line, boolean administrative) {
         add(Kind.MORE, what, id, Value.NONE, actual, line, administrative);
     }
 
-    private void less(What what, Value id, Value expected, boolean administrative) {
+    private void addMissing(ObjectType what, Value id, Value expected, boolean administrative) {
         add(Kind.LESS, what, id, expected, Value.NONE, 0, administrative);
     }
 
-    private void add(Kind kind, What what, Value id, Value expected, Value actual, int line, boolean administrative) {
+    private void add(
+            Kind kind, ObjectType what, Value id, Value expected, Value actual, int line, boolean administrative) {
         String identity = String.join("/", id.raw(), expected.raw(), actual.raw());
         found.put(
                 new Difference(kind, what, id.text(), expected.text(), actual.text(), line, administrative), identity);
     }
 
-    private void otherwise(What what, Value id, Value expected, Value actual, int line, boolean administrative) {
+    private void addIfChanged(
+            ObjectType what, Value id, Value expected, Value actual, int line, boolean administrative) {
         if (!expected.equals(actual)) {
             add(Kind.OTHERWISE, what, id, expected, actual, line, administrative);
         }
     }
 
     /** Indexes entries by key. As in user.cfg, the later of two entries applies. */
-    private static <K, E> Map<K, E> by(List<E> entries, Function<E, K> key) {
+    private static <K, E> Map<K, E> indexBy(List<E> entries, Function<E, K> key) {
         Map<K, E> map = new LinkedHashMap<>();
         entries.forEach(entry -> map.put(key.apply(entry), entry));
         return map;
@@ -154,64 +156,70 @@ public final class AccessDiff {
     // ------------------------------------------------------------------ users
 
     private void users() {
-        Map<String, UserEntry> wanted = by(list.users(), UserEntry::id);
+        Map<String, UserEntry> wanted = indexBy(list.users(), UserEntry::id);
         for (User user : config.users().values()) {
             UserEntry entry = wanted.get(user.id());
             Value actual = state(user.enabled(), AccessExport.lastDay(user.expires()));
             boolean administrator = isAdministrator(Principal.user(user.id()));
             if (entry != null) {
-                otherwise(
-                        What.USER,
+                addIfChanged(
+                        ObjectType.USER,
                         Value.of(user.id()),
                         state(entry.enabled(), entry.expires()),
                         actual,
                         user.line(),
                         administrator);
             } else if (!user.id().equals(UserConfig.ROOT)) {
-                more(What.USER, Value.of(user.id()), actual, user.line(), administrator);
+                addExtra(ObjectType.USER, Value.of(user.id()), actual, user.line(), administrator);
             }
         }
         wanted.values().stream()
                 .filter(entry -> config.user(entry.id()).isEmpty())
-                .forEach(
-                        entry -> less(What.USER, Value.of(entry.id()), state(entry.enabled(), entry.expires()), false));
+                .forEach(entry -> addMissing(
+                        ObjectType.USER, Value.of(entry.id()), state(entry.enabled(), entry.expires()), false));
     }
 
     private static Value state(boolean enabled, Optional<LocalDate> expires) {
-        return new Value((enabled ? "enabled, " : "disabled, ") + until(expires), raw(enabled, expires));
+        return new Value((enabled ? "enabled, " : "disabled, ") + expiry(expires), raw(enabled, expires));
     }
 
     private static String raw(boolean flag, Optional<LocalDate> expires) {
         return flag + ":" + expires.map(LocalDate::toString).orElse("0");
     }
 
-    private static String until(Optional<LocalDate> expires) {
+    private static String expiry(Optional<LocalDate> expires) {
         return expires.map(day -> "expires " + day).orElse("never expires");
     }
 
     // ------------------------------------------------------------------ groups
 
     private void groups() {
-        Map<String, GroupEntry> wanted = by(list.groups(), GroupEntry::name);
+        Map<String, GroupEntry> wanted = indexBy(list.groups(), GroupEntry::name);
         for (Group group : config.groups().values()) {
             boolean administrative = isAdministrator(Principal.group(group.name()));
             GroupEntry entry = wanted.get(group.name());
             if (entry == null) {
-                more(What.GROUP, Value.of(group.name()), members(group.members()), group.line(), administrative);
+                addExtra(
+                        ObjectType.GROUP,
+                        Value.of(group.name()),
+                        members(group.members()),
+                        group.line(),
+                        administrative);
                 continue;
             }
             Set<String> expected = new LinkedHashSet<>(entry.members());
             group.members().stream()
                     .filter(member -> !expected.contains(member))
-                    .forEach(member ->
-                            more(What.MEMBER, in(member, group.name()), MEMBERSHIP, group.line(), administrative));
+                    .forEach(member -> addExtra(
+                            ObjectType.MEMBER, in(member, group.name()), MEMBERSHIP, group.line(), administrative));
             expected.stream()
                     .filter(member -> !group.members().contains(member))
-                    .forEach(member -> less(What.MEMBER, in(member, group.name()), MEMBERSHIP, false));
+                    .forEach(member -> addMissing(ObjectType.MEMBER, in(member, group.name()), MEMBERSHIP, false));
         }
         wanted.values().stream()
                 .filter(entry -> !config.groups().containsKey(entry.name()))
-                .forEach(entry -> less(What.GROUP, Value.of(entry.name()), members(entry.members()), false));
+                .forEach(
+                        entry -> addMissing(ObjectType.GROUP, Value.of(entry.name()), members(entry.members()), false));
     }
 
     private static Value in(String member, String group) {
@@ -227,16 +235,16 @@ public final class AccessDiff {
     // ------------------------------------------------------------------ tokens
 
     private void tokens() {
-        Map<String, TokenEntry> wanted = by(list.tokens(), TokenEntry::id);
+        Map<String, TokenEntry> wanted = indexBy(list.tokens(), TokenEntry::id);
         for (Token token : config.tokens().values()) {
             TokenEntry entry = wanted.get(token.id());
             Value actual = tokenState(token.separated(), AccessExport.lastDay(token.expires()));
             boolean administrator = isAdministrator(Principal.token(token.id()));
             if (entry == null) {
-                more(What.TOKEN, Value.of(token.id()), actual, token.line(), administrator);
+                addExtra(ObjectType.TOKEN, Value.of(token.id()), actual, token.line(), administrator);
             } else {
-                otherwise(
-                        What.TOKEN,
+                addIfChanged(
+                        ObjectType.TOKEN,
                         Value.of(token.id()),
                         tokenState(entry.separated(), entry.expires()),
                         actual,
@@ -246,27 +254,27 @@ public final class AccessDiff {
         }
         wanted.values().stream()
                 .filter(entry -> config.token(entry.id()).isEmpty())
-                .forEach(entry ->
-                        less(What.TOKEN, Value.of(entry.id()), tokenState(entry.separated(), entry.expires()), false));
+                .forEach(entry -> addMissing(
+                        ObjectType.TOKEN, Value.of(entry.id()), tokenState(entry.separated(), entry.expires()), false));
     }
 
     private static Value tokenState(boolean separated, Optional<LocalDate> expires) {
         return new Value(
-                (separated ? "privilege separation, " : "no privilege separation, ") + until(expires),
+                (separated ? "privilege separation, " : "no privilege separation, ") + expiry(expires),
                 raw(separated, expires));
     }
 
     // ------------------------------------------------------------------ roles
 
     private void roles() {
-        Map<String, RoleEntry> wanted = by(list.roles(), RoleEntry::name);
+        Map<String, RoleEntry> wanted = indexBy(list.roles(), RoleEntry::name);
         for (Role role : config.roles().values()) {
             RoleEntry entry = wanted.get(role.name());
             SortedSet<String> plain = config.release().builtInRoles().get(role.name());
             SortedSet<String> expected = entry == null ? plain : new TreeSet<>(entry.privileges());
             if (expected != null) {
-                otherwise(
-                        What.ROLE,
+                addIfChanged(
+                        ObjectType.ROLE,
                         Value.of(role.name()),
                         privileges(expected),
                         privileges(role.privileges()),
@@ -275,8 +283,8 @@ public final class AccessDiff {
                                 .anyMatch(privilege -> Privileges.ADMINISTRATIVE.contains(privilege)
                                         && !expected.contains(privilege)));
             } else {
-                more(
-                        What.ROLE,
+                addExtra(
+                        ObjectType.ROLE,
                         Value.of(role.name()),
                         privileges(role.privileges()),
                         role.line(),
@@ -285,8 +293,8 @@ public final class AccessDiff {
         }
         wanted.values().stream()
                 .filter(entry -> config.role(entry.name()).isEmpty())
-                .forEach(entry ->
-                        less(What.ROLE, Value.of(entry.name()), privileges(new TreeSet<>(entry.privileges())), false));
+                .forEach(entry -> addMissing(
+                        ObjectType.ROLE, Value.of(entry.name()), privileges(new TreeSet<>(entry.privileges())), false));
     }
 
     private static Value privileges(SortedSet<String> privileges) {
@@ -303,35 +311,41 @@ public final class AccessDiff {
     }
 
     private void acl() {
-        Map<Key, AclEntry> wanted = by(list.acl(), entry -> new Key(entry.path(), entry.subject(), entry.role()));
-        Map<Key, Grant> there = by(config.grants(), grant -> new Key(grant.path(), grant.subject(), grant.role()));
-        there.forEach((key, grant) -> {
+        Map<Key, AclEntry> wanted = indexBy(list.acl(), entry -> new Key(entry.path(), entry.subject(), entry.role()));
+        Map<Key, Grant> existing =
+                indexBy(config.grants(), grant -> new Key(grant.path(), grant.subject(), grant.role()));
+        existing.forEach((key, grant) -> {
             AclEntry entry = wanted.get(key);
             if (entry == null) {
-                more(What.ACL, key.id(), below(grant.propagate()), grant.line(), isAdministrative(grant.role()));
-            } else {
-                otherwise(
-                        What.ACL,
+                addExtra(
+                        ObjectType.ACL,
                         key.id(),
-                        below(entry.propagate()),
-                        below(grant.propagate()),
+                        propagation(grant.propagate()),
+                        grant.line(),
+                        isAdministrative(grant.role()));
+            } else {
+                addIfChanged(
+                        ObjectType.ACL,
+                        key.id(),
+                        propagation(entry.propagate()),
+                        propagation(grant.propagate()),
                         grant.line(),
                         grant.propagate() && isAdministrative(grant.role()));
             }
         });
         wanted.forEach((key, entry) -> {
-            if (!there.containsKey(key)) {
-                less(What.ACL, key.id(), below(entry.propagate()), freed(key));
+            if (!existing.containsKey(key)) {
+                addMissing(ObjectType.ACL, key.id(), propagation(entry.propagate()), exposesAdministrator(key));
             }
         });
     }
 
-    private static Value below(boolean propagate) {
+    private static Value propagation(boolean propagate) {
         return new Value(propagate ? "propagated" : "not propagated", String.valueOf(propagate));
     }
 
     /** Whether removing the entry exposed an administrative privilege on its path, as removing NoAccess can. */
-    private boolean freed(Key key) {
+    private boolean exposesAdministrator(Key key) {
         return !isAdministrative(key.role())
                 && identities(key.subject()).stream()
                         .anyMatch(subject -> Privileges.areAdministrative(
@@ -340,7 +354,7 @@ public final class AccessDiff {
 
     private List<Principal> identities(Principal subject) {
         return subject.kind() == Principal.Kind.GROUP
-                ? permissions.usersBehind(subject).stream().map(Principal::user).toList()
+                ? permissions.usersOf(subject).stream().map(Principal::user).toList()
                 : List.of(subject);
     }
 }

@@ -33,7 +33,7 @@ import java.util.TreeSet;
 public final class AccessExport {
 
     /** The maximum length of single-line text in a policy. */
-    private static final int LINE = 500;
+    private static final int MAX_LINE_LENGTH = 500;
 
     private AccessExport() {}
 
@@ -65,7 +65,7 @@ public final class AccessExport {
                         .map(token -> token(token, scopes.getOrDefault(token.id(), new TreeSet<>())))
                         .toList(),
                 config.roles().values().stream()
-                        .filter(role -> isOwn(config, role))
+                        .filter(role -> isCustom(config, role))
                         .map(role -> new RoleEntry(role.name(), List.copyOf(role.privileges())))
                         .toList(),
                 config.grants().stream()
@@ -77,14 +77,14 @@ public final class AccessExport {
      * Exports the current state, and carries over what only the previous list records about the remaining tokens:
      * owner, purpose, dates, in-use flag, source networks and intended scope.
      */
-    public static AccessList of(Optional<String> cluster, UserConfig config, List<Guest> guests, AccessList former) {
+    public static AccessList of(Optional<String> cluster, UserConfig config, List<Guest> guests, AccessList previous) {
         AccessList now = of(cluster, config, guests);
         return new AccessList(
                 now.cluster(),
                 now.users(),
                 now.groups(),
                 now.tokens().stream()
-                        .map(token -> former.token(token.id())
+                        .map(token -> previous.token(token.id())
                                 .map(before -> new TokenEntry(
                                         token.id(),
                                         before.owner().or(token::owner),
@@ -129,15 +129,15 @@ public final class AccessExport {
                 note.owner().flatMap(AccessExport::line),
                 note.purpose().flatMap(AccessExport::line),
                 new ArrayList<>(scope),
-                note.created().filter(AccessExport::isDay),
-                note.rotated().filter(AccessExport::isDay),
+                note.created().filter(AccessExport::isValidDate),
+                note.rotated().filter(AccessExport::isValidDate),
                 lastDay(token.expires()),
                 token.separated(),
                 false);
     }
 
     /** Whether a role is custom, or is a built-in role that {@code user.cfg} modifies. */
-    static boolean isOwn(UserConfig config, Role role) {
+    static boolean isCustom(UserConfig config, Role role) {
         return !role.builtIn()
                 || !Objects.equals(config.release().builtInRoles().get(role.name()), role.privileges());
     }
@@ -154,15 +154,15 @@ public final class AccessExport {
         }
         LocalDate day = LocalDate.ofInstant(
                 Instant.ofEpochSecond(Math.min(expires, Instant.MAX.getEpochSecond())), ZoneOffset.UTC);
-        return Optional.of(isDay(day) ? day : LocalDate.of(9999, 12, 31));
+        return Optional.of(isValidDate(day) ? day : LocalDate.of(9999, 12, 31));
     }
 
-    private static boolean isDay(LocalDate day) {
+    private static boolean isValidDate(LocalDate day) {
         return day.getYear() > 0 && day.getYear() <= 9999;
     }
 
     private static Optional<String> line(String text) {
-        String line = Clean.line(text, LINE).strip();
+        String line = Clean.line(text, MAX_LINE_LENGTH).strip();
         return line.isEmpty() ? Optional.empty() : Optional.of(line);
     }
 }

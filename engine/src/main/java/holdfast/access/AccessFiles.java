@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  * @param factors second factors
  * @param secrets the ids of the tokens that have a secret in {@code priv/token.cfg}
  * @param passwords the ids of the {@code pve} users that have a password
- * @param strangers the ids of the {@code pam} users that have no Linux account on this node
+ * @param withoutLinuxAccount the ids of the {@code pam} users that have no Linux account on this node
  * @param guests all guests of the cluster
  * @param storages the names in {@code storage.cfg}
  * @param backupStorages the backup storages and their types
@@ -44,7 +44,7 @@ public record AccessFiles(
         Reading<SecondFactors> factors,
         Reading<SortedSet<String>> secrets,
         Reading<SortedSet<String>> passwords,
-        Reading<SortedSet<String>> strangers,
+        Reading<SortedSet<String>> withoutLinuxAccount,
         Reading<List<Guest>> guests,
         Reading<SortedSet<String>> storages,
         Reading<SortedMap<String, String>> backupStorages,
@@ -61,7 +61,7 @@ public record AccessFiles(
                 factors,
                 secrets,
                 passwords,
-                strangers,
+                withoutLinuxAccount,
                 guests,
                 storages,
                 backupStorages,
@@ -76,12 +76,12 @@ public record AccessFiles(
             "access.files",
             Perl.command(
                     ClusterFiles.COMMON + ScriptFile.beside(AccessFiles.class, "files.pl"),
-                    String.join(" ", Realm.TOLD),
+                    String.join(" ", Realm.COLLECTED_OPTIONS),
                     String.join(" ", Realm.TYPES)),
             Duration.ofSeconds(8),
             output -> output.ok()
                     ? of(Sections.parse(output.stdout()).finished())
-                    : Reading.unknown("/etc/pve: %s", output.complaint()));
+                    : Reading.unknown("/etc/pve: %s", output.errorMessage()));
 
     private static final Pattern DIGEST = Pattern.compile("([0-9a-f]{64}|absent)\\s+(\\S+)");
 
@@ -89,7 +89,7 @@ public record AccessFiles(
     public static final Map<String, String> LINES = Map.of(
             "realms",
                     "(?:%s)(?:\\s.*)?|(?:%s): \\S+"
-                            .formatted(String.join("|", Realm.TOLD), String.join("|", Realm.TYPES)),
+                            .formatted(String.join("|", Realm.COLLECTED_OPTIONS), String.join("|", Realm.TYPES)),
             "backups", "\\S+\\t\\S+",
             "digests", "(?:[0-9a-f]{64}|absent) +(?:user|domains|datacenter)\\.cfg");
 
@@ -122,12 +122,12 @@ public record AccessFiles(
                 UserConfig.parse(users, release),
                 realms,
                 sections.file("factors")
-                        .then(text -> understood(
-                                () -> SecondFactors.parse(text.orElse("")).named(spelling::readable))),
+                        .then(text -> tryParse(
+                                () -> SecondFactors.parse(text.orElse("")).withNames(spelling::readable))),
                 names(sections, "secrets", spelling::readable),
                 names(sections, "passwords", name -> spelling.readable(name + "@pve")),
                 names(sections, "strangers", name -> name + "@pam"),
-                sections.text("guests").then(text -> understood(() -> Guest.list(text))),
+                sections.text("guests").then(text -> tryParse(() -> Guest.list(text))),
                 names(sections, "storages", name -> name).then(AccessFiles::withLocal),
                 sections.file("backups").then(text -> Reading.known(types(text.orElse("local\tdir\n")))),
                 names(sections, "resources", path -> path),
@@ -146,14 +146,15 @@ public record AccessFiles(
                 .orElseThrow(() -> new IllegalArgumentException("libpve-access-control is not installed"));
     }
 
-    private static Reading<SortedSet<String>> names(Sections sections, String section, UnaryOperator<String> meant) {
+    private static Reading<SortedSet<String>> names(
+            Sections sections, String section, UnaryOperator<String> normalize) {
         return sections.file(section).then(text -> {
             SortedSet<String> names = new TreeSet<>();
             text.orElse("")
                     .lines()
                     .map(String::strip)
                     .filter(line -> !line.isEmpty())
-                    .forEach(line -> names.add(meant.apply(line)));
+                    .forEach(line -> names.add(normalize.apply(line)));
             return Reading.known(names);
         });
     }
@@ -204,7 +205,7 @@ public record AccessFiles(
         return digests;
     }
 
-    private static <T> Reading<T> understood(java.util.function.Supplier<T> parser) {
+    private static <T> Reading<T> tryParse(java.util.function.Supplier<T> parser) {
         try {
             return Reading.known(parser.get());
         } catch (IllegalArgumentException e) {

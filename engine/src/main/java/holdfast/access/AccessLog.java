@@ -1,10 +1,10 @@
 package holdfast.access;
 
+import holdfast.probe.CacheMode;
 import holdfast.probe.ExpectedLines;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
-import holdfast.probe.Recall;
 import holdfast.probe.ScriptFile;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -31,16 +31,16 @@ import java.util.stream.Stream;
  * @param logins the password logins of users who did not use the web interface that day
  * @param days the days that appear in the log
  * @param since the first day from which the log is complete
- * @param whole whether no log file has been discarded yet, so that nothing is missing before that day either
- * @param cut whether rows were dropped because of the row limit
+ * @param complete whether no log file has been discarded yet, so that nothing is missing before that day either
+ * @param truncated whether rows were dropped because of the row limit
  */
 public record AccessLog(
         List<Use> uses,
         List<Login> logins,
         SortedSet<LocalDate> days,
         Optional<LocalDate> since,
-        boolean whole,
-        boolean cut) {
+        boolean complete,
+        boolean truncated) {
 
     /**
      * One day's requests by one caller from one address.
@@ -53,7 +53,7 @@ public record AccessLog(
     public record Use(String who, String address, LocalDate day, long calls, long refused) {
 
         /** Whether the caller was authenticated. */
-        public boolean letIn() {
+        public boolean isAuthenticated() {
             return calls > refused && !who.equals("-");
         }
     }
@@ -76,19 +76,19 @@ public record AccessLog(
         }
     }
 
-    private static final int ROWS = 4000;
+    private static final int MAX_ROWS = 4000;
 
     /** The size limit for older files. Today's and yesterday's files are always read. */
-    private static final int BYTES = 64 << 20;
+    private static final int MAX_BYTES = 64 << 20;
 
     /** Takes about a second per 100 MB of log, compressed or not. After the first count, only new lines are read. */
     private static final Probe<AccessLog> COUNT = Probe.recalling(
             Probe.any(
                     "access.log",
-                    Perl.command(ScriptFile.beside(AccessLog.class, "log.pl"), "" + ROWS, "" + BYTES),
+                    Perl.command(ScriptFile.beside(AccessLog.class, "log.pl"), "" + MAX_ROWS, "" + MAX_BYTES),
                     Duration.ofSeconds(20),
-                    output -> output.ok() ? parse(output.stdout()) : Reading.unknown("%s", output.complaint())),
-            new Recall.Continued(LogCount::end, LogCount::together));
+                    output -> output.ok() ? parse(output.stdout()) : Reading.unknown("%s", output.errorMessage())),
+            new CacheMode.Continued(LogCount::end, LogCount::merge));
 
     public static final Probe<AccessLog> PROBE = ExpectedLines.of(
             COUNT, "access.log", "(?:at|continued|day|use|login|browser)\t.*|whole|partly|cut|bad|end");
@@ -104,9 +104,9 @@ public record AccessLog(
         List<Login> logins = new ArrayList<>();
         Set<List<String>> browsers = new HashSet<>();
         NavigableSet<LocalDate> days = new TreeSet<>();
-        boolean whole = false;
+        boolean complete = false;
         boolean partly = false;
-        boolean cut = false;
+        boolean truncated = false;
         boolean ended = false;
         for (String line : text.split("\n", -1)) {
             String[] field = line.split("\t", -1);
@@ -135,9 +135,9 @@ public record AccessLog(
                     browsers.add(List.of(Spelling.likely(field[1]), field[2]));
                     browsers.add(List.of(Spelling.likely(field[1]), field[2], field[3]));
                 }
-                case "whole" -> whole = true;
+                case "whole" -> complete = true;
                 case "partly" -> partly = true;
-                case "cut" -> cut = true;
+                case "cut" -> truncated = true;
                 case "bad" -> {
                     return Reading.unknown("part of /var/log/pveproxy/access.log could not be read");
                 }
@@ -157,13 +157,13 @@ public record AccessLog(
                                 .toList(),
                         days,
                         since(partly && !days.isEmpty() ? days.tailSet(days.first(), false) : days),
-                        whole,
-                        cut))
+                        complete,
+                        truncated))
                 : Reading.unknown("the summary of /var/log/pveproxy/access.log is incomplete");
     }
 
     /** A gap of this many days more likely means that the clock was wrong. */
-    private static final int QUIET = 30;
+    private static final int MAX_GAP_DAYS = 30;
 
     /** The first day of the longest series of days. A node whose clock was temporarily wrong has other series too. */
     private static Optional<LocalDate> since(SortedSet<LocalDate> days) {
@@ -173,7 +173,7 @@ public record AccessLog(
         int longest = 0;
         int length = 0;
         for (LocalDate day : days) {
-            if (day.isAfter(last.plusDays(QUIET))) {
+            if (day.isAfter(last.plusDays(MAX_GAP_DAYS))) {
                 first = day;
                 length = 0;
             }
@@ -202,33 +202,33 @@ public record AccessLog(
     }
 
     /** Merges the logs of several members. */
-    public static AccessLog together(List<AccessLog> logs) {
+    public static AccessLog merge(List<AccessLog> logs) {
         List<Use> uses = new ArrayList<>();
         List<Login> logins = new ArrayList<>();
         NavigableSet<LocalDate> days = new TreeSet<>();
-        boolean cut = false;
+        boolean truncated = false;
         for (AccessLog log : logs) {
             uses.addAll(log.uses());
             logins.addAll(log.logins());
             days.addAll(log.days());
-            cut |= log.cut();
+            truncated |= log.truncated();
         }
         // Clients may use any member, so the shortest log limits the covered period, unless it is short only because
         // the node is new.
-        List<AccessLog> limiting = logs.stream().filter(log -> !log.whole()).toList();
+        List<AccessLog> limiting = logs.stream().filter(log -> !log.complete()).toList();
         Optional<LocalDate> since = limiting.isEmpty()
                 ? logs.stream().flatMap(log -> log.since().stream()).min(LocalDate::compareTo)
                 : limiting.stream().allMatch(log -> log.since().isPresent())
                         ? limiting.stream().flatMap(log -> log.since().stream()).max(LocalDate::compareTo)
                         : Optional.empty();
-        return new AccessLog(uses, logins, days, since, limiting.isEmpty(), cut);
+        return new AccessLog(uses, logins, days, since, limiting.isEmpty(), truncated);
     }
 
     /** The last day with an authenticated request, for each user and token. */
     public Map<String, LocalDate> lastUse() {
         Map<String, LocalDate> last = new TreeMap<>();
         for (Use use : uses) {
-            if (use.letIn()) {
+            if (use.isAuthenticated()) {
                 last.merge(use.who(), use.day(), (one, other) -> one.isAfter(other) ? one : other);
             }
         }

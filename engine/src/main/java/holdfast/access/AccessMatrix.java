@@ -1,7 +1,7 @@
 package holdfast.access;
 
-import holdfast.access.Permissions.Effective;
-import holdfast.access.Permissions.Held;
+import holdfast.access.Permissions.EffectivePermissions;
+import holdfast.access.Permissions.HeldRole;
 import holdfast.access.UserConfig.Grant;
 import holdfast.access.UserConfig.Role;
 import holdfast.access.UserConfig.Token;
@@ -26,21 +26,21 @@ import java.util.function.Predicate;
  * Groups appear through their members.
  *
  * @param rows ordered by user (followed by the user's tokens), path and role
- * @param cut whether rows were dropped because of a limit
+ * @param truncated whether rows were dropped because of a limit
  */
-public record AccessMatrix(List<Row> rows, boolean cut) {
+public record AccessMatrix(List<Row> rows, boolean truncated) {
 
     /** The row limit. More would be unreadable; a query can narrow them. */
     public static final int ROWS = 50_000;
 
     /** Names have no length limit, so a group name of 100,000 characters could appear in every row. */
-    private static final long LETTERS = 20_000_000;
+    private static final long MAX_CHARACTERS = 20_000_000;
 
     /** Each lookup takes up to ten microseconds. This bounds the time that a malicious user.cfg can cost. */
-    private static final int LOOKUPS = 500_000;
+    private static final int MAX_LOOKUPS = 500_000;
 
     /** The corresponding limit for cached lookups. */
-    private static final int ROUNDS = 50_000_000;
+    private static final int MAX_CACHED_LOOKUPS = 50_000_000;
 
     /** Whether a subject's permissions are currently effective. */
     public enum State {
@@ -94,21 +94,21 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
         }
 
         /** Describes the origin, such as {@code user.cfg line 14 on / via @admins}. */
-        public String how() {
-            StringBuilder words = new StringBuilder();
+        public String origin() {
+            StringBuilder text = new StringBuilder();
             if (lines.isEmpty()) {
-                words.append("implicit for root@pam");
+                text.append("implicit for root@pam");
             } else {
-                words.append(Plural.of(lines.size(), "user.cfg line ", "user.cfg lines "));
-                words.append(String.join(
+                text.append(Plural.of(lines.size(), "user.cfg line ", "user.cfg lines "));
+                text.append(String.join(
                         ", ", lines.stream().limit(5).map(String::valueOf).toList()));
-                words.append(lines.size() > 5 ? ", …" : "");
-                words.append(from.equals(path) ? "" : " on " + from);
-                words.append(groups.isEmpty() ? "" : " via @" + String.join(", @", groups));
-                pool.ifPresent(name -> words.append(", via pool ").append(name));
-                words.append(propagate || pool.isPresent() ? "" : ", not propagated");
+                text.append(lines.size() > 5 ? ", …" : "");
+                text.append(from.equals(path) ? "" : " on " + from);
+                text.append(groups.isEmpty() ? "" : " via @" + String.join(", @", groups));
+                pool.ifPresent(name -> text.append(", via pool ").append(name));
+                text.append(propagate || pool.isPresent() ? "" : ", not propagated");
             }
-            return words.append(limit.isEmpty() ? "" : "; " + limit).toString();
+            return text.append(limit.isEmpty() ? "" : "; " + limit).toString();
         }
 
         /** Whether it grants a privilege that leads to all others. */
@@ -168,11 +168,11 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
         private final Map<String, List<String>> groupsOf = new HashMap<>();
         private final List<Row> rows = new ArrayList<>();
         private final Set<String> special = new HashSet<>();
-        private final Map<String, String> places = new HashMap<>();
+        private final Map<String, String> cacheKeys = new HashMap<>();
         private int lookups;
-        private long letters;
+        private long characters;
         private int rounds;
-        private boolean cut;
+        private boolean truncated;
 
         Rows(UserConfig config, Query query, long now) {
             this.config = config;
@@ -207,9 +207,9 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
                     .values()
                     .forEach(token -> tokens.computeIfAbsent(token.user(), user -> new ArrayList<>())
                             .add(token));
-            tokens.forEach((user, its) -> {
+            tokens.forEach((user, userTokens) -> {
                 subject(Principal.user(user), user(user), "");
-                its.forEach(token -> subject(
+                userTokens.forEach(token -> subject(
                         Principal.token(token.id()),
                         token(token),
                         token.separated()
@@ -218,7 +218,7 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
                                         : "limited to the permissions of %s".formatted(user)
                                 : "inherited from %s".formatted(user)));
             });
-            return new AccessMatrix(rows, cut);
+            return new AccessMatrix(rows, truncated);
         }
 
         private State user(String id) {
@@ -237,34 +237,34 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
         }
 
         private void subject(Principal subject, State state, String limit) {
-            if (cut || !query.subjects().test(subject)) {
+            if (truncated || !query.subjects().test(subject)) {
                 return;
             }
-            Map<String, Effective> known = new HashMap<>();
-            for (String path : query.paths().isEmpty() ? own(subject) : query.paths()) {
-                String place = place(path);
-                Effective effective = known.get(place);
+            Map<String, EffectivePermissions> known = new HashMap<>();
+            for (String path : query.paths().isEmpty() ? entryPaths(subject) : query.paths()) {
+                String cacheKey = cacheKey(path);
+                EffectivePermissions effective = known.get(cacheKey);
                 if (effective == null) {
                     lookups++;
                     effective = permissions.at(subject, path);
-                    known.put(place, effective);
+                    known.put(cacheKey, effective);
                 }
-                if (lookups > LOOKUPS || ++rounds > ROUNDS) {
-                    cut = true;
+                if (lookups > MAX_LOOKUPS || ++rounds > MAX_CACHED_LOOKUPS) {
+                    truncated = true;
                     return;
                 }
-                for (Held held : effective.roles().values()) {
+                for (HeldRole held : effective.roles().values()) {
                     row(subject, state, limit, path, effective, held);
                 }
-                if (cut) {
+                if (truncated) {
                     return;
                 }
             }
         }
 
         /** A cache key shared by paths with the same effective entries: siblings that no entry or pool refers to. */
-        private String place(String path) {
-            return places.computeIfAbsent(
+        private String cacheKey(String path) {
+            return cacheKeys.computeIfAbsent(
                     path,
                     key -> key.equals("/") || special.contains(key)
                             ? key
@@ -272,7 +272,7 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
         }
 
         /** The paths that have an entry that applies to the subject. */
-        private SortedSet<String> own(Principal subject) {
+        private SortedSet<String> entryPaths(Principal subject) {
             Principal identity = subject.kind() == Principal.Kind.TOKEN
                             && config.token(subject.id())
                                     .filter(token -> !token.separated())
@@ -282,35 +282,41 @@ public record AccessMatrix(List<Row> rows, boolean cut) {
             if (identity.equals(Principal.user(UserConfig.ROOT))) {
                 return new TreeSet<>(List.of("/"));
             }
-            SortedSet<String> own = new TreeSet<>(paths.getOrDefault(identity, Collections.emptySortedSet()));
+            SortedSet<String> entryPaths = new TreeSet<>(paths.getOrDefault(identity, Collections.emptySortedSet()));
             if (identity.kind() == Principal.Kind.USER) {
                 groupsOf.getOrDefault(identity.id(), List.of())
-                        .forEach(group ->
-                                own.addAll(paths.getOrDefault(Principal.group(group), Collections.emptySortedSet())));
+                        .forEach(group -> entryPaths.addAll(
+                                paths.getOrDefault(Principal.group(group), Collections.emptySortedSet())));
             }
-            return own;
+            return entryPaths;
         }
 
-        private void row(Principal subject, State state, String limit, String path, Effective effective, Held held) {
-            SortedSet<String> whole =
+        private void row(
+                Principal subject,
+                State state,
+                String limit,
+                String path,
+                EffectivePermissions effective,
+                HeldRole held) {
+            SortedSet<String> all =
                     config.role(held.role()).map(Role::privileges).orElseGet(TreeSet::new);
-            SortedSet<String> here = whole;
+            SortedSet<String> here = all;
             String reason = limit;
-            if (!effective.privileges().keySet().containsAll(whole)) {
-                here = new TreeSet<>(whole);
+            if (!effective.privileges().keySet().containsAll(all)) {
+                here = new TreeSet<>(all);
                 here.retainAll(effective.privileges().keySet());
-                reason = "%s: %d of %d privileges".formatted(limit, here.size(), whole.size());
+                reason = "%s: %d of %d privileges".formatted(limit, here.size(), all.size());
             }
             if (query.privilege().isPresent()
                     && !here.contains(query.privilege().get())) {
                 return;
             }
-            letters += path.length() + held.role().length();
+            characters += path.length() + held.role().length();
             for (Grant grant : held.grants()) {
-                letters += grant.path().length() + grant.subject().id().length();
+                characters += grant.path().length() + grant.subject().id().length();
             }
-            if (rows.size() >= ROWS || letters > LETTERS) {
-                cut = true;
+            if (rows.size() >= ROWS || characters > MAX_CHARACTERS) {
+                truncated = true;
                 return;
             }
             rows.add(new Row(

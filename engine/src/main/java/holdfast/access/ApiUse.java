@@ -1,7 +1,7 @@
 package holdfast.access;
 
-import holdfast.memory.Memory;
-import holdfast.memory.Memory.Days;
+import holdfast.memory.ApiUsageHistory;
+import holdfast.memory.ApiUsageHistory.DateRange;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,16 +22,17 @@ import java.util.TreeMap;
  * @param accounts the cluster's users and tokens
  * @param day the day of the scan
  */
-public record ApiUse(Map<Caller, Days> used, LocalDate since, boolean complete, Set<String> accounts, LocalDate day) {
+public record ApiUse(
+        Map<Caller, DateRange> used, LocalDate since, boolean complete, Set<String> accounts, LocalDate day) {
 
     /** A user or token at one address. */
     public record Caller(String who, String address) {}
 
     /** An account that no scan has found for this many days is dropped. */
-    private static final int KEPT = 400;
+    private static final int RETENTION_DAYS = 400;
 
     /** The maximum number of addresses stored per account. */
-    private static final int ADDRESSES = 32;
+    private static final int MAX_ADDRESSES = 32;
 
     public ApiUse {
         accounts = Set.copyOf(accounts);
@@ -48,48 +49,48 @@ public record ApiUse(Map<Caller, Days> used, LocalDate since, boolean complete, 
         this(used(log, day), log.since().orElse(day), complete, accounts, day);
     }
 
-    private static Map<Caller, Days> used(AccessLog log, LocalDate day) {
-        Map<Caller, Days> used = new HashMap<>();
+    private static Map<Caller, DateRange> used(AccessLog log, LocalDate day) {
+        Map<Caller, DateRange> used = new HashMap<>();
         for (AccessLog.Use use : log.uses()) {
             // Ignore future dates: a wrong clock must not mark an account as used permanently.
-            if (use.letIn() && !use.day().isAfter(day.plusDays(1))) {
-                used.merge(new Caller(use.who(), use.address()), new Days(use.day(), use.day()), Days::and);
+            if (use.isAuthenticated() && !use.day().isAfter(day.plusDays(1))) {
+                used.merge(new Caller(use.who(), use.address()), new DateRange(use.day(), use.day()), DateRange::union);
             }
         }
         return used;
     }
 
     /** Merges this scan into the stored history. */
-    public Memory after(Memory before) {
-        SortedMap<String, Days> found = new TreeMap<>(before.found());
+    public ApiUsageHistory after(ApiUsageHistory before) {
+        SortedMap<String, DateRange> found = new TreeMap<>(before.found());
         // An account that the previous scan did not find was deleted and recreated, so it counts as new.
         Optional<LocalDate> lastScan =
-                before.found().values().stream().map(Days::last).max(Comparator.naturalOrder());
+                before.found().values().stream().map(DateRange::last).max(Comparator.naturalOrder());
         accounts.forEach(name -> found.merge(
                 name,
-                new Days(day, day),
-                (former, now) -> lastScan.filter(former.last()::isBefore).isPresent() ? now : former.and(now)));
-        found.values().removeIf(this::isOver);
-        SortedMap<String, SortedMap<String, Days>> used = new TreeMap<>();
+                new DateRange(day, day),
+                (previous, now) -> lastScan.filter(previous.last()::isBefore).isPresent() ? now : previous.union(now)));
+        found.values().removeIf(this::isOutdated);
+        SortedMap<String, SortedMap<String, DateRange>> used = new TreeMap<>();
         before.used().forEach((name, addresses) -> used.put(name, new TreeMap<>(addresses)));
-        this.used.forEach((caller, days) ->
-                used.computeIfAbsent(caller.who(), name -> new TreeMap<>()).merge(caller.address(), days, Days::and));
+        this.used.forEach((caller, days) -> used.computeIfAbsent(caller.who(), name -> new TreeMap<>())
+                .merge(caller.address(), days, DateRange::union));
         used.entrySet()
                 .removeIf(one -> !found.containsKey(one.getKey())
-                        && one.getValue().values().stream().allMatch(this::isOver));
+                        && one.getValue().values().stream().allMatch(this::isOutdated));
         used.replaceAll((name, addresses) -> bounded(addresses));
-        return new Memory(complete ? Optional.of(told(before)) : before.told(), found, used);
+        return new ApiUsageHistory(complete ? Optional.of(coveredDays(before)) : before.coverage(), found, used);
     }
 
-    private boolean isOver(Days days) {
-        return days.last().isBefore(day.minusDays(KEPT));
+    private boolean isOutdated(DateRange days) {
+        return days.last().isBefore(day.minusDays(RETENTION_DAYS));
     }
 
-    private Days told(Memory before) {
-        Days now = new Days(since, day);
-        return before.told()
-                .filter(former -> !now.first().isAfter(former.last()))
-                .map(now::and)
+    private DateRange coveredDays(ApiUsageHistory before) {
+        DateRange now = new DateRange(since, day);
+        return before.coverage()
+                .filter(previous -> !now.first().isAfter(previous.last()))
+                .map(now::union)
                 .orElse(now);
     }
 
@@ -97,17 +98,17 @@ public record ApiUse(Map<Caller, Days> used, LocalDate since, boolean complete, 
      * Retains the most recently used addresses, and the earliest one, which shows since when the account has been in
      * use.
      */
-    private static SortedMap<String, Days> bounded(SortedMap<String, Days> addresses) {
-        if (addresses.size() <= ADDRESSES) {
+    private static SortedMap<String, DateRange> bounded(SortedMap<String, DateRange> addresses) {
+        if (addresses.size() <= MAX_ADDRESSES) {
             return addresses;
         }
-        List<Map.Entry<String, Days>> byLast = new ArrayList<>(addresses.entrySet());
+        List<Map.Entry<String, DateRange>> byLast = new ArrayList<>(addresses.entrySet());
         byLast.sort(Comparator.comparing(one -> one.getValue().last(), Comparator.reverseOrder()));
-        SortedMap<String, Days> kept = new TreeMap<>();
-        byLast.stream().limit(ADDRESSES - 1).forEach(one -> kept.put(one.getKey(), one.getValue()));
+        SortedMap<String, DateRange> retained = new TreeMap<>();
+        byLast.stream().limit(MAX_ADDRESSES - 1).forEach(one -> retained.put(one.getKey(), one.getValue()));
         byLast.stream()
                 .min(Comparator.comparing(one -> one.getValue().first()))
-                .ifPresent(one -> kept.put(one.getKey(), one.getValue()));
-        return kept;
+                .ifPresent(one -> retained.put(one.getKey(), one.getValue()));
+        return retained;
     }
 }

@@ -17,14 +17,14 @@ import java.util.stream.Collectors;
  * @param files the majority's files; in a tie, those of the first member
  * @param consistentMembers the members that have these files, in inventory order
  * @param others the other members, each with the files that differ
- * @param silent the members that could not be read, with the reason
+ * @param unreadable the members that could not be read, with the reason
  * @param names the cluster's identifiers: its name and CA fingerprint, or a standalone node's name
  */
 public record ClusterAccess(
         AccessFiles files,
         List<String> consistentMembers,
         Map<String, List<String>> others,
-        Map<String, String> silent,
+        Map<String, String> unreadable,
         List<String> names) {
 
     /**
@@ -48,7 +48,7 @@ public record ClusterAccess(
     public ClusterAccess {
         consistentMembers = List.copyOf(consistentMembers);
         others = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(others));
-        silent = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(silent));
+        unreadable = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(unreadable));
         names = List.copyOf(names);
     }
 
@@ -67,42 +67,43 @@ public record ClusterAccess(
      * @param members the data by inventory name, in inventory order
      */
     public static Reading<ClusterAccess> of(Map<String, Reading<OfMember>> members) {
-        Map<Map<String, String>, List<String>> sayings = new LinkedHashMap<>();
+        Map<Map<String, String>, List<String>> byDigests = new LinkedHashMap<>();
         Map<String, OfMember> known = new LinkedHashMap<>();
-        Map<String, String> silent = new LinkedHashMap<>();
+        Map<String, String> unreadable = new LinkedHashMap<>();
         members.forEach((node, reading) -> {
             switch (reading) {
                 case Reading.Known<OfMember>(var part) -> {
                     known.put(node, part);
-                    sayings.computeIfAbsent(part.files().digests(), digests -> new ArrayList<>())
+                    byDigests
+                            .computeIfAbsent(part.files().digests(), digests -> new ArrayList<>())
                             .add(node);
                 }
-                case Reading.Unknown<OfMember>(var why) -> silent.put(node, why);
+                case Reading.Unknown<OfMember>(var why) -> unreadable.put(node, why);
             }
         });
-        List<String> most = List.of();
-        for (List<String> nodes : sayings.values()) {
-            if (nodes.size() > most.size()) {
-                most = nodes;
+        List<String> majority = List.of();
+        for (List<String> nodes : byDigests.values()) {
+            if (nodes.size() > majority.size()) {
+                majority = nodes;
             }
         }
-        if (most.isEmpty()) {
+        if (majority.isEmpty()) {
             return Reading.unknown(
                     "the access files could not be read on any member: %s",
-                    silent.entrySet().stream()
+                    unreadable.entrySet().stream()
                             .map(entry -> entry.getKey() + ": " + entry.getValue())
                             .collect(Collectors.joining("; ")));
         }
-        OfMember reference = java.util.Objects.requireNonNull(known.get(most.get(0)));
+        OfMember reference = java.util.Objects.requireNonNull(known.get(majority.get(0)));
         Map<String, List<String>> others = new LinkedHashMap<>();
         for (Map.Entry<String, OfMember> member : known.entrySet()) {
-            if (!most.contains(member.getKey())) {
+            if (!majority.contains(member.getKey())) {
                 others.put(
                         member.getKey(),
                         different(reference.files(), member.getValue().files()));
             }
         }
-        return Reading.known(new ClusterAccess(reference.files(), most, others, silent, reference.names()));
+        return Reading.known(new ClusterAccess(reference.files(), majority, others, unreadable, reference.names()));
     }
 
     private static List<String> different(AccessFiles one, AccessFiles other) {

@@ -17,40 +17,40 @@ import java.util.stream.Stream;
  *
  * @param failures ordered by descending frequency
  * @param breaches passwords that were accepted after many failures
- * @param unstopped sources that made 100 attempts in an hour without being blocked
+ * @param unblocked sources that made 100 attempts in an hour without being blocked
  * @param since the start of the period that was read
- * @param left the number of omitted rows, each with fewer failures
+ * @param omitted the number of omitted rows, each with fewer failures
  */
 public record FailedLogins(
-        List<Failure> failures, List<Breach> breaches, List<Guesser> unstopped, Instant since, int left) {
+        List<Failure> failures, List<Breach> breaches, List<Guesser> unblocked, Instant since, int omitted) {
 
     /** The placeholder for a missing address or an unknown user. */
-    public static final String NOBODY = "-";
+    public static final String UNKNOWN = "-";
 
     /** The reserved address in the test lines that the fail2ban fix logs; they are not counted. */
     public static final String TEST_ADDRESS = "240.0.0.1";
 
     /** The login method. */
-    public enum Door {
+    public enum LoginMethod {
         SSH("SSH"),
         API("web interface and API"),
         /** An API token. The journal has neither its name nor the address. */
         TOKEN("API token");
 
-        public final String words;
+        public final String label;
 
-        Door(String words) {
-            this.words = words;
+        LoginMethod(String label) {
+            this.label = label;
         }
     }
 
     /**
      * The failures for one user from one address.
      *
-     * @param user an existing user, or {@link #NOBODY}
-     * @param address the source address, or {@link #NOBODY}
+     * @param user an existing user, or {@link #UNKNOWN}
+     * @param address the source address, or {@link #UNKNOWN}
      */
-    public record Failure(Door door, String user, String address, long count, Instant first, Instant last) {}
+    public record Failure(LoginMethod method, String user, String address, long count, Instant first, Instant last) {}
 
     /**
      * A successful login after many failures.
@@ -65,14 +65,14 @@ public record FailedLogins(
      *
      * @param since the time of the first failure in the latest series of 100
      */
-    public record Guesser(Door door, String address, Instant since) {}
+    public record Guesser(LoginMethod method, String address, Instant since) {}
 
     private static final String SCRIPT = ScriptFile.beside(FailedLogins.class, "failed-logins.pl");
 
     public FailedLogins {
         failures = List.copyOf(failures);
         breaches = List.copyOf(breaches);
-        unstopped = List.copyOf(unstopped);
+        unblocked = List.copyOf(unblocked);
     }
 
     /**
@@ -93,7 +93,7 @@ public record FailedLogins(
         return new FailedLogins(
                 rows(sections, "failed")
                         .map(row -> new Failure(
-                                door(row[0]),
+                                method(row[0]),
                                 row[1],
                                 row[2],
                                 Long.parseLong(row[3]),
@@ -105,14 +105,14 @@ public record FailedLogins(
                                 row[0], row[1], Instant.ofEpochSecond(Long.parseLong(row[2])), Long.parseLong(row[3])))
                         .toList(),
                 rows(sections, "unstopped")
-                        .map(row -> new Guesser(door(row[0]), row[1], Instant.ofEpochSecond(Long.parseLong(row[2]))))
+                        .map(row -> new Guesser(method(row[0]), row[1], Instant.ofEpochSecond(Long.parseLong(row[2]))))
                         .toList(),
                 Instant.ofEpochSecond(Long.parseLong(text(sections, "since"))),
                 Integer.parseInt(text(sections, "left")));
     }
 
-    private static Door door(String word) {
-        return Door.valueOf(word.toUpperCase(Locale.ROOT));
+    private static LoginMethod method(String word) {
+        return LoginMethod.valueOf(word.toUpperCase(Locale.ROOT));
     }
 
     private static Stream<String[]> rows(Sections sections, String name) {

@@ -19,7 +19,7 @@ final class LogCount {
     private static final Pattern END =
             Pattern.compile("\\d{1,20} \\d{1,18} \\d{1,12}(?: [0-9a-fA-F:.]{2,45}=\\d{1,4}){0,20}");
 
-    private static final int MINUTES = 100;
+    private static final int MAX_MINUTES = 100;
 
     private LogCount() {}
 
@@ -37,7 +37,7 @@ final class LogCount {
     }
 
     /** Merges an earlier count with a new one. */
-    static String together(String before, String now) {
+    static String merge(String before, String now) {
         Optional<String> first = now.lines()
                 .filter(row -> row.startsWith("continued\t"))
                 .map(row -> row.substring(10))
@@ -113,7 +113,7 @@ final class LogCount {
             if (kind.equals("login") && i == 1) {
                 SortedSet<String> minutes = new TreeSet<>(List.of(one.get(i).split(",")));
                 minutes.addAll(List.of(other.get(i).split(",")));
-                sum.add(String.join(",", minutes.stream().limit(MINUTES).toList()));
+                sum.add(String.join(",", minutes.stream().limit(MAX_MINUTES).toList()));
             } else {
                 sum.add(Long.toString(Long.parseLong(one.get(i)) + Long.parseLong(other.get(i))));
             }

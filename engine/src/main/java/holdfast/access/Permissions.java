@@ -71,8 +71,8 @@ public final class Permissions {
      * @param grants the entries that grant it; empty for the implicit role of {@code root@pam}
      * @param pool the pool that it is inherited from
      */
-    public record Held(String role, boolean propagate, List<Grant> grants, Optional<String> pool) {
-        public Held {
+    public record HeldRole(String role, boolean propagate, List<Grant> grants, Optional<String> pool) {
+        public HeldRole {
             grants = List.copyOf(grants);
         }
 
@@ -99,8 +99,8 @@ public final class Permissions {
      * @param roles the roles that apply, by name; for a token with privilege separation, its own
      * @param privileges the privileges, and whether each propagates
      */
-    public record Effective(SortedMap<String, Held> roles, SortedMap<String, Boolean> privileges) {
-        public Effective {
+    public record EffectivePermissions(SortedMap<String, HeldRole> roles, SortedMap<String, Boolean> privileges) {
+        public EffectivePermissions {
             roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
             privileges = Collections.unmodifiableSortedMap(new TreeMap<>(privileges));
         }
@@ -122,20 +122,20 @@ public final class Permissions {
      * @param subject a user or token; for a group, what membership in it alone grants
      * @param path a normalized path, such as {@code /vms/100}
      */
-    public Effective at(Principal subject, String path) {
+    public EffectivePermissions at(Principal subject, String path) {
         if (subject.kind() == Principal.Kind.TOKEN) {
             Token token = config.tokens().get(subject.id());
             if (token == null) {
-                return new Effective(new TreeMap<>(), new TreeMap<>());
+                return new EffectivePermissions(new TreeMap<>(), new TreeMap<>());
             }
-            Effective owner = at(Principal.user(token.user()), path);
+            EffectivePermissions owner = at(Principal.user(token.user()), path);
             if (!token.separated()) {
                 return owner;
             }
-            Effective own = computed(subject, path);
-            return token.user().equals(UserConfig.ROOT) ? own : both(own, owner);
+            EffectivePermissions own = computed(subject, path);
+            return token.user().equals(UserConfig.ROOT) ? own : intersection(own, owner);
         }
-        return subject.equals(Principal.user(UserConfig.ROOT)) ? everything() : computed(subject, path);
+        return subject.equals(Principal.user(UserConfig.ROOT)) ? allPrivileges() : computed(subject, path);
     }
 
     /** Whether a subject's permissions on {@code /} let it obtain all privileges. */
@@ -143,38 +143,38 @@ public final class Permissions {
         return at(subject, "/").isAdministrative();
     }
 
-    private Effective everything() {
-        SortedMap<String, Held> roles = new TreeMap<>();
-        roles.put(Privileges.ADMINISTRATOR, new Held(Privileges.ADMINISTRATOR, true, List.of(), Optional.empty()));
+    private EffectivePermissions allPrivileges() {
+        SortedMap<String, HeldRole> roles = new TreeMap<>();
+        roles.put(Privileges.ADMINISTRATOR, new HeldRole(Privileges.ADMINISTRATOR, true, List.of(), Optional.empty()));
         return effective(roles);
     }
 
-    private static Effective both(Effective token, Effective user) {
+    private static EffectivePermissions intersection(EffectivePermissions token, EffectivePermissions user) {
         SortedMap<String, Boolean> privileges = new TreeMap<>();
-        token.privileges().forEach((privilege, below) -> {
+        token.privileges().forEach((privilege, propagate) -> {
             Boolean users = user.privileges().get(privilege);
             if (users != null) {
-                privileges.put(privilege, below && users);
+                privileges.put(privilege, propagate && users);
             }
         });
-        return new Effective(token.roles(), privileges);
+        return new EffectivePermissions(token.roles(), privileges);
     }
 
-    private Effective computed(Principal subject, String path) {
-        SortedMap<String, Held> roles = walk(subject, path);
+    private EffectivePermissions computed(Principal subject, String path) {
+        SortedMap<String, HeldRole> roles = walk(subject, path);
         // NoAccess on the guest overrides its pool, and NoAccess on the pool overrides the guest.
         if (!roles.containsKey(Privileges.NO_ACCESS)) {
-            SortedMap<String, Held> pooled = new TreeMap<>();
+            SortedMap<String, HeldRole> pooled = new TreeMap<>();
             for (Pool pool : poolsOf.getOrDefault(path, List.of())) {
                 walk(subject, pool.path())
                         .forEach((role, held) -> pooled.putIfAbsent(
-                                role, new Held(role, false, held.grants(), Optional.of(pool.name()))));
+                                role, new HeldRole(role, false, held.grants(), Optional.of(pool.name()))));
             }
-            Held denied = pooled.get(Privileges.NO_ACCESS);
+            HeldRole denied = pooled.get(Privileges.NO_ACCESS);
             if (denied != null) {
                 roles = new TreeMap<>(Map.of(Privileges.NO_ACCESS, denied));
             } else {
-                for (Map.Entry<String, Held> entry : pooled.entrySet()) {
+                for (Map.Entry<String, HeldRole> entry : pooled.entrySet()) {
                     roles.putIfAbsent(entry.getKey(), entry.getValue());
                 }
             }
@@ -182,7 +182,7 @@ public final class Permissions {
         return effective(roles);
     }
 
-    private Effective effective(SortedMap<String, Held> roles) {
+    private EffectivePermissions effective(SortedMap<String, HeldRole> roles) {
         SortedMap<String, Boolean> privileges = new TreeMap<>();
         roles.values().forEach(held -> {
             Role role = config.roles().get(held.role());
@@ -191,44 +191,44 @@ public final class Permissions {
                         .forEach(privilege -> privileges.merge(privilege, held.propagate(), Boolean::logicalOr));
             }
         });
-        return new Effective(roles, privileges);
+        return new EffectivePermissions(roles, privileges);
     }
 
     /** The roles from the path's own entries or inherited from above, without pools. */
-    private SortedMap<String, Held> walk(Principal subject, String path) {
-        SortedMap<String, Held> roles = new TreeMap<>();
+    private SortedMap<String, HeldRole> walk(Principal subject, String path) {
+        SortedMap<String, HeldRole> roles = new TreeMap<>();
         for (String level : levels(path)) {
             Map<Principal, List<Grant>> entries = byPath.get(level);
             if (entries != null) {
-                SortedMap<String, Held> found = entries(subject, entries, level.equals(path));
+                SortedMap<String, HeldRole> found = entries(subject, entries, level.equals(path));
                 if (!found.isEmpty()) {
                     roles = found;
                 }
             }
         }
-        Held denied = roles.get(Privileges.NO_ACCESS);
+        HeldRole denied = roles.get(Privileges.NO_ACCESS);
         return denied == null ? roles : new TreeMap<>(Map.of(Privileges.NO_ACCESS, denied));
     }
 
-    private SortedMap<String, Held> entries(Principal subject, Map<Principal, List<Grant>> entries, boolean last) {
-        SortedMap<String, Held> own = counting(entries.getOrDefault(subject, List.of()), last);
+    private SortedMap<String, HeldRole> entries(Principal subject, Map<Principal, List<Grant>> entries, boolean last) {
+        SortedMap<String, HeldRole> own = applicableRoles(entries.getOrDefault(subject, List.of()), last);
         if (!own.isEmpty() || subject.kind() != Principal.Kind.USER) {
             return own;
         }
         List<Grant> ofGroups = groupsOf.getOrDefault(subject.id(), List.of()).stream()
                 .flatMap(group -> entries.getOrDefault(group, List.of()).stream())
                 .toList();
-        return counting(ofGroups, last);
+        return applicableRoles(ofGroups, last);
     }
 
-    private static SortedMap<String, Held> counting(List<Grant> grants, boolean last) {
-        SortedMap<String, Held> roles = new TreeMap<>();
+    private static SortedMap<String, HeldRole> applicableRoles(List<Grant> grants, boolean last) {
+        SortedMap<String, HeldRole> roles = new TreeMap<>();
         for (Grant grant : grants) {
             if (last || grant.propagate()) {
                 roles.merge(
                         grant.role(),
-                        new Held(grant.role(), grant.propagate(), List.of(grant), Optional.empty()),
-                        (one, other) -> new Held(
+                        new HeldRole(grant.role(), grant.propagate(), List.of(grant), Optional.empty()),
+                        (one, other) -> new HeldRole(
                                 one.role(),
                                 // With several groups, it is undefined which one determines the propagation.
                                 one.propagate() || other.propagate(),
@@ -272,7 +272,7 @@ public final class Permissions {
     }
 
     /** Whether a user or token has a privilege on any listed path. */
-    public boolean mayAnything(Principal subject) {
+    public boolean hasAnyPrivilege(Principal subject) {
         return listedPaths().stream()
                 .anyMatch(path -> !at(subject, path).privileges().isEmpty());
     }
@@ -290,7 +290,7 @@ public final class Permissions {
     }
 
     /** The users that a subject represents: a group's members, a token's user, or the user itself. */
-    public SortedSet<String> usersBehind(Principal subject) {
+    public SortedSet<String> usersOf(Principal subject) {
         return switch (subject.kind()) {
             case USER, TOKEN -> new TreeSet<>(List.of(subject.owner()));
             case GROUP ->

@@ -165,9 +165,9 @@ public final class Privileges {
      * realms and nodes have their own paths, which a non-propagating entry does not cover (pve-access-control,
      * API2/ACL.pm, Role.pm, Domains.pm).
      *
-     * @param below whether the privileges propagate
+     * @param propagate whether the privileges propagate
      */
-    public static boolean areAdministrativeOnRoot(Set<String> privileges, boolean below) {
-        return below ? areAdministrative(privileges) : privileges.contains("Permissions.Modify");
+    public static boolean areAdministrativeOnRoot(Set<String> privileges, boolean propagate) {
+        return propagate ? areAdministrative(privileges) : privileges.contains("Permissions.Modify");
     }
 }

@@ -13,7 +13,7 @@ public final class Pveum {
     public static final String LOCALE = "LC_ALL=C.UTF-8 ";
 
     /** Changes nothing, but makes Proxmox VE rewrite {@code user.cfg}, as every modification does. */
-    public static final String WRITE_ANEW = LOCALE + "pveum user modify root@pam";
+    public static final String REWRITE_CONFIG = LOCALE + "pveum user modify root@pam";
 
     private Pveum() {}
 
@@ -41,16 +41,16 @@ public final class Pveum {
     /** Assigns a role. The command is idempotent. */
     public static String modifyAcl(String path, Principal subject, String role, boolean propagate) {
         return "pveum acl modify %s %s%s"
-                .formatted(Shell.quote(path), holder(subject, role), propagate ? "" : " --propagate 0");
+                .formatted(Shell.quote(path), subjectOptions(subject, role), propagate ? "" : " --propagate 0");
     }
 
     /** Removes a role assignment. */
     public static String deleteAcl(String path, Principal subject, String role) {
-        return "pveum acl delete %s %s".formatted(Shell.quote(path), holder(subject, role));
+        return "pveum acl delete %s %s".formatted(Shell.quote(path), subjectOptions(subject, role));
     }
 
     /** The options that specify an entry's subject and role. */
-    public static String holder(Principal subject, String role) {
+    public static String subjectOptions(Principal subject, String role) {
         String option = switch (subject.kind()) {
             case USER -> "--users";
             case GROUP -> "--groups";
@@ -89,7 +89,7 @@ public final class Pveum {
      * A command that tests whether {@code user.cfg} has the token. The file's names are in Latin-1, or in UTF-8 if any
      * character is outside Latin-1.
      */
-    public static String there(Principal token) {
+    public static String exists(Principal token) {
         String line = "token:" + token.id() + ":";
         String latin1 = Shell.quoteLatin1(line);
         return "grep -qF %s /etc/pve/user.cfg"

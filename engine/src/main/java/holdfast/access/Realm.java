@@ -23,7 +23,7 @@ public record Realm(String name, String type, Map<String, String> options) {
      * The only options that may leave the node: {@code client-key} is a secret, and future options may be too. Of
      * {@code tfa}, only the type is collected; the rest is a Yubico API key and URL.
      */
-    static final List<String> TOLD = List.of(
+    static final List<String> COLLECTED_OPTIONS = List.of(
             "autocreate",
             "capath",
             "case-sensitive",
@@ -44,7 +44,8 @@ public record Realm(String name, String type, Map<String, String> options) {
     /** The types that Proxmox VE supports. It skips sections of any other type. */
     static final List<String> TYPES = List.of("ad", "ldap", "openid", "pam", "pve");
 
-    private static final Set<String> SWITCHES = Set.of("autocreate", "case-sensitive", "default", "secure", "verify");
+    private static final Set<String> BOOLEAN_OPTIONS =
+            Set.of("autocreate", "case-sensitive", "default", "secure", "verify");
     private static final Set<String> FACTORS = Set.of("oath", "yubico");
     private static final Set<String> MODES = Set.of("ldap", "ldaps", "ldap+starttls");
 
@@ -77,14 +78,14 @@ public record Realm(String name, String type, Map<String, String> options) {
      * value.
      */
     private static void option(String key, String given, Map<String, String> options) {
-        boolean on = SWITCHES.contains(key);
-        String value = given.isEmpty() && on ? "1" : given;
-        boolean right = switch (key) {
+        boolean isBoolean = BOOLEAN_OPTIONS.contains(key);
+        String value = given.isEmpty() && isBoolean ? "1" : given;
+        boolean valid = switch (key) {
             case "mode" -> MODES.contains(value);
             case "tfa" -> factor(value).filter(FACTORS::contains).isPresent();
-            default -> on ? value.equals("0") || value.equals("1") : !value.isEmpty();
+            default -> isBoolean ? value.equals("0") || value.equals("1") : !value.isEmpty();
         };
-        if (right) {
+        if (valid) {
             options.putIfAbsent(key, value);
         }
     }

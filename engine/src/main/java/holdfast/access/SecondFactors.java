@@ -64,9 +64,9 @@ public record SecondFactors(Map<String, OfUser> users) {
     }
 
     /** Returns a copy with the user names converted. */
-    SecondFactors named(UnaryOperator<String> meant) {
+    SecondFactors withNames(UnaryOperator<String> convert) {
         Map<String, OfUser> renamed = new TreeMap<>();
-        users.forEach((user, factors) -> renamed.put(meant.apply(user), factors));
+        users.forEach((user, factors) -> renamed.put(convert.apply(user), factors));
         return new SecondFactors(renamed);
     }
 
@@ -80,10 +80,10 @@ public record SecondFactors(Map<String, OfUser> users) {
      *
      * @throws IllegalArgumentException if a line has another format
      */
-    static SecondFactors parse(String shape) {
+    static SecondFactors parse(String summary) {
         Map<String, List<Factor>> factors = new TreeMap<>();
         Map<String, OfUser> locks = new TreeMap<>();
-        for (String line : shape.split("\n", -1)) {
+        for (String line : summary.split("\n", -1)) {
             if (line.isBlank()) {
                 continue;
             }

@@ -25,16 +25,16 @@ final class Spelling {
      * @param text the file's content, one character per byte
      */
     Spelling(String text) {
-        if (!isPlain(text)) {
+        if (!isAscii(text)) {
             for (String word : text.split("[\\s:/,;]+")) {
-                if (!isPlain(word)) {
+                if (!isAscii(word)) {
                     names.add(word.substring(0, word.lastIndexOf('@') + 1));
                 }
             }
         }
     }
 
-    private static boolean isPlain(String text) {
+    private static boolean isAscii(String text) {
         return text.chars().allMatch(character -> character < 0x80);
     }
 
@@ -54,7 +54,7 @@ final class Spelling {
 
     /** Decodes the characters as UTF-8 bytes; empty if they are invalid or plain ASCII. */
     private static Optional<String> utf8(String bytes) {
-        if (isPlain(bytes) || bytes.chars().anyMatch(character -> character > 0xff)) {
+        if (isAscii(bytes) || bytes.chars().anyMatch(character -> character > 0xff)) {
             return Optional.empty();
         }
         try {

@@ -16,10 +16,10 @@ import java.util.Map;
  * only one may have switched to the new token; only their request types and intervals distinguish them.
  *
  * @param calls one row per token, address and type of authenticated request
- * @param cut whether rows were dropped because of the row limit
+ * @param truncated whether rows were dropped because of the row limit
  * @param now the node's time, which the log uses
  */
-public record TokenCalls(List<Kind> calls, boolean cut, Instant now) {
+public record TokenCalls(List<RequestSeries> calls, boolean truncated, Instant now) {
 
     /**
      * Requests of one type.
@@ -30,10 +30,10 @@ public record TokenCalls(List<Kind> calls, boolean cut, Instant now) {
      * @param times the number of requests
      * @param longest the longest interval between two requests; zero for a single request
      */
-    public record Kind(
+    public record RequestSeries(
             String token, String address, String request, long times, Instant first, Instant last, Duration longest) {}
 
-    private static final int ROWS = 4000;
+    private static final int MAX_ROWS = 4000;
 
     private static final String SHELL =
             ScriptFile.beside(TokenCalls.class, "lines.sh") + ScriptFile.beside(TokenCalls.class, "token-calls.sh");
@@ -50,21 +50,21 @@ public record TokenCalls(List<Kind> calls, boolean cut, Instant now) {
     public static Probe<TokenCalls> probe(String family) {
         return Probe.any(
                 "access.token-calls",
-                "export family=" + Shell.quote(family) + "\nROWS=" + ROWS + "\n" + SHELL,
+                "export family=" + Shell.quote(family) + "\nROWS=" + MAX_ROWS + "\n" + SHELL,
                 Duration.ofSeconds(20),
-                output -> output.ok() ? parse(output.stdout()) : Reading.unknown("%s", output.complaint()));
+                output -> output.ok() ? parse(output.stdout()) : Reading.unknown("%s", output.errorMessage()));
     }
 
     static Reading<TokenCalls> parse(String text) {
-        List<Kind> calls = new ArrayList<>();
-        boolean cut = false;
+        List<RequestSeries> calls = new ArrayList<>();
+        boolean truncated = false;
         boolean ended = false;
         Instant now = Instant.MIN;
         for (String line : text.split("\n", -1)) {
             String[] field = line.split("\t", -1);
             switch (field[0]) {
                 case "call" ->
-                    calls.add(new Kind(
+                    calls.add(new RequestSeries(
                             Spelling.likely(field[1]),
                             field[2],
                             field[3],
@@ -73,7 +73,7 @@ public record TokenCalls(List<Kind> calls, boolean cut, Instant now) {
                             Instant.ofEpochSecond(Long.parseLong(field[6])),
                             Duration.ofSeconds(Long.parseLong(field[7]))));
                 case "now" -> now = Instant.ofEpochSecond(Long.parseLong(field[1]));
-                case "cut" -> cut = true;
+                case "cut" -> truncated = true;
                 case "bad" -> {
                     return Reading.unknown("part of /var/log/pveproxy/access.log could not be read");
                 }
@@ -82,29 +82,29 @@ public record TokenCalls(List<Kind> calls, boolean cut, Instant now) {
             }
         }
         return ended
-                ? Reading.known(new TokenCalls(calls, cut, now))
+                ? Reading.known(new TokenCalls(calls, truncated, now))
                 : Reading.unknown("the summary of /var/log/pveproxy/access.log is incomplete");
     }
 
     /** Merges the logs of several members, because a client may use any of them. */
-    public static TokenCalls together(List<TokenCalls> logs) {
-        Map<List<String>, Kind> all = new LinkedHashMap<>();
+    public static TokenCalls merge(List<TokenCalls> logs) {
+        Map<List<String>, RequestSeries> all = new LinkedHashMap<>();
         logs.stream()
                 .flatMap(log -> log.calls().stream())
                 .forEach(kind ->
                         all.merge(List.of(kind.token(), kind.address(), kind.request()), kind, TokenCalls::joined));
         return new TokenCalls(
                 List.copyOf(all.values()),
-                logs.stream().anyMatch(TokenCalls::cut),
+                logs.stream().anyMatch(TokenCalls::truncated),
                 // Use the earliest clock, so that no idle time is overestimated.
                 logs.stream().map(TokenCalls::now).min(Instant::compareTo).orElse(Instant.MIN));
     }
 
-    private static Kind joined(Kind one, Kind other) {
-        Kind early = one.first().isAfter(other.first()) ? other : one;
-        Kind late = early.equals(one) ? other : one;
+    private static RequestSeries joined(RequestSeries one, RequestSeries other) {
+        RequestSeries early = one.first().isAfter(other.first()) ? other : one;
+        RequestSeries late = early.equals(one) ? other : one;
         Duration between = Duration.between(early.last(), late.first());
-        return new Kind(
+        return new RequestSeries(
                 one.token(),
                 one.address(),
                 one.request(),

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * @param roles built-in and custom roles
  * @param grants the valid ACL entries, in file order
  * @param dropped the input that Proxmox VE ignores, with the reasons
- * @param ownNames the user names that Proxmox VE and its commands spell differently; see {@link Spelling}
+ * @param nativeNames the user names that Proxmox VE and its commands spell differently; see {@link Spelling}
  */
 public record UserConfig(
         Privileges release,
@@ -41,7 +41,7 @@ public record UserConfig(
         SortedMap<String, Role> roles,
         List<Grant> grants,
         List<Dropped> dropped,
-        SortedMap<String, String> ownNames) {
+        SortedMap<String, String> nativeNames) {
 
     /** The user that always has all privileges. */
     public static final String ROOT = "root@pam";
@@ -50,7 +50,7 @@ public record UserConfig(
      * A user.
      *
      * @param expires seconds since 1970, 0 for never
-     * @param oldKeys whether the record itself contains TFA keys, as written by Proxmox VE before version 7
+     * @param legacyKeys whether the record itself contains TFA keys, as written by Proxmox VE before version 7
      * @param line its line number; 0 for {@code root@pam} without a line
      */
     public record User(
@@ -61,7 +61,7 @@ public record UserConfig(
             String lastName,
             String email,
             String comment,
-            boolean oldKeys,
+            boolean legacyKeys,
             int line) {
 
         public boolean isExpired(long now) {
@@ -162,7 +162,7 @@ public record UserConfig(
     public record Grant(String path, Principal subject, String role, boolean propagate, int line) {
 
         /** The description used in plans and reports. */
-        public String words() {
+        public String description() {
             return "%s on %s for %s%s".formatted(role, path, subject, propagate ? "" : " (not propagated)");
         }
     }
@@ -199,24 +199,24 @@ public record UserConfig(
         roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
         grants = List.copyOf(grants);
         dropped = List.copyOf(dropped);
-        ownNames = Collections.unmodifiableSortedMap(new TreeMap<>(ownNames));
+        nativeNames = Collections.unmodifiableSortedMap(new TreeMap<>(nativeNames));
     }
 
     /** Returns a copy with one token replaced. */
     public UserConfig with(Token token) {
         SortedMap<String, Token> changed = new TreeMap<>(tokens);
         changed.put(token.id(), token);
-        return new UserConfig(release, users, changed, groups, pools, roles, grants, dropped, ownNames);
+        return new UserConfig(release, users, changed, groups, pools, roles, grants, dropped, nativeNames);
     }
 
     /** A user or token as spelled in Proxmox VE's commands. */
-    public Principal own(Principal subject) {
+    public Principal nativeForm(Principal subject) {
         int at = subject.id().lastIndexOf('@') + 1;
         return subject.kind() == Principal.Kind.GROUP
                 ? subject
                 : new Principal(
                         subject.kind(),
-                        ownNames.getOrDefault(
+                        nativeNames.getOrDefault(
                                         subject.id().substring(0, at),
                                         subject.id().substring(0, at))
                                 + subject.id().substring(at));
@@ -307,10 +307,10 @@ public record UserConfig(
     }
 
     private static final Pattern PATH = Pattern.compile("[A-Za-z0-9.\\-_/]+");
-    private static final int MOST_GRANTS = 200_000;
+    private static final int MAX_GRANTS = 200_000;
 
     /** Proxmox VE uses at most five components, and each one costs a lookup. */
-    private static final int MOST_PARTS = 100;
+    private static final int MAX_PATH_COMPONENTS = 100;
 
     private static final Pattern NUMBER = Pattern.compile("\\d+");
     private static final Pattern GUEST = Pattern.compile("\\d{1,9}");
@@ -341,7 +341,7 @@ public record UserConfig(
     private static final class Parser {
         private final Privileges release;
         private final Spelling spelling;
-        private final Map<String, String> ownNames = new LinkedHashMap<>();
+        private final Map<String, String> nativeNames = new LinkedHashMap<>();
         private final Map<String, User> users = new LinkedHashMap<>();
         private final Map<String, Token> tokens = new LinkedHashMap<>();
         private final Map<String, Group> groups = new LinkedHashMap<>();
@@ -371,14 +371,16 @@ public record UserConfig(
                     new TreeMap<>(roles),
                     List.copyOf(grants.values()),
                     dropped,
-                    new TreeMap<>(ownNames));
+                    new TreeMap<>(nativeNames));
         }
 
         /** Converts a user or token id to its readable form. */
-        private String readable(String own) {
-            String id = spelling.readable(own);
-            if (!id.equals(own)) {
-                ownNames.put(id.substring(0, id.lastIndexOf('@') + 1), own.substring(0, own.lastIndexOf('@') + 1));
+        private String readable(String nativeForm) {
+            String id = spelling.readable(nativeForm);
+            if (!id.equals(nativeForm)) {
+                nativeNames.put(
+                        id.substring(0, id.lastIndexOf('@') + 1),
+                        nativeForm.substring(0, nativeForm.lastIndexOf('@') + 1));
             }
             return id;
         }
@@ -418,13 +420,13 @@ public record UserConfig(
             return index < fields.length ? fields[index] : "";
         }
 
-        private static boolean truth(String field) {
+        private static boolean isTrue(String field) {
             return !field.isEmpty() && !field.equals("0");
         }
 
         /** Parses a timestamp; empty if it is not a number. Oversized values are capped. */
         private static Optional<Long> epoch(String field) {
-            if (!truth(field)) {
+            if (!isTrue(field)) {
                 return Optional.of(0L);
             }
             if (!NUMBER.matcher(field).matches()) {
@@ -434,10 +436,10 @@ public record UserConfig(
         }
 
         private void user(String[] fields) {
-            String own = field(fields, 1);
-            String id = readable(own);
+            String nativeForm = field(fields, 1);
+            String id = readable(nativeForm);
             Optional<Long> expires = epoch(field(fields, 3));
-            if (!Principal.isUser(own)) {
+            if (!Principal.isUser(nativeForm)) {
                 drop("invalid-user-name", "user '%s': invalid user name", id);
             } else if (expires.isEmpty()) {
                 drop("invalid-user-expiry", "user '%s': the expiry is not a number", id);
@@ -447,7 +449,7 @@ public record UserConfig(
                         id,
                         new User(
                                 id,
-                                truth(field(fields, 2)),
+                                isTrue(field(fields, 2)),
                                 expires.get(),
                                 decode(field(fields, 4)),
                                 decode(field(fields, 5)),
@@ -479,7 +481,7 @@ public record UserConfig(
                                 token.owner(),
                                 token.tokenName(),
                                 expires.get(),
-                                truth(field(fields, 3)),
+                                isTrue(field(fields, 3)),
                                 decode(field(fields, 4)),
                                 number));
             }
@@ -586,14 +588,14 @@ public record UserConfig(
         }
 
         private void acl(String[] fields) {
-            boolean propagate = truth(field(fields, 1));
+            boolean propagate = isTrue(field(fields, 1));
             Optional<String> path = path(field(fields, 2)).map(Parser::node);
             if (path.isEmpty()) {
                 drop("invalid-acl-path", "ACL entry: '%s' is not a valid path", field(fields, 2));
                 return;
             }
-            if (path.get().chars().filter(character -> character == '/').count() > MOST_PARTS) {
-                drop("acl-path-too-deep", "ACL entry: the path has more than %d components", MOST_PARTS);
+            if (path.get().chars().filter(character -> character == '/').count() > MAX_PATH_COMPONENTS) {
+                drop("acl-path-too-deep", "ACL entry: the path has more than %d components", MAX_PATH_COMPONENTS);
                 return;
             }
             for (String role : list(field(fields, 4))) {
@@ -601,8 +603,8 @@ public record UserConfig(
                     drop("unknown-acl-role", "ACL entry on %s: role '%s' does not exist", path.get(), role);
                     continue;
                 }
-                for (String own : list(field(fields, 3))) {
-                    String item = readable(own);
+                for (String nativeForm : list(field(fields, 3))) {
+                    String item = readable(nativeForm);
                     Optional<Principal> subject = Principal.parse(item);
                     if (subject.isEmpty()) {
                         drop(
@@ -620,9 +622,9 @@ public record UserConfig(
                     } else {
                         // One line can list thousands of subjects and roles, so a 1 MiB file can define millions of
                         // entries.
-                        if (grants.size() >= MOST_GRANTS) {
+                        if (grants.size() >= MAX_GRANTS) {
                             throw new IllegalArgumentException(
-                                    "user.cfg has more than %d ACL entries".formatted(MOST_GRANTS));
+                                    "user.cfg has more than %d ACL entries".formatted(MAX_GRANTS));
                         }
                         Grant grant = new Grant(path.get(), subject.get(), role, propagate, number);
                         grants.put(List.of(path.get(), subject.get(), role), grant);

@@ -10,7 +10,7 @@ import java.util.List;
  * @param hasExpiredPassword whether its password must be changed at the next login
  * @param isSystem whether it has no shell, or a user id outside the range for regular users
  * @param samePassword accounts with the same password hash
- * @param powers its groups that are equivalent to root
+ * @param privilegedGroups its groups that are equivalent to root
  * @param groups all its groups; only for accounts that were requested by name
  * @param expires its expiry date in the format of {@code chage -E}: days since 1970, or -1
  */
@@ -23,7 +23,7 @@ public record Account(
         boolean hasExpiredPassword,
         boolean isSystem,
         List<String> samePassword,
-        List<String> powers,
+        List<String> privilegedGroups,
         List<String> groups,
         String expires) {
 
@@ -40,7 +40,7 @@ public record Account(
 
     public Account {
         samePassword = List.copyOf(samePassword);
-        powers = List.copyOf(powers);
+        privilegedGroups = List.copyOf(privilegedGroups);
         groups = List.copyOf(groups);
     }
 

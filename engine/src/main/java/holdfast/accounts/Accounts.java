@@ -19,15 +19,15 @@ import java.util.stream.Stream;
  * The accounts of a node, including system accounts.
  *
  * @param all sorted by name
- * @param silent named users whose lookup timed out
- * @param isWhole whether the list is complete: a directory may not list its users, or be down
+ * @param timedOut named users whose lookup timed out
+ * @param isComplete whether the list is complete: a directory may not list its users, or be down
  * @param pam PAM modules that may refuse a user; read only where the policy names break-glass users
  * @param nologin the files that block all logins but root's; likewise
  */
 public record Accounts(
         List<Account> all,
-        Set<String> silent,
-        boolean isWhole,
+        Set<String> timedOut,
+        boolean isComplete,
         List<PamModule> pam,
         List<String> nologin,
         SudoRules sudo) {
@@ -45,7 +45,7 @@ public record Accounts(
 
     public Accounts {
         all = List.copyOf(all);
-        silent = Set.copyOf(silent);
+        timedOut = Set.copyOf(timedOut);
         pam = List.copyOf(pam);
         nologin = List.copyOf(nologin);
     }
@@ -66,12 +66,12 @@ public record Accounts(
         Sections.Section lines = sections.section("accounts")
                 .orElseThrow(() -> new IllegalArgumentException("the list of accounts is missing"));
         List<Account> all = lines.text().lines().map(Accounts::account).toList();
-        Set<String> silent = Set.copyOf(words(text(sections, "silent")));
-        Set<String> names = new HashSet<>(silent);
+        Set<String> timedOut = Set.copyOf(words(text(sections, "silent")));
+        Set<String> names = new HashSet<>(timedOut);
         all.forEach(account -> names.add(account.name()));
         return new Accounts(
                 all,
-                silent,
+                timedOut,
                 lines.ok()
                         && all.stream().anyMatch(Account::isRoot)
                         && sudo.rules().stream().allMatch(rule -> names.contains(rule.user())),
@@ -135,7 +135,7 @@ public record Accounts(
 
     /** Looks up an account by name; unknown if the lookup timed out, empty if it does not exist. */
     public Reading<Optional<Account>> named(String user) {
-        return silent.contains(user)
+        return timedOut.contains(user)
                 ? Reading.unknown("the lookup of user %s timed out", user)
                 : Reading.known(all.stream()
                         .filter(account -> account.name().equals(user))
@@ -146,7 +146,8 @@ public record Accounts(
     public Set<String> privileged() {
         Set<String> found = new HashSet<>(Set.of("root"));
         all.stream()
-                .filter(account -> account.isRoot() || !account.powers().isEmpty())
+                .filter(account ->
+                        account.isRoot() || !account.privilegedGroups().isEmpty())
                 .forEach(account -> found.add(account.name()));
         for (int before = 0; before < found.size(); ) {
             before = found.size();

@@ -1,9 +1,9 @@
 package holdfast.accounts;
 
+import holdfast.probe.CacheMode;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
-import holdfast.probe.Recall;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
 import java.time.Duration;
@@ -16,15 +16,15 @@ import java.util.stream.Stream;
 /**
  * The output of {@code sudo -l -U} for every account. It is read once a day, and when its inputs change.
  *
- * @param answered the accounts for which sudo returned a listing
+ * @param listed the accounts for which sudo returned a listing
  */
-public record SudoRules(Set<String> answered, List<Rule> rules) {
+public record SudoRules(Set<String> listed, List<Rule> rules) {
 
     private static final String SCRIPT = ScriptFile.beside(SudoRules.class, "sudo.pl");
     private static final String HARMLESS = ScriptFile.beside(SudoRules.class, "harmless-commands.txt");
 
-    private static final Recall DAILY =
-            new Recall.Daily(answer -> Sections.parse(answer).text("failed").equals(Reading.known("")));
+    private static final CacheMode DAILY =
+            new CacheMode.Daily(output -> Sections.parse(output).text("failed").equals(Reading.known("")));
 
     public enum Kind {
         /** All commands, or a shell. */
@@ -62,7 +62,7 @@ public record SudoRules(Set<String> answered, List<Rule> rules) {
     }
 
     public SudoRules {
-        answered = Set.copyOf(answered);
+        listed = Set.copyOf(listed);
         rules = List.copyOf(rules);
     }
 
@@ -76,15 +76,15 @@ public record SudoRules(Set<String> answered, List<Rule> rules) {
                         Duration.ofSeconds(60),
                         output -> output.ok()
                                 ? parse(Sections.parse(output.stdout()).finished())
-                                : Reading.unknown("the sudo rules could not be read: %s", output.complaint())),
+                                : Reading.unknown("the sudo rules could not be read: %s", output.errorMessage())),
                 DAILY);
     }
 
     private static Reading<SudoRules> parse(Sections sections) {
         return sections.text("answered")
-                .then(answered -> sections.text("rules")
+                .then(listed -> sections.text("rules")
                         .then(rules -> Reading.known(new SudoRules(
-                                Set.copyOf(Accounts.words(answered)),
+                                Set.copyOf(Accounts.words(listed)),
                                 rules.lines().map(SudoRules::rule).toList()))));
     }
 
@@ -105,7 +105,7 @@ public record SudoRules(Set<String> answered, List<Rule> rules) {
     /** Whether sudo listed the account's rules, and all of them were recognized. */
     public boolean isKnown(Account account) {
         return account.isRoot()
-                || (answered.contains(account.name())
+                || (listed.contains(account.name())
                         && of(account.name()).stream().noneMatch(rule -> rule.kind() == Kind.UNRECOGNIZED));
     }
 }

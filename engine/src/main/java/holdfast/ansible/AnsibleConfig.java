@@ -1,7 +1,7 @@
 package holdfast.ansible;
 
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.text.Clean;
 import holdfast.text.Names;
 import holdfast.yaml.TextFile;
@@ -98,7 +98,7 @@ public record AnsibleConfig(
     }
 
     /** Whether there are no connection settings. */
-    public boolean isSilent() {
+    public boolean hasNoConnectionSettings() {
         return equals(new AnsibleConfig(
                 file,
                 List.of(),
@@ -198,9 +198,9 @@ public record AnsibleConfig(
                         reader.text("ANSIBLE_SSH_COMMON_ARGS", "ssh_connection.ssh_common_args"),
                         reader.text("ANSIBLE_SSH_EXTRA_ARGS", "ssh_connection.ssh_extra_args")),
                 reader.vaultIds(),
-                reader.switchedOff("ANSIBLE_HOST_KEY_CHECKING", "defaults.host_key_checking")
-                        .or(() -> reader.switchedOff(
-                                "ANSIBLE_SSH_HOST_KEY_CHECKING", "ssh_connection.host_key_checking")),
+                reader.disabledBy("ANSIBLE_HOST_KEY_CHECKING", "defaults.host_key_checking")
+                        .or(() ->
+                                reader.disabledBy("ANSIBLE_SSH_HOST_KEY_CHECKING", "ssh_connection.host_key_checking")),
                 reader.text("ANSIBLE_BECOME_METHOD", "privilege_escalation.become_method")
                         .filter(method -> !method.endsWith("sudo"))
                         .map(method -> "become_method = " + method)
@@ -245,7 +245,7 @@ public record AnsibleConfig(
             } else {
                 // Ansible also refuses to start with such a file.
                 problems.add(
-                        new Where(file, number, 1),
+                        new SourceLocation(file, number, 1),
                         "\"%s\" is not a valid setting: use key = value, or ignore this file with --no-ansible-config"
                                 .formatted(Clean.line(line.strip(), 60)));
             }
@@ -292,18 +292,18 @@ public record AnsibleConfig(
         }
 
         /** Returns a validated login setting. If it is invalid, adds a problem at its origin and returns empty. */
-        Optional<String> checked(String variable, String key, Predicate<String> right, String rule) {
+        Optional<String> checked(String variable, String key, Predicate<String> valid, String rule) {
             Optional<String> text = text(variable, key);
-            text.filter(right.negate())
+            text.filter(valid.negate())
                     .ifPresent(wrong -> problems.add(
-                            Where.in(place(variable)),
+                            SourceLocation.in(place(variable)),
                             "%s must be %s, not \"%s\""
                                     .formatted(key.substring(key.indexOf('.') + 1), rule, Clean.line(wrong, 80))));
-            return text.filter(right);
+            return text.filter(valid);
         }
 
         /** Returns the origin of a setting that is disabled, for messages. */
-        Optional<String> switchedOff(String variable, String key) {
+        Optional<String> disabledBy(String variable, String key) {
             return text(variable, key)
                     .filter(text ->
                             List.of("false", "no", "off", "0", "n", "f").contains(text.toLowerCase(Locale.ROOT)))
@@ -363,7 +363,7 @@ public record AnsibleConfig(
                     patterns.add(Pattern.compile(pattern).pattern());
                 } catch (PatternSyntaxException e) {
                     problems.add(
-                            Where.in(place(variable)),
+                            SourceLocation.in(place(variable)),
                             "ignore_patterns contains the invalid or unsupported regular expression \"%s\" (%s): rewrite it"
                                     .formatted(Clean.line(pattern, 80), e.getDescription()));
                 }

@@ -23,10 +23,10 @@ public final class Jinja {
         /**
          * Returns a variable's value, or {@link Jinja#undefined}.
          *
-         * @throws NotOpened if the value cannot be decrypted or evaluated
+         * @throws UnreadableValueException if the value cannot be decrypted or evaluated
          */
         @Nullable
-        Object get(String name) throws NotOpened;
+        Object get(String name) throws UnreadableValueException;
     }
 
     private final Variables variables;
@@ -48,7 +48,7 @@ public final class Jinja {
     }
 
     /** The text with its expressions replaced. */
-    public String evaluate(String text) throws NotOpened {
+    public String evaluate(String text) throws UnreadableValueException {
         return evaluate(text, Integer.MAX_VALUE);
     }
 
@@ -57,7 +57,7 @@ public final class Jinja {
      *
      * @param limit the maximum length of the result
      */
-    public String evaluate(String text, int limit) throws NotOpened {
+    public String evaluate(String text, int limit) throws UnreadableValueException {
         StringBuilder out = new StringBuilder();
         int at = 0;
         while (true) {
@@ -69,7 +69,8 @@ public final class Jinja {
                 return out.append(text, at, text.length()).toString();
             }
             if (text.charAt(open + 1) != '{') {
-                throw new NotOpened("is a template with a statement or a comment, which only Ansible can evaluate");
+                throw new UnreadableValueException(
+                        "is a template with a statement or a comment, which only Ansible can evaluate");
             }
             Expression expression = new Expression(text, open + 2);
             // Trim only the template's literal text, not the result of an expression.
@@ -77,7 +78,7 @@ public final class Jinja {
             out.append(text.startsWith("-", open + 2) && expression.take('-') ? before.stripTrailing() : before);
             String value = printed(expression.value());
             if (value.length() > limit - out.length()) {
-                throw new NotOpened("is a template whose output is too long");
+                throw new UnreadableValueException("is a template whose output is too long");
             }
             out.append(value);
             boolean trims = expression.take('-');
@@ -92,19 +93,19 @@ public final class Jinja {
     }
 
     /** Renders an expression's value. Ansible renders None as an empty string. */
-    private static String printed(@Nullable Object value) throws NotOpened {
+    private static String printed(@Nullable Object value) throws UnreadableValueException {
         return value == null ? "" : text(value);
     }
 
     /** Like Python's {@code str}. */
-    private static String text(@Nullable Object value) throws NotOpened {
+    private static String text(@Nullable Object value) throws UnreadableValueException {
         return switch (value) {
             case null -> "None";
             case Boolean flag -> flag ? "True" : "False";
-            case List<?> list -> throw new NotOpened("is a template that evaluates to a list");
-            case Map<?, ?> map -> throw new NotOpened("is a template that evaluates to a map");
+            case List<?> list -> throw new UnreadableValueException("is a template that evaluates to a list");
+            case Map<?, ?> map -> throw new UnreadableValueException("is a template that evaluates to a map");
             case Undefined undefined ->
-                throw new NotOpened("is a template that refers to %s".formatted(undefined.what));
+                throw new UnreadableValueException("is a template that refers to %s".formatted(undefined.what));
             default -> value.toString();
         };
     }
@@ -130,10 +131,10 @@ public final class Jinja {
             this.at = at;
         }
 
-        NotOpened refused() {
+        UnreadableValueException refused() {
             int end = text.indexOf("}}", at);
             String rest = text.substring(at, end < 0 ? text.length() : end).strip();
-            return new NotOpened(
+            return new UnreadableValueException(
                     end < 0
                             ? "is a template with an unclosed \"{{\""
                             : "is a template that only Ansible can evaluate: holdfast supports variables, lookup('env', …) and the filters default, lower, upper, trim and int, but not \"%s\""
@@ -159,7 +160,7 @@ public final class Jinja {
             return false;
         }
 
-        private void expect(char symbol) throws NotOpened {
+        private void expect(char symbol) throws UnreadableValueException {
             if (!take(symbol)) {
                 throw refused();
             }
@@ -180,9 +181,9 @@ public final class Jinja {
         }
 
         @Nullable
-        Object value() throws NotOpened {
+        Object value() throws UnreadableValueException {
             if (++depth > MAX_DEPTH) {
-                throw new NotOpened("is a template that is nested too deeply");
+                throw new UnreadableValueException("is a template that is nested too deeply");
             }
             Object value = members(primary());
             while (take('|')) {
@@ -192,7 +193,7 @@ public final class Jinja {
             return value;
         }
 
-        private @Nullable Object primary() throws NotOpened {
+        private @Nullable Object primary() throws UnreadableValueException {
             skipBlanks();
             char c = at < text.length() ? text.charAt(at) : 0;
             if (c == '\'' || c == '"') {
@@ -232,7 +233,7 @@ public final class Jinja {
             };
         }
 
-        private String literal(char quote) throws NotOpened {
+        private String literal(char quote) throws UnreadableValueException {
             StringBuilder out = new StringBuilder();
             int end = at + 1;
             while (end < text.length() && text.charAt(end) != quote) {
@@ -256,7 +257,7 @@ public final class Jinja {
             return out.toString();
         }
 
-        private Object lookup(int start) throws NotOpened {
+        private Object lookup(int start) throws UnreadableValueException {
             expect('(');
             Object plugin = value();
             if (!(plugin instanceof String name)
@@ -283,7 +284,7 @@ public final class Jinja {
         }
 
         /** {@code .name}, {@code ['name']} and {@code [0]}. */
-        private @Nullable Object members(@Nullable Object from) throws NotOpened {
+        private @Nullable Object members(@Nullable Object from) throws UnreadableValueException {
             Object value = from;
             while (true) {
                 Object key;
@@ -318,7 +319,7 @@ public final class Jinja {
             }
         }
 
-        private @Nullable Object filtered(@Nullable Object value, String filter) throws NotOpened {
+        private @Nullable Object filtered(@Nullable Object value, String filter) throws UnreadableValueException {
             int start = at - filter.length();
             return switch (filter) {
                 case "default", "d" -> {
@@ -339,16 +340,16 @@ public final class Jinja {
                     }
                     yield value instanceof Undefined || (isTrue(always) && !isTrue(value)) ? otherwise : value;
                 }
-                case "lower" -> alone(text(value).toLowerCase(Locale.ROOT));
-                case "upper" -> alone(text(value).toUpperCase(Locale.ROOT));
-                case "trim" -> alone(text(value).strip());
+                case "lower" -> withoutArguments(text(value).toLowerCase(Locale.ROOT));
+                case "upper" -> withoutArguments(text(value).toUpperCase(Locale.ROOT));
+                case "trim" -> withoutArguments(text(value).strip());
                 case "int" -> {
                     Object otherwise = 0L;
                     if (take('(') && !take(')')) {
                         otherwise = value();
                         expect(')');
                     }
-                    yield whole(value, otherwise);
+                    yield toInteger(value, otherwise);
                 }
                 default -> {
                     at = start;
@@ -358,7 +359,7 @@ public final class Jinja {
         }
 
         /** Rejects arguments, which are not useful for these filters here. */
-        private String alone(String value) throws NotOpened {
+        private String withoutArguments(String value) throws UnreadableValueException {
             if (take('(') && !take(')')) {
                 throw refused();
             }
@@ -377,7 +378,8 @@ public final class Jinja {
             };
         }
 
-        private static @Nullable Object whole(@Nullable Object value, @Nullable Object otherwise) throws NotOpened {
+        private static @Nullable Object toInteger(@Nullable Object value, @Nullable Object otherwise)
+                throws UnreadableValueException {
             if (value instanceof Boolean flag) {
                 return flag ? 1L : 0L;
             }

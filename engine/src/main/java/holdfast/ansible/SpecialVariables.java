@@ -120,7 +120,7 @@ public final class SpecialVariables {
     }
 
     /** Whether Ansible sets this variable at run time, like a fact, if the inventory does not. */
-    public static boolean isOfRun(String name) {
+    public static boolean isRuntimeVariable(String name) {
         return MAGIC.contains(name) || (name.startsWith(PREFIX) && !isSetting(name));
     }
 }

@@ -40,14 +40,14 @@ public final class Vault {
         /**
          * Returns the passwords.
          *
-         * @throws NotOpened with the reason, phrased to follow the name of the encrypted item
+         * @throws UnreadableValueException with the reason, phrased to follow the name of the encrypted item
          */
-        List<Secret> get() throws NotOpened;
+        List<Secret> get() throws UnreadableValueException;
     }
 
     private final Passwords source;
     private @Nullable List<Secret> passwords;
-    private @Nullable NotOpened refusal;
+    private @Nullable UnreadableValueException refusal;
     /** Cached because many hosts inherit the same value and each decryption takes thousands of rounds. */
     private final Map<String, Optional<Secret>> opened = new ConcurrentHashMap<>();
 
@@ -69,14 +69,14 @@ public final class Vault {
         this.source = source;
     }
 
-    private synchronized List<Secret> passwords() throws NotOpened {
+    private synchronized List<Secret> passwords() throws UnreadableValueException {
         if (refusal != null) {
             throw refusal;
         }
         if (passwords == null) {
             try {
                 passwords = List.copyOf(source.get());
-            } catch (NotOpened e) {
+            } catch (UnreadableValueException e) {
                 refusal = e;
                 throw e;
             }
@@ -85,24 +85,25 @@ public final class Vault {
     }
 
     /** Whether a text was produced by {@code ansible-vault}. */
-    public static boolean isSealed(String text) {
+    public static boolean isEncrypted(String text) {
         return text.startsWith("$ANSIBLE_VAULT");
     }
 
     /** Returns the decrypted text. */
-    public Secret open(String sealed) throws NotOpened {
-        String[] lines = sealed.strip().split("\\s+");
+    public Secret open(String encrypted) throws UnreadableValueException {
+        String[] lines = encrypted.strip().split("\\s+");
         Matcher header = HEADER.matcher(lines[0]);
         if (!header.matches()) {
-            throw new NotOpened("is marked as encrypted but has no valid ansible-vault header");
+            throw new UnreadableValueException("is marked as encrypted but has no valid ansible-vault header");
         }
         if (!header.group("cipher").equals("AES256")) {
-            throw new NotOpened("is encrypted with the unsupported cipher %s: re-encrypt it with ansible-vault rekey"
-                    .formatted(header.group("cipher")));
+            throw new UnreadableValueException(
+                    "is encrypted with the unsupported cipher %s: re-encrypt it with ansible-vault rekey"
+                            .formatted(header.group("cipher")));
         }
         List<Secret> known = passwords();
         if (known.isEmpty()) {
-            throw new NotOpened(
+            throw new UnreadableValueException(
                     "is encrypted with ansible-vault: specify the password file with --vault-password-file");
         }
         String body = String.join("", Arrays.asList(lines).subList(1, lines.length));
@@ -111,33 +112,33 @@ public final class Vault {
             text = decrypt(body, known);
             opened.put(body, text);
         }
-        return text.orElseThrow(() -> new NotOpened("cannot be decrypted: incorrect vault password%s"
+        return text.orElseThrow(() -> new UnreadableValueException("cannot be decrypted: incorrect vault password%s"
                 .formatted(header.group("label") == null ? "" : " (vault ID %s)".formatted(header.group("label")))));
     }
 
-    private static Optional<Secret> decrypt(String body, List<Secret> passwords) throws NotOpened {
+    private static Optional<Secret> decrypt(String body, List<Secret> passwords) throws UnreadableValueException {
         try {
             // Hex-encoded twice: three hex fields, encoded again together.
             String[] fields = new String(HexFormat.of().parseHex(body), StandardCharsets.US_ASCII).split("\n", -1);
             if (fields.length != 3) {
-                throw new NotOpened("is encrypted with ansible-vault but is corrupt");
+                throw new UnreadableValueException("is encrypted with ansible-vault but is corrupt");
             }
             byte[] salt = HexFormat.of().parseHex(fields[0]);
-            byte[] seal = HexFormat.of().parseHex(fields[1]);
+            byte[] hmac = HexFormat.of().parseHex(fields[1]);
             byte[] text = HexFormat.of().parseHex(fields[2]);
             for (Secret password : passwords) {
                 byte[] keys = keys(password, salt);
                 Mac mac = Mac.getInstance("HmacSHA256");
                 mac.init(new SecretKeySpec(keys, KEY, KEY, "HmacSHA256"));
-                if (MessageDigest.isEqual(mac.doFinal(text), seal)) {
+                if (MessageDigest.isEqual(mac.doFinal(text), hmac)) {
                     return Optional.of(plain(keys, text));
                 }
             }
             return Optional.empty();
         } catch (IllegalArgumentException e) {
-            throw new NotOpened("is encrypted with ansible-vault but is corrupt");
+            throw new UnreadableValueException("is encrypted with ansible-vault but is corrupt");
         } catch (GeneralSecurityException e) {
-            throw new NotOpened(
+            throw new UnreadableValueException(
                     "is encrypted with ansible-vault and cannot be decrypted by this Java runtime: " + e.getMessage());
         }
     }
@@ -153,7 +154,7 @@ public final class Vault {
         }
     }
 
-    private static Secret plain(byte[] keys, byte[] text) throws GeneralSecurityException, NotOpened {
+    private static Secret plain(byte[] keys, byte[] text) throws GeneralSecurityException, UnreadableValueException {
         Cipher cipher = Cipher.getInstance("AES/CTR/NoPadding");
         cipher.init(
                 Cipher.DECRYPT_MODE,
@@ -162,7 +163,7 @@ public final class Vault {
         byte[] padded = cipher.doFinal(text);
         int padding = padded.length == 0 ? 0 : padded[padded.length - 1];
         if (padding < 1 || padding > BLOCK || padding > padded.length) {
-            throw new NotOpened("is encrypted with ansible-vault but is corrupt");
+            throw new UnreadableValueException("is encrypted with ansible-vault but is corrupt");
         }
         try {
             return Secret.of(StandardCharsets.UTF_8
@@ -171,7 +172,8 @@ public final class Vault {
                     .toString()
                     .toCharArray());
         } catch (CharacterCodingException e) {
-            throw new NotOpened("is encrypted with ansible-vault, and the decrypted content is not UTF-8 text");
+            throw new UnreadableValueException(
+                    "is encrypted with ansible-vault, and the decrypted content is not UTF-8 text");
         }
     }
 }

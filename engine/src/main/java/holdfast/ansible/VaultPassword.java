@@ -21,16 +21,16 @@ public final class VaultPassword {
     private static final int LIMIT = 64 << 10;
 
     /** Long enough for the user to look up a password and type it. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private VaultPassword() {}
 
     /**
      * Reads the password for the default vault ID.
      *
-     * @throws NotOpened with the reason, phrased to follow the file's name
+     * @throws UnreadableValueException with the reason, phrased to follow the file's name
      */
-    public static Secret read(Path file) throws NotOpened {
+    public static Secret read(Path file) throws UnreadableValueException {
         return read(file, DEFAULT_LABEL);
     }
 
@@ -39,65 +39,68 @@ public final class VaultPassword {
      *
      * @param label passed as {@code --vault-id} to a program whose name ends in {@code -client}, as Ansible does
      */
-    public static Secret read(Path file, String label) throws NotOpened {
-        return read(file, label, PATIENCE);
+    public static Secret read(Path file, String label) throws UnreadableValueException {
+        return read(file, label, TIMEOUT);
     }
 
     /**
      * Reads the password with a custom timeout.
      *
-     * @param patience how long a program may run
+     * @param timeout how long a program may run
      */
-    static Secret read(Path file, String label, Duration patience) throws NotOpened {
+    static Secret read(Path file, String label, Duration timeout) throws UnreadableValueException {
         if (!Files.exists(file)) {
-            throw new NotOpened("does not exist");
+            throw new UnreadableValueException("does not exist");
         }
         try {
-            byte[] bytes =
-                    Files.isRegularFile(file) && Files.isExecutable(file) ? printed(file, label, patience) : kept(file);
+            byte[] bytes = Files.isRegularFile(file) && Files.isExecutable(file)
+                    ? printed(file, label, timeout)
+                    : readFile(file);
             String text = StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(bytes))
                     .toString()
                     .strip();
             if (text.isEmpty()) {
-                throw new NotOpened("provided an empty password");
+                throw new UnreadableValueException("provided an empty password");
             }
             return Secret.of(text.toCharArray());
         } catch (CharacterCodingException e) {
-            throw new NotOpened("provided a password that is not UTF-8 text");
+            throw new UnreadableValueException("provided a password that is not UTF-8 text");
         } catch (IOException e) {
-            throw new NotOpened("cannot be read: " + e.getMessage());
+            throw new UnreadableValueException("cannot be read: " + e.getMessage());
         }
     }
 
-    private static byte[] kept(Path file) throws IOException {
+    private static byte[] readFile(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return in.readNBytes(LIMIT);
         }
     }
 
     /** Password scripts often prompt the user, so they inherit the terminal. */
-    private static byte[] printed(Path program, String label, Duration patience) throws IOException, NotOpened {
+    private static byte[] printed(Path program, String label, Duration timeout)
+            throws IOException, UnreadableValueException {
         String name = program.toAbsolutePath().toString();
         ProcessBuilder builder = new ProcessBuilder(
                         name.matches(".*-client(\\.[^./]*)?") ? List.of(name, "--vault-id", label) : List.of(name))
                 .redirectInput(ProcessBuilder.Redirect.INHERIT)
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         try {
-            Subprocess.Result result = Subprocess.run(builder, patience, LIMIT, 0);
+            Subprocess.Result result = Subprocess.run(builder, timeout, LIMIT, 0);
             if (result.output().length > LIMIT) {
-                throw new NotOpened("printed more than %d bytes, which is too long for a password".formatted(LIMIT));
+                throw new UnreadableValueException(
+                        "printed more than %d bytes, which is too long for a password".formatted(LIMIT));
             }
             if (result.exitStatus() != 0) {
-                throw new NotOpened("failed with exit status %d".formatted(result.exitStatus()));
+                throw new UnreadableValueException("failed with exit status %d".formatted(result.exitStatus()));
             }
             return result.output();
         } catch (TimeoutException e) {
-            throw new NotOpened("did not return a password within %d s".formatted(patience.toSeconds()));
+            throw new UnreadableValueException("did not return a password within %d s".formatted(timeout.toSeconds()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new NotOpened("was interrupted");
+            throw new UnreadableValueException("was interrupted");
         }
     }
 }

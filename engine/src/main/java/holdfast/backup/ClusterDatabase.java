@@ -18,7 +18,7 @@ final class ClusterDatabase {
     private static final long FILE = 8;
 
     /** The maximum path depth. It stops the traversal if directories form a cycle. */
-    private static final int DEEPEST = 64;
+    private static final int MAX_DEPTH = 64;
 
     private record Entry(long parent, long type, String name, String digest) {}
 
@@ -36,7 +36,7 @@ final class ClusterDatabase {
                         new Entry(
                                 parent.longValue(),
                                 type.longValue(),
-                                new String(bytes(row.get(3)), CopyReader.NAMES),
+                                new String(bytes(row.get(3)), ConfigBackupReader.NAMES),
                                 type.longValue() == FILE ? Digests.sha256(bytes(row.get(4))) : ""));
             }
         });
@@ -44,10 +44,12 @@ final class ClusterDatabase {
         for (Entry entry : entries.values()) {
             if (entry.type() == FILE) {
                 StringBuilder path = new StringBuilder(entry.name());
-                Entry above = entries.get(entry.parent());
-                for (int depth = 0; above != null && above.type() == DIRECTORY && depth < DEEPEST; depth++) {
-                    path.insert(0, above.name() + "/");
-                    above = entries.get(above.parent());
+                Entry parentEntry = entries.get(entry.parent());
+                for (int depth = 0;
+                        parentEntry != null && parentEntry.type() == DIRECTORY && depth < MAX_DEPTH;
+                        depth++) {
+                    path.insert(0, parentEntry.name() + "/");
+                    parentEntry = entries.get(parentEntry.parent());
                 }
                 files.put(path.toString(), entry.digest());
             }

@@ -27,17 +27,17 @@ record Manifest(Map<String, String> facts, Map<String, String> digests) {
     /**
      * Parses a manifest.
      *
-     * @throws NoCopyException if the format is not supported
+     * @throws InvalidBackupException if the format is not supported
      */
-    static Manifest parse(String text) throws NoCopyException {
+    static Manifest parse(String text) throws InvalidBackupException {
         if (text.startsWith("holdfast.backup/") && !text.startsWith(FORMAT + "\n")) {
-            throw new NoCopyException(
+            throw new InvalidBackupException(
                     "the backup was created by a newer holdfast (%s): upgrade holdfast on this machine"
                             .formatted(text.lines().findFirst().orElse("")));
         }
         int end = text.indexOf("\n\n");
         if (!text.startsWith(FORMAT + "\n") || end < 0) {
-            throw new NoCopyException("the first file in the archive is not a holdfast manifest");
+            throw new InvalidBackupException("the first file in the archive is not a holdfast manifest");
         }
         Map<String, String> facts = new HashMap<>();
         text.substring(0, end).lines().skip(1).forEach(line -> {

@@ -26,14 +26,14 @@ public sealed interface Change {
      * @param edit the edit to apply
      * @param live whether the edit takes effect immediately, so that it must wait until everything else is validated
      *     and the rollback timer is armed
-     * @param byHand the equivalent manual steps, one per line
+     * @param manual the equivalent manual steps, one per line
      */
-    record EditFile(String path, Edit edit, boolean live, String byHand) implements Change {
+    record EditFile(String path, Edit edit, boolean live, String manual) implements Change {
         public EditFile(String path, Edit edit, boolean live) {
             this(path, edit, live, "in %s: %s".formatted(path, edit.purpose()));
         }
 
-        public EditFile byHand(String typed) {
+        public EditFile manual(String typed) {
             return new EditFile(path, edit, live, typed);
         }
     }
@@ -43,14 +43,14 @@ public sealed interface Change {
      *
      * @param command POSIX shell text, with every external value quoted by {@code Shell.quote}
      * @param purpose what is validated, as a noun phrase
-     * @param byHand the equivalent manual command; empty if none is needed
+     * @param manual the equivalent manual command; empty if none is needed
      */
-    record Validate(String command, String purpose, String byHand) implements Change {
+    record Validate(String command, String purpose, String manual) implements Change {
         public Validate(String command, String purpose) {
             this(command, purpose, command);
         }
 
-        public Validate byHand(String typed) {
+        public Validate manual(String typed) {
             return new Validate(command, purpose, typed);
         }
     }
@@ -64,9 +64,9 @@ public sealed interface Change {
      *     enough
      * @param touches the files that the command replaces; they are backed up on the node and restored in a rollback
      * @param limit the timeout
-     * @param byHand the equivalent manual command, without the guards
+     * @param manual the equivalent manual command, without the guards
      */
-    record Run(String command, String purpose, String undo, List<String> touches, Duration limit, String byHand)
+    record Run(String command, String purpose, String undo, List<String> touches, Duration limit, String manual)
             implements Change {
         public Run {
             touches = List.copyOf(touches);
@@ -76,7 +76,7 @@ public sealed interface Change {
             this(command, purpose, undo, touches, limit, command);
         }
 
-        public Run byHand(String typed) {
+        public Run manual(String typed) {
             return new Run(command, purpose, undo, touches, limit, typed);
         }
     }
@@ -104,14 +104,14 @@ public sealed interface Change {
      *
      * @param command POSIX shell text, such as {@code systemctl reload ssh.service}
      * @param purpose what it does, in the imperative
-     * @param byHand the equivalent manual command
+     * @param manual the equivalent manual command
      */
-    record Reload(String command, String purpose, String byHand) implements Change {
+    record Reload(String command, String purpose, String manual) implements Change {
         public Reload(String command, String purpose) {
             this(command, purpose, command);
         }
 
-        public Reload byHand(String typed) {
+        public Reload manual(String typed) {
             return new Reload(command, purpose, typed);
         }
     }

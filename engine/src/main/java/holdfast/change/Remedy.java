@@ -30,21 +30,21 @@ public sealed interface Remedy {
      * @param changes the changes; the engine sorts them by kind and preserves the order within a kind
      * @param risk what they can break
      * @param needs the preconditions
-     * @param judgedBeforeReload whether the check reads the files rather than the service, so that the merged result
+     * @param evaluatedBeforeReload whether the check reads the files rather than the service, so that the merged result
      *     can be evaluated before it takes effect
      * @param settle how long the check may take to pass after the change
      * @param notes what the operator should know before confirming, one sentence each
-     * @param byHand manual steps that replace those of the changes; empty to use those
+     * @param manual manual steps that replace those of the changes; empty to use those
      * @param member the inventory name of the member on which a cluster fix must run; empty for any member
      */
     record Steps(
             List<Change> changes,
             FixRisk risk,
             Set<Need> needs,
-            boolean judgedBeforeReload,
+            boolean evaluatedBeforeReload,
             Duration settle,
             List<String> notes,
-            List<String> byHand,
+            List<String> manual,
             Optional<String> member)
             implements Remedy {
 
@@ -52,18 +52,18 @@ public sealed interface Remedy {
             changes = List.copyOf(changes);
             needs = Set.copyOf(needs);
             notes = List.copyOf(notes);
-            byHand = List.copyOf(byHand);
+            manual = List.copyOf(manual);
         }
 
         @Override
         public Steps advising(List<String> steps) {
-            return new Steps(changes, risk, needs, judgedBeforeReload, settle, notes, steps, member);
+            return new Steps(changes, risk, needs, evaluatedBeforeReload, settle, notes, steps, member);
         }
 
         @Override
         public List<String> advice() {
-            if (!byHand.isEmpty()) {
-                return byHand;
+            if (!manual.isEmpty()) {
+                return manual;
             }
             List<String> steps = new ArrayList<>();
             if (needs.contains(Need.BREAK_GLASS)) {
@@ -100,16 +100,16 @@ public sealed interface Remedy {
                     .filter(Change.EditFile.class::isInstance)
                     .map(Change.EditFile.class::cast)
                     .filter(edit -> edit.live() == live)
-                    .flatMap(edit -> edit.byHand().lines());
+                    .flatMap(edit -> edit.manual().lines());
         }
 
         private Stream<String> typed(Class<? extends Change> kind) {
             return changes.stream()
                     .filter(kind::isInstance)
                     .map(change -> switch (change) {
-                        case Change.Validate validate -> validate.byHand();
-                        case Change.Run run -> run.byHand();
-                        case Change.Reload reload -> reload.byHand();
+                        case Change.Validate validate -> validate.manual();
+                        case Change.Run run -> run.manual();
+                        case Change.Reload reload -> reload.manual();
                         case Change.WriteFile write -> "";
                         case Change.EditFile edit -> "";
                         case Change.Rescue rescue -> "";
@@ -133,39 +133,39 @@ public sealed interface Remedy {
 
         /** Returns a copy with only these changes and preconditions. */
         public Steps part(List<Change> some, Set<Need> needed) {
-            return new Steps(some, risk, needed, judgedBeforeReload, settle, notes, byHand, member);
+            return new Steps(some, risk, needed, evaluatedBeforeReload, settle, notes, manual, member);
         }
 
         /** Marks the remedy as able to cut off access. */
         public Steps guarded() {
-            return new Steps(changes, FixRisk.GUARDED, needs, judgedBeforeReload, settle, notes, byHand, member);
+            return new Steps(changes, FixRisk.GUARDED, needs, evaluatedBeforeReload, settle, notes, manual, member);
         }
 
         /** Restricts the remedy to this cluster member. */
         public Steps on(String node) {
-            return new Steps(changes, risk, needs, judgedBeforeReload, settle, notes, byHand, Optional.of(node));
+            return new Steps(changes, risk, needs, evaluatedBeforeReload, settle, notes, manual, Optional.of(node));
         }
 
         public Steps needing(Need need) {
             Set<Need> all = EnumSet.of(need);
             all.addAll(needs);
-            return new Steps(changes, risk, all, judgedBeforeReload, settle, notes, byHand, member);
+            return new Steps(changes, risk, all, evaluatedBeforeReload, settle, notes, manual, member);
         }
 
         /** Also evaluates the check before the reload, because it reads the files rather than the service. */
-        public Steps judgedFirst() {
-            return new Steps(changes, risk, needs, true, settle, notes, byHand, member);
+        public Steps evaluatedFirst() {
+            return new Steps(changes, risk, needs, true, settle, notes, manual, member);
         }
 
         public Steps settlingWithin(Duration limit) {
-            return new Steps(changes, risk, needs, judgedBeforeReload, limit, notes, byHand, member);
+            return new Steps(changes, risk, needs, evaluatedBeforeReload, limit, notes, manual, member);
         }
 
         @FormatMethod
         public Steps noting(String note, Object... args) {
             List<String> all = new ArrayList<>(notes);
             all.add(note.formatted(args));
-            return new Steps(changes, risk, needs, judgedBeforeReload, settle, all, byHand, member);
+            return new Steps(changes, risk, needs, evaluatedBeforeReload, settle, all, manual, member);
         }
     }
 

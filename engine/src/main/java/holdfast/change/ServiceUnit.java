@@ -57,7 +57,7 @@ public record ServiceUnit(String id, String load, String active, String unitFile
         commands.add("systemctl start " + id);
         String purpose = words.isEmpty() ? "start " + id : String.join(", ", words) + " and start " + id;
         return new Change.Run(String.join(" && ", commands), purpose, restore(), List.of(), limit)
-                .byHand((isMasked() ? "systemctl unmask%s %s && ".formatted(runtime(), name()) : "")
+                .manual((isMasked() ? "systemctl unmask%s %s && ".formatted(runtime(), name()) : "")
                         + "systemctl enable --now " + name());
     }
 
@@ -70,13 +70,13 @@ public record ServiceUnit(String id, String load, String active, String unitFile
                 restore().replace("systemctl start ", "systemctl restart "),
                 List.of(),
                 limit,
-                start.byHand().replace("enable --now ", "enable ") + " && systemctl restart " + name());
+                start.manual().replace("enable --now ", "enable ") + " && systemctl restart " + name());
     }
 
     /** Returns the command that stops and disables the unit. */
     public Change.Run stop(Duration limit) {
         return new Change.Run("systemctl disable -q --now " + id, "stop and disable " + id, restore(), List.of(), limit)
-                .byHand("systemctl disable --now " + name());
+                .manual("systemctl disable --now " + name());
     }
 
     private String name() {

@@ -25,19 +25,19 @@ public sealed interface Check<F> {
 
     /** A check that is evaluated on each node separately. */
     non-sealed interface OfNode<F> extends Check<F> {
-        Verdict judge(F facts, Policy policy);
+        Verdict evaluate(F facts, Policy policy);
 
         /**
          * Evaluates a service's files as they are on disk, whether or not the service has loaded them. A fix calls this
          * before the files take effect.
          */
-        default Verdict judgeWritten(F facts, Policy policy) {
-            return judge(facts, policy);
+        default Verdict evaluateWritten(F facts, Policy policy) {
+            return evaluate(facts, policy);
         }
 
         /** Evaluates the check to verify a fix, ignoring failures that the fix does not address. */
-        default Verdict judgeFixed(F facts, Policy policy) {
-            return judge(facts, policy);
+        default Verdict evaluateFixed(F facts, Policy policy) {
+            return evaluate(facts, policy);
         }
     }
 
@@ -57,10 +57,10 @@ public sealed interface Check<F> {
          *
          * @param members every selected member with its facts, in inventory order
          */
-        Verdict judge(List<Member<F>> members, Policy policy);
+        Verdict evaluate(List<Member<F>> members, Policy policy);
 
         /** Whether a standalone node is evaluated as a cluster of one; otherwise the check does not apply to it. */
-        default boolean asksStandalone() {
+        default boolean appliesToStandalone() {
             return false;
         }
     }

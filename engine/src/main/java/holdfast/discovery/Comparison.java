@@ -26,15 +26,15 @@ import java.util.stream.Stream;
  *
  * @param clusters the number of clusters read
  * @param missing members without a matching inventory host
- * @param strangers hosts that are in no cluster, or not in the expected one
+ * @param notInCluster hosts that are in no cluster, or not in the expected one
  * @param unknown hosts that responded but whose membership could not be determined
  */
 public record Comparison(
-        int clusters, List<NotInInventory> missing, List<NotInCluster> strangers, List<Unknown> unknown) {
+        int clusters, List<NotInInventory> missing, List<NotInCluster> notInCluster, List<Unknown> unknown) {
 
     public Comparison {
         missing = List.copyOf(missing);
-        strangers = List.copyOf(strangers);
+        notInCluster = List.copyOf(notInCluster);
         unknown = List.copyOf(unknown);
     }
 
@@ -45,13 +45,17 @@ public record Comparison(
      * @param clusterId the SHA-256 of its CA certificate
      * @param member the node's name, as reported
      * @param addresses its cluster addresses, as reported
-     * @param toldBy the inventory hosts that list it
+     * @param reportedBy the inventory hosts that list it
      */
     public record NotInInventory(
-            String cluster, Optional<String> clusterId, String member, List<String> addresses, List<String> toldBy) {
+            String cluster,
+            Optional<String> clusterId,
+            String member,
+            List<String> addresses,
+            List<String> reportedBy) {
         public NotInInventory {
             addresses = List.copyOf(addresses);
-            toldBy = List.copyOf(toldBy);
+            reportedBy = List.copyOf(reportedBy);
         }
     }
 
@@ -97,9 +101,9 @@ public record Comparison(
      * @param name its name in the inventory
      * @param addresses its inventory address and the address that was reached
      * @param groups its groups, {@code all} first, the most specific last
-     * @param standing its membership status
+     * @param status its membership status
      */
-    public record Candidate(String name, List<String> addresses, List<String> groups, Standing standing) {
+    public record Candidate(String name, List<String> addresses, List<String> groups, MembershipStatus status) {
         public Candidate {
             addresses = List.copyOf(addresses);
             groups = List.copyOf(groups);
@@ -107,23 +111,23 @@ public record Comparison(
     }
 
     /** A host's membership status. */
-    public sealed interface Standing {}
+    public sealed interface MembershipStatus {}
 
     /** The host was not selected for this run. */
-    public record NotAsked() implements Standing {}
+    public record NotSelected() implements MembershipStatus {}
 
     /** The host could not be read at all. */
-    public record Silent() implements Standing {}
+    public record Unreachable() implements MembershipStatus {}
 
     /** The host responded, but its membership could not be read. */
-    public record Unclear(String why) implements Standing {}
+    public record Unclear(String why) implements MembershipStatus {}
 
     /**
      * The host is not in a cluster.
      *
      * @param proxmox whether it runs Proxmox VE and so could be
      */
-    public record Outside(boolean proxmox) implements Standing {}
+    public record Outside(boolean proxmox) implements MembershipStatus {}
 
     /**
      * The host reports that it is in a cluster.
@@ -142,7 +146,7 @@ public record Comparison(
             String node,
             long version,
             Map<String, List<String>> members)
-            implements Standing {
+            implements MembershipStatus {
         public Inside {
             members = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(members));
         }
@@ -154,7 +158,7 @@ public record Comparison(
 
     /** Whether inventory and clusters differ. */
     public boolean differs() {
-        return !missing.isEmpty() || !strangers.isEmpty();
+        return !missing.isEmpty() || !notInCluster.isEmpty();
     }
 
     // ------------------------------------------------------------------ the comparison
@@ -181,7 +185,7 @@ public record Comparison(
         Work(List<Candidate> hosts) {
             this.hosts = hosts;
             for (Candidate host : hosts) {
-                if (host.standing() instanceof Inside inside) {
+                if (host.status() instanceof Inside inside) {
                     clusters.computeIfAbsent(inside.key(), key -> new ArrayList<>())
                             .add(host);
                 }
@@ -209,20 +213,20 @@ public record Comparison(
                             .forEach(removed::add));
             List<NotInInventory> missing = missing();
             tally();
-            List<NotInCluster> strangers = new ArrayList<>();
+            List<NotInCluster> notInCluster = new ArrayList<>();
             List<Unknown> unknown = new ArrayList<>();
             for (Candidate host : hosts) {
-                if (host.standing() instanceof Unclear(var why)) {
+                if (host.status() instanceof Unclear(var why)) {
                     unknown.add(new Unknown(host.name(), why));
                 } else {
-                    stranger(host).ifPresent(strangers::add);
+                    mismatch(host).ifPresent(notInCluster::add);
                 }
             }
-            return new Comparison(clusters.size(), missing, strangers, unknown);
+            return new Comparison(clusters.size(), missing, notInCluster, unknown);
         }
 
         private static Inside inside(Candidate host) {
-            return (Inside) host.standing();
+            return (Inside) host.status();
         }
 
         /**
@@ -249,7 +253,7 @@ public record Comparison(
         // -------------------------------------------------------------- members without a host
 
         /** A member, merged from all member lists of its cluster. */
-        private record Listed(Inside cluster, String name, Set<String> addresses, Set<String> toldBy) {}
+        private record Listed(Inside cluster, String name, Set<String> addresses, Set<String> reportedBy) {}
 
         private List<NotInInventory> missing() {
             List<Listed> open = new ArrayList<>();
@@ -260,32 +264,33 @@ public record Comparison(
                     member -> candidates(
                             byAddress,
                             member.addresses().stream().map(Work::canonical).toList()),
-                    host -> !(host.standing() instanceof Inside));
+                    host -> !(host.status() instanceof Inside));
             match(
                     open,
                     member -> candidates(byName, List.of(member.name().toLowerCase(Locale.ROOT))),
-                    host -> !(host.standing() instanceof Inside) && !(host.standing() instanceof Outside));
+                    host -> !(host.status() instanceof Inside) && !(host.status() instanceof Outside));
             return open.stream()
                     .map(member -> new NotInInventory(
                             member.cluster().cluster(),
                             member.cluster().id(),
                             member.name(),
                             List.copyOf(member.addresses()),
-                            List.copyOf(member.toldBy())))
+                            List.copyOf(member.reportedBy())))
                     .toList();
         }
 
         /** Returns the members of one cluster that did not respond themselves. */
         private List<Listed> listed(List<Candidate> members) {
             Map<String, Listed> all = new LinkedHashMap<>();
-            for (Candidate teller : members) {
-                if (!removed.contains(teller)) {
-                    inside(teller).members().forEach((name, addresses) -> {
+            for (Candidate reporter : members) {
+                if (!removed.contains(reporter)) {
+                    inside(reporter).members().forEach((name, addresses) -> {
                         Listed listed = all.computeIfAbsent(
                                 name.toLowerCase(Locale.ROOT),
-                                key -> new Listed(inside(teller), name, new LinkedHashSet<>(), new LinkedHashSet<>()));
+                                key -> new Listed(
+                                        inside(reporter), name, new LinkedHashSet<>(), new LinkedHashSet<>()));
                         listed.addresses().addAll(addresses);
-                        listed.toldBy().add(teller.name());
+                        listed.reportedBy().add(reporter.name());
                     });
                 }
             }
@@ -340,12 +345,12 @@ public record Comparison(
             Optional<Map.Entry<String, Integer>> only(Candidate but) {
                 Map<String, Integer> others = new HashMap<>(inside);
                 int alone = outside;
-                switch (but.standing()) {
+                switch (but.status()) {
                     case Inside(var key, var n, var i, var o, var v, var m) ->
                         others.computeIfPresent(key, (k, count) -> count == 1 ? null : count - 1);
                     case Outside(var proxmox) -> alone -= proxmox ? 1 : 0;
-                    case NotAsked none -> {}
-                    case Silent none -> {}
+                    case NotSelected none -> {}
+                    case Unreachable none -> {}
                     case Unclear none -> {}
                 }
                 return alone == 0 && others.size() == 1
@@ -356,7 +361,7 @@ public record Comparison(
             boolean hasOthers(Candidate but) {
                 int all = outside + inside.values().stream().mapToInt(i -> i).sum();
                 boolean counted =
-                        but.standing() instanceof Inside || (but.standing() instanceof Outside(var proxmox) && proxmox);
+                        but.status() instanceof Inside || (but.status() instanceof Outside(var proxmox) && proxmox);
                 return all > (counted ? 1 : 0);
             }
         }
@@ -365,9 +370,9 @@ public record Comparison(
             for (Candidate host : hosts) {
                 for (String group : host.groups()) {
                     Tally tally = tallies.computeIfAbsent(group, key -> new Tally());
-                    if (host.standing() instanceof Inside inside && !removed.contains(host)) {
+                    if (host.status() instanceof Inside inside && !removed.contains(host)) {
                         tally.inside.merge(inside.key(), 1, Integer::sum);
-                    } else if (host.standing() instanceof Outside(var proxmox) && proxmox) {
+                    } else if (host.status() instanceof Outside(var proxmox) && proxmox) {
                         tally.outside++;
                     }
                 }
@@ -375,9 +380,9 @@ public record Comparison(
         }
 
         /** The cluster that all other hosts of a host's most specific group belong to. */
-        private record Company(Inside cluster, int count, String group) {}
+        private record Peers(Inside cluster, int count, String group) {}
 
-        private Optional<Company> company(Candidate host) {
+        private Optional<Peers> peers(Candidate host) {
             for (int i = host.groups().size() - 1; i >= 0; i--) {
                 String group = host.groups().get(i);
                 Tally tally = tallies.get(group);
@@ -385,7 +390,7 @@ public record Comparison(
                     // These two groups are implicit in every inventory.
                     String name = group.equals("all") || group.equals("ungrouped") ? "the inventory" : "group " + group;
                     return tally.only(host)
-                            .map(only -> new Company(
+                            .map(only -> new Peers(
                                     inside(Objects.requireNonNull(clusters.get(only.getKey()))
                                             .get(0)),
                                     only.getValue(),
@@ -395,8 +400,8 @@ public record Comparison(
             return Optional.empty();
         }
 
-        private Optional<NotInCluster> stranger(Candidate host) {
-            return switch (host.standing()) {
+        private Optional<NotInCluster> mismatch(Candidate host) {
+            return switch (host.status()) {
                 case Inside inside
                 when removed.contains(host) ->
                     Optional.of(new NotInCluster(
@@ -404,36 +409,36 @@ public record Comparison(
                             Reason.REMOVED,
                             inside.cluster(),
                             "the host considers itself node %s of cluster %s, but %s not list it: it was removed and still uses its old configuration, or it missed a configuration change"
-                                    .formatted(inside.node(), inside.cluster(), tellers(host, inside))));
+                                    .formatted(inside.node(), inside.cluster(), dissenters(host, inside))));
                 case Inside inside ->
-                    company(host)
-                            .filter(company -> company.count() >= 2
-                                    && !company.cluster().key().equals(inside.key()))
-                            .map(company -> new NotInCluster(
+                    peers(host)
+                            .filter(peers ->
+                                    peers.count() >= 2 && !peers.cluster().key().equals(inside.key()))
+                            .map(peers -> new NotInCluster(
                                     host.name(),
                                     Reason.OTHER_CLUSTER,
-                                    company.cluster().cluster(),
+                                    peers.cluster().cluster(),
                                     "the host is in cluster %s%s, but the %d other hosts in %s are in cluster %s%s"
                                             .formatted(
                                                     inside.cluster(),
-                                                    id(inside, company.cluster()),
-                                                    company.count(),
-                                                    company.group(),
-                                                    company.cluster().cluster(),
-                                                    id(company.cluster(), inside))));
+                                                    id(inside, peers.cluster()),
+                                                    peers.count(),
+                                                    peers.group(),
+                                                    peers.cluster().cluster(),
+                                                    id(peers.cluster(), inside))));
                 case Outside(var proxmox) when proxmox -> standalone(host);
-                case Silent silent
+                case Unreachable unreachable
                 when !listedIn.containsKey(host) ->
-                    company(host)
-                            .map(company -> new NotInCluster(
+                    peers(host)
+                            .map(peers -> new NotInCluster(
                                     host.name(),
                                     Reason.UNLISTED,
-                                    company.cluster().cluster(),
+                                    peers.cluster().cluster(),
                                     "the host is unreachable, and no member of cluster %s (the cluster of the other hosts in %s) has its name or address"
-                                            .formatted(company.cluster().cluster(), company.group())));
+                                            .formatted(peers.cluster().cluster(), peers.group())));
                 case Outside outside -> Optional.empty();
-                case Silent silent -> Optional.empty();
-                case NotAsked notAsked -> Optional.empty();
+                case Unreachable unreachable -> Optional.empty();
+                case NotSelected notSelected -> Optional.empty();
                 case Unclear unclear -> Optional.empty();
             };
         }
@@ -450,20 +455,20 @@ public record Comparison(
                         "the host is standalone, but cluster %s lists a member with its address"
                                 .formatted(cluster.cluster())));
             }
-            return company(host)
-                    .filter(company -> company.count() >= 2)
-                    .map(company -> new NotInCluster(
+            return peers(host)
+                    .filter(peers -> peers.count() >= 2)
+                    .map(peers -> new NotInCluster(
                             host.name(),
                             Reason.STANDALONE,
-                            company.cluster().cluster(),
+                            peers.cluster().cluster(),
                             "the host is standalone, but the %d other hosts in %s are in cluster %s"
                                     .formatted(
-                                            company.count(),
-                                            company.group(),
-                                            company.cluster().cluster())));
+                                            peers.count(),
+                                            peers.group(),
+                                            peers.cluster().cluster())));
         }
 
-        private String tellers(Candidate host, Inside inside) {
+        private String dissenters(Candidate host, Inside inside) {
             List<String> names = clusters.getOrDefault(inside.key(), List.of()).stream()
                     .filter(member -> !member.equals(host) && !inside(member).lists(inside.node()))
                     .map(Candidate::name)

@@ -58,7 +58,7 @@ public record Discovered(Roster roster, String address, String user, List<Member
      * Returns the exit code: 3 if anything could not be determined, 1 for a key mismatch, 0 if all keys were verified.
      */
     public int exitCode() {
-        boolean unknown = !roster.doubts().isEmpty()
+        boolean unknown = !roster.warnings().isEmpty()
                 || members.stream()
                         .anyMatch(member -> member.check().state() == KeyCheck.State.UNVERIFIED
                                 || member.check().state() == KeyCheck.State.UNANSWERED);
@@ -157,7 +157,7 @@ public record Discovered(Roster roster, String address, String user, List<Member
                                 members.size(),
                                 keysIn.map(file -> ", saved in " + Clean.line(file, 300))
                                         .orElse(", not saved")));
-        roster.doubts().forEach(doubt -> comment(text, "", "Warning: " + doubt));
+        roster.warnings().forEach(warning -> comment(text, "", "Warning: " + warning));
         text.append("all:\n");
         if (roster.cluster().isEmpty()) {
             // Variables of the "all" group would also apply to other files of the same inventory.

@@ -1,7 +1,7 @@
 package holdfast.discovery;
 
 import holdfast.node.HostKey;
-import holdfast.node.Presented;
+import holdfast.node.ScannedHostKeys;
 import holdfast.text.Clean;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -17,9 +17,9 @@ import java.util.Set;
  * @param state the result
  * @param keys the verified keys; for an unreachable member, the unverified keys stored in the cluster
  * @param remarks sanitized notes for the user
- * @param familiar whether the user's {@code known_hosts} already has all of the keys
+ * @param alreadyKnown whether the user's {@code known_hosts} already has all of the keys
  */
-public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, boolean familiar) {
+public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, boolean alreadyKnown) {
 
     public KeyCheck {
         keys = List.copyOf(keys);
@@ -47,7 +47,7 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
     }
 
     /** Returns the result for a member that did not respond. */
-    public static KeyCheck unanswered(Roster.Entry entry, String why) {
+    public static KeyCheck unreachable(Roster.Entry entry, String why) {
         return new KeyCheck(State.UNANSWERED, entry.known(), List.of(Clean.line(why, 400)), false);
     }
 
@@ -55,20 +55,20 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
     public KeyCheck with(String remark) {
         List<String> more = new ArrayList<>(remarks);
         more.add(0, remark);
-        return new KeyCheck(state, keys, more, familiar);
+        return new KeyCheck(state, keys, more, alreadyKnown);
     }
 
     /** Compares the keys that a member presented with the trusted ones. */
-    public static KeyCheck of(Roster.Entry entry, Presented presented) {
+    public static KeyCheck of(Roster.Entry entry, ScannedHostKeys presented) {
         List<HostKey> verified = new ArrayList<>();
         List<String> wrong = new ArrayList<>();
         List<String> remarks = new ArrayList<>();
-        presented.keys().forEach((type, sight) -> {
-            switch (sight) {
-                case Presented.Shown(var key, var standing) -> {
+        presented.keys().forEach((type, result) -> {
+            switch (result) {
+                case ScannedHostKeys.Shown(var key, var status) -> {
                     List<HostKey> known = ofType(entry.known(), type);
                     List<HostKey> own = ofType(entry.own(), type);
-                    if (standing instanceof Presented.Refused(var why)) {
+                    if (status instanceof ScannedHostKeys.Refused(var why)) {
                         wrong.add(Clean.line(why, 600));
                     } else if (!known.isEmpty() && !known.contains(key)) {
                         wrong.add(changed(entry, key, known));
@@ -78,7 +78,7 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
                                         .formatted(key, own.get(0).fingerprint()));
                     } else if (!known.isEmpty() || !own.isEmpty()) {
                         verified.add(key);
-                    } else if (standing instanceof Presented.Known) {
+                    } else if (status instanceof ScannedHostKeys.Known) {
                         verified.add(key);
                         remarks.add("the %s key was verified only against your own known_hosts: %s"
                                 .formatted(key.type(), entry.source()));
@@ -86,12 +86,12 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
                         remarks.add("presented %s, but there is no trusted key to compare it with".formatted(key));
                     }
                 }
-                case Presented.Absent(var offered) -> {
+                case ScannedHostKeys.Absent(var offered) -> {
                     if (!entry.known().isEmpty() || !entry.own().isEmpty()) {
                         remarks.add("presented no %s key to compare; it offers %s".formatted(type, offered));
                     }
                 }
-                case Presented.Unknown(var why) ->
+                case ScannedHostKeys.Unknown(var why) ->
                     remarks.add("failed to retrieve the %s key: %s".formatted(type, Clean.line(why, 300)));
             }
         });
@@ -105,10 +105,10 @@ public record KeyCheck(State state, List<HostKey> keys, List<String> remarks, bo
             }
             return new KeyCheck(State.UNVERIFIED, List.of(), remarks, false);
         }
-        boolean familiar = verified.stream()
-                .allMatch(key -> presented.keys().get(key.type()) instanceof Presented.Shown(var same, var standing)
-                        && standing instanceof Presented.Known);
-        return new KeyCheck(State.VERIFIED, verified, remarks, familiar);
+        boolean alreadyKnown = verified.stream()
+                .allMatch(key -> presented.keys().get(key.type()) instanceof ScannedHostKeys.Shown(var same, var status)
+                        && status instanceof ScannedHostKeys.Known);
+        return new KeyCheck(State.VERIFIED, verified, remarks, alreadyKnown);
     }
 
     private static String changed(Roster.Entry entry, HostKey key, List<HostKey> known) {

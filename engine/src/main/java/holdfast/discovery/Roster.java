@@ -24,17 +24,17 @@ import java.util.Optional;
  * @param cluster the cluster's name as reported, not safe to write to a file; empty on a standalone node
  * @param authority the SHA-256 of the cluster's CA certificate
  * @param entries the members, in the cluster's order
- * @param doubts sanitized warnings about data that could not be read or trusted
+ * @param warnings sanitized warnings about data that could not be read or trusted
  */
 public record Roster(
-        String self, Optional<String> cluster, Optional<String> authority, List<Entry> entries, List<String> doubts) {
+        String self, Optional<String> cluster, Optional<String> authority, List<Entry> entries, List<String> warnings) {
 
     /** The corosync limit (PROCESSOR_COUNT_MAX in its totem.h). */
     public static final int MEMBER_LIMIT = CorosyncConf.MEMBER_LIMIT;
 
     public Roster {
         entries = List.copyOf(entries);
-        doubts = List.copyOf(doubts);
+        warnings = List.copyOf(warnings);
     }
 
     /**
@@ -68,12 +68,12 @@ public record Roster(
         if (!Names.isNodeName(self)) {
             return Reading.unknown("'%s' is not a valid node name", Clean.line(self, 80));
         }
-        List<String> doubts = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
         Map<String, Membership.MemberNode> seen = new LinkedHashMap<>();
         switch (membership.members()) {
             case Reading.Known<Membership.Members>(var members) -> seen.putAll(members.nodes());
             case Reading.Unknown<Membership.Members>(var why) ->
-                doubts.add("using the corosync addresses because /etc/pve/.members could not be read: "
+                warnings.add("using the corosync addresses because /etc/pve/.members could not be read: "
                         + Clean.line(why, 200));
         }
         Map<String, List<String>> rings = new LinkedHashMap<>();
@@ -87,20 +87,20 @@ public record Roster(
             return Reading.unknown(
                     "the node lists %d members, but corosync supports at most %d", names.size(), MEMBER_LIMIT);
         }
-        List<String> odd =
+        List<String> invalid =
                 names.stream().filter(name -> !Names.isNodeName(name)).toList();
-        if (!odd.isEmpty()) {
-            doubts.add("skipped members with an invalid node name: " + Clean.line(String.join(", ", odd), 200));
-            names.removeAll(odd);
+        if (!invalid.isEmpty()) {
+            warnings.add("skipped members with an invalid node name: " + Clean.line(String.join(", ", invalid), 200));
+            names.removeAll(invalid);
         }
         if (membership.clustered() && !names.contains(self)) {
-            doubts.add("%s is missing from its own member list".formatted(self));
+            warnings.add("%s is missing from its own member list".formatted(self));
         }
         if (!names.contains(self)) {
             names.add(0, self);
         }
         if (!seen.isEmpty() && !rings.isEmpty() && !seen.keySet().equals(rings.keySet())) {
-            doubts.add(
+            warnings.add(
                     "/etc/pve/.members and corosync.conf list different members: a membership change is in progress or has failed");
         }
         // Parse once for all members: the file may be large.
@@ -121,18 +121,18 @@ public record Roster(
                         ? Optional.of(certificate.fingerprint())
                         : Optional.empty(),
                 entries,
-                doubts));
+                warnings));
     }
 
     private static Entry entry(
             String name,
             boolean self,
             Optional<Membership.MemberNode> seen,
-            List<String> said,
+            List<String> reported,
             Reading<ClusterKeys> keys,
             Reading<KnownKeys> merged) {
         List<String> rings =
-                said.stream().map(ring -> Names.isHost(ring) ? ring : "").toList();
+                reported.stream().map(ring -> Names.isHost(ring) ? ring : "").toList();
         Optional<String> address = seen.flatMap(Membership.MemberNode::ip)
                 .filter(ip -> Cidr.address(ip).isPresent())
                 .or(() -> rings.stream().filter(ring -> !ring.isEmpty()).findFirst());

@@ -55,17 +55,17 @@ public record Difference(
         /** The check was unknown and now has a result other than a failure. */
         TOLD("no longer unknown", false);
 
-        private final String words;
+        private final String displayName;
         private final boolean worse;
 
-        Kind(String words, boolean worse) {
-            this.words = words;
+        Kind(String displayName, boolean worse) {
+            this.displayName = displayName;
             this.worse = worse;
         }
 
         /** Returns the name used in headings. */
-        public String words() {
-            return words;
+        public String displayName() {
+            return displayName;
         }
 
         /** Whether the change needs attention, which is true of everything except improvements. */

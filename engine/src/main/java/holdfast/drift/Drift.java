@@ -29,7 +29,7 @@ import java.util.TreeSet;
  * @param differences sorted by kind (worst first), then by severity, then in the order of the later run
  * @param remarks one sentence for each caveat of the comparison, such as a policy change
  */
-public record Drift(Since since, List<Difference> differences, List<String> remarks) {
+public record Drift(Baseline since, List<Difference> differences, List<String> remarks) {
 
     public Drift {
         differences = List.copyOf(differences);
@@ -43,7 +43,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
      * @param at the start time
      * @param what how the run was selected, such as {@code the approved run}; empty if it was selected by id
      */
-    public record Since(String run, Instant at, String what) {}
+    public record Baseline(String run, Instant at, String what) {}
 
     /** Whether there are any differences, including improvements. */
     public boolean any() {
@@ -62,9 +62,9 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
                 .count());
     }
 
-    /** Compares a run with a later one. See {@link Since} for {@code what}. */
+    /** Compares a run with a later one. See {@link Baseline} for {@code what}. */
     public static Drift between(Run before, Run after, String what) {
-        return new Comparer(before, after).compare(new Since(before.id(), before.startedAt(), what));
+        return new Comparer(before, after).compare(new Baseline(before.id(), before.startedAt(), what));
     }
 
     /** Identifies a node by its name, and a cluster by its id if both runs have one. */
@@ -76,7 +76,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
         private final Set<String> checks;
         private final boolean sameHosts;
         private final List<Difference> found = new ArrayList<>();
-        private final List<String> apart = new ArrayList<>();
+        private final List<String> notCompared = new ArrayList<>();
         private boolean acrossVersions;
 
         Comparer(Run before, Run after) {
@@ -87,7 +87,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
             this.sameHosts = before.context().limit().equals(after.context().limit());
         }
 
-        Drift compare(Since since) {
+        Drift compare(Baseline since) {
             nodes();
             clusters();
             List<Difference> sorted = new ArrayList<>(found);
@@ -117,9 +117,9 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
         }
 
         private void node(NodeResult earlier, NodeResult later) {
-            boolean read = earlier.state() == NodeResult.State.OK;
-            boolean reads = later.state() == NodeResult.State.OK;
-            if (read && !reads) {
+            boolean wasRead = earlier.state() == NodeResult.State.OK;
+            boolean isRead = later.state() == NodeResult.State.OK;
+            if (wasRead && !isRead) {
                 found.add(subjectDifference(
                         Difference.Kind.LOST,
                         later.name(),
@@ -130,16 +130,16 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
                 // All checks of the node are unknown for this one reason.
                 return;
             }
-            if (!read && reads) {
+            if (!wasRead && isRead) {
                 found.add(subjectDifference(
                         Difference.Kind.BACK, later.name(), false, "the node could not be read in the earlier run"));
             }
-            if (read) {
+            if (wasRead) {
                 membership(earlier, later);
             }
             // Cluster checks move from a node to the cluster that it joins, and back when it leaves.
             boolean moved = !earlier.cluster().equals(later.cluster());
-            findings(later.name(), false, earlier.findings(), later.findings(), read, !moved);
+            findings(later.name(), false, earlier.findings(), later.findings(), wasRead, !moved);
         }
 
         private void membership(NodeResult earlier, NodeResult later) {
@@ -175,7 +175,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
                 keys.add(key);
                 ClusterResult earlier = old.get(key);
                 if (earlier == null) {
-                    if (!wereSilent(cluster, before)) {
+                    if (!wasUnreachable(cluster, before)) {
                         appeared(cluster.name(), true, cluster.findings());
                     }
                 } else {
@@ -183,7 +183,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
                 }
             }
             old.forEach((key, cluster) -> {
-                if (!keys.contains(key) && !wereSilent(cluster, after)) {
+                if (!keys.contains(key) && !wasUnreachable(cluster, after)) {
                     disappeared(cluster.name(), true);
                 }
             });
@@ -193,7 +193,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
          * Whether all members were unreachable. Such a cluster is neither removed nor, later, new; its nodes are
          * reported instead.
          */
-        private static boolean wereSilent(ClusterResult cluster, Run run) {
+        private static boolean wasUnreachable(ClusterResult cluster, Run run) {
             List<NodeResult> members = run.nodes().stream()
                     .filter(node -> cluster.members().contains(node.name()))
                     .toList();
@@ -204,7 +204,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
             boolean sameMembers = Set.copyOf(earlier.members()).equals(Set.copyOf(later.members()));
             if (!sameHosts && !sameMembers) {
                 // Cluster results that are based on different members are not comparable.
-                apart.add(later.name());
+                notCompared.add(later.name());
                 return;
             }
             findings(later.name(), true, earlier.findings(), later.findings(), true, true);
@@ -223,16 +223,16 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
         /**
          * Compares the findings of one node or cluster.
          *
-         * @param told whether the subject could be read in the earlier run
-         * @param whole whether the same checks applied in both runs, so that a missing result is a difference
+         * @param wasReadable whether the subject could be read in the earlier run
+         * @param sameChecks whether the same checks applied in both runs, so that a missing result is a difference
          */
         private void findings(
                 String subject,
                 boolean cluster,
                 List<Finding> earlier,
                 List<Finding> later,
-                boolean told,
-                boolean whole) {
+                boolean wasReadable,
+                boolean sameChecks) {
             Map<String, Finding> old = new LinkedHashMap<>();
             earlier.forEach(finding -> old.put(finding.check(), finding));
             for (Finding finding : later) {
@@ -240,7 +240,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
                 if (former == null && checks.contains(finding.check())) {
                     appeared(subject, cluster, finding);
                 } else if (former != null && checks.contains(finding.check())) {
-                    kind(former, finding, told)
+                    kind(former, finding, wasReadable)
                             .ifPresent(kind -> found.add(new Difference(
                                     kind,
                                     subject,
@@ -256,7 +256,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
                                     message(kind, former, finding))));
                 }
             }
-            if (whole) {
+            if (sameChecks) {
                 old.values().stream()
                         .filter(former -> checks.contains(former.check()))
                         .forEach(former -> found.add(new Difference(
@@ -289,10 +289,10 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
         /**
          * Classifies the change of one finding.
          *
-         * @param told whether the node could be read before; a node that is reachable again is reported once, not per
+         * @param wasReadable whether the node could be read before; a node that is reachable again is reported once, not per
          *     check
          */
-        private Optional<Difference.Kind> kind(Finding former, Finding finding, boolean told) {
+        private Optional<Difference.Kind> kind(Finding former, Finding finding, boolean wasReadable) {
             return switch (finding.status()) {
                 case FAIL ->
                     former.status() != Finding.Status.FAIL
@@ -307,7 +307,7 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
                 case PASS, SKIP ->
                     switch (former.undetermined() ? Finding.Status.UNKNOWN : former.status()) {
                         case FAIL, WAIVED -> Optional.of(Difference.Kind.FIXED);
-                        case UNKNOWN -> told ? Optional.of(Difference.Kind.TOLD) : Optional.empty();
+                        case UNKNOWN -> wasReadable ? Optional.of(Difference.Kind.TOLD) : Optional.empty();
                         case PASS, SKIP ->
                             former.status() == finding.status()
                                     ? Optional.empty()
@@ -408,9 +408,9 @@ public record Drift(Since since, List<Difference> differences, List<String> rema
             if (!before.context().limit().equals(after.context().limit())) {
                 remarks.add("the runs have different scopes: %s before, %s now".formatted(limit(before), limit(after)));
             }
-            if (!apart.isEmpty()) {
+            if (!notCompared.isEmpty()) {
                 remarks.add("cluster checks for %s were not compared because the runs scanned different members"
-                        .formatted(String.join(", ", apart)));
+                        .formatted(String.join(", ", notCompared)));
             }
             Set<String> added = new TreeSet<>(after.checks());
             added.removeAll(new LinkedHashSet<>(before.checks()));

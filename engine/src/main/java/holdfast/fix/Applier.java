@@ -2,7 +2,7 @@ package holdfast.fix;
 
 import holdfast.change.Change;
 import holdfast.check.Check;
-import holdfast.check.Judge;
+import holdfast.check.Evaluator;
 import holdfast.check.Verdict;
 import holdfast.journal.Entry;
 import holdfast.journal.Entry.State;
@@ -47,11 +47,11 @@ final class Applier {
     private final Sessions sessions;
     private final Logins logins;
     private final Health health;
-    private final Proof proof;
+    private final ChangeVerifier verifier;
     private final Clock time;
-    private final Order order;
+    private final RunSettings settings;
     private final Recorder journal;
-    private final Watcher watcher;
+    private final RolloutListener watcher;
 
     /**
      * Settings for the entire run.
@@ -61,20 +61,20 @@ final class Applier {
      * @param confirm how long the node waits for confirmation before it rolls back
      * @param ignoreQuorum the clusters for which the operator disabled the quorum check
      */
-    record Order(String run, Map<String, String> holder, Duration confirm, List<String> ignoreQuorum) {
-        Order {
+    record RunSettings(String run, Map<String, String> holder, Duration confirm, List<String> ignoreQuorum) {
+        RunSettings {
             holder = Map.copyOf(holder);
             ignoreQuorum = List.copyOf(ignoreQuorum);
         }
     }
 
-    Applier(Sessions sessions, Order order, Recorder journal, Watcher watcher) {
+    Applier(Sessions sessions, RunSettings settings, Recorder journal, RolloutListener watcher) {
         this.sessions = sessions;
         this.logins = new Logins(sessions);
         this.health = new Health(sessions, logins);
-        this.proof = new Proof(logins, health, order.confirm());
+        this.verifier = new ChangeVerifier(logins, health, settings.confirm());
         this.time = sessions.time();
-        this.order = order;
+        this.settings = settings;
         this.journal = journal;
         this.watcher = watcher;
     }
@@ -92,9 +92,9 @@ final class Applier {
         if (!plan.changes()) {
             return new Outcome(plan, State.UNCHANGED, "already up to date");
         }
-        Attempt attempt = new Attempt(plan, order.run(), time, journal, watcher);
+        Attempt attempt = new Attempt(plan, settings.run(), time, journal, watcher);
         try {
-            return plan.leftBy().isPresent() ? finish(attempt, plan.leftBy().get()) : attempted(attempt, isStopped);
+            return plan.leftBy().isPresent() ? finish(attempt, plan.leftBy().get()) : runAttempt(attempt, isStopped);
         } finally {
             watcher.disarmed(plan.target());
         }
@@ -110,7 +110,7 @@ final class Applier {
                         new NodeScript(left).renewRollback().call("roll_back").text(),
                         Duration.ofMinutes(6),
                         OUTPUT_LIMIT);
-                RootSession.Answer status =
+                RootSession.ScriptResult status =
                         session.run(new NodeScript(left).call("status").text(), STEP_LIMIT, OUTPUT_LIMIT);
                 return NodeScript.value(status.output(), "outcome").orElse("").equals("undone")
                         ? new Outcome(attempt.plan, State.APPLIED, "restored by the rollback script on the node")
@@ -122,39 +122,39 @@ final class Applier {
             }
         } catch (NodeException e) {
             return new Outcome(attempt.plan, State.UNCONFIRMED, Clean.line(e.why(), 900));
-        } catch (Setback e) {
+        } catch (StepFailedException e) {
             return new Outcome(attempt.plan, State.REFUSED, e.why());
         }
     }
 
-    private Outcome attempted(Attempt attempt, BooleanSupplier isStopped) {
+    private Outcome runAttempt(Attempt attempt, BooleanSupplier isStopped) {
         TargetPlan plan = attempt.plan;
         String why = null;
         RootSession session = null;
         Set<Phase> phases = ConcurrentHashMap.newKeySet();
-        BooleanSupplier waitedInVain = () -> phases.contains(Phase.WAIT) && isStopped.getAsBoolean();
+        BooleanSupplier stoppedWhileQueued = () -> phases.contains(Phase.WAIT) && isStopped.getAsBoolean();
         try {
             attempt.step("log in");
             session = sessions.open(attempt.target, phases::add);
-            if (waitedInVain.getAsBoolean()) {
+            if (stoppedWhileQueued.getAsBoolean()) {
                 return notTouched(plan);
             }
-            gate(attempt, session);
+            checkQuorum(attempt, session);
             List<Health.Baseline> healthy = plan.guarded()
                     ? health.before(attempt, session, note -> watcher.note(plan.target(), note))
                     : List.of();
             prepare(attempt, session);
             validate(attempt, session);
             activate(attempt, session);
-            proof.prove(attempt, healthy);
+            verifier.verify(attempt, healthy);
             return confirm(attempt);
-        } catch (Setback e) {
+        } catch (StepFailedException e) {
             if (e.refused) {
                 return new Outcome(plan, State.REFUSED, "%s: %s".formatted(attempt.step, e.why()));
             }
             why = e.certain ? "%s: %s".formatted(attempt.step, e.why()) : attempt.reason(e.why());
         } catch (NodeException e) {
-            if (session == null && waitedInVain.getAsBoolean()) {
+            if (session == null && stoppedWhileQueued.getAsBoolean()) {
                 return notTouched(plan);
             }
             if (!attempt.begun) {
@@ -185,7 +185,7 @@ final class Applier {
         // The rollback handles the interrupt; a set flag would abort it.
         boolean interrupted = Thread.interrupted();
         try {
-            return takeBack(attempt, session, why);
+            return rollBack(attempt, session, why);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -195,30 +195,31 @@ final class Applier {
 
     // ------------------------------------------------------------------ before anything is changed
 
-    private void gate(Attempt attempt, RootSession session) throws NodeException, Setback {
+    private void checkQuorum(Attempt attempt, RootSession session) throws NodeException, StepFailedException {
         attempt.step("ask for quorum");
-        Source source = session.read(QuorumGuard.commands(attempt.plan.stake()));
-        Optional<String> shut = QuorumGuard.blocked(source, attempt.plan.stake());
-        if (shut.isEmpty()) {
+        Source source = session.read(QuorumGuard.commands(attempt.plan.quorumImpact()));
+        Optional<String> blocked = QuorumGuard.blocked(source, attempt.plan.quorumImpact());
+        if (blocked.isEmpty()) {
             return;
         }
         Optional<String> cluster = QuorumGuard.cluster(source);
-        if (cluster.isPresent() && order.ignoreQuorum().contains(cluster.get())) {
-            watcher.note(attempt.plan.target(), "--ignore-quorum: " + shut.get());
+        if (cluster.isPresent() && settings.ignoreQuorum().contains(cluster.get())) {
+            watcher.note(attempt.plan.target(), "--ignore-quorum: " + blocked.get());
             return;
         }
-        throw new Setback(
+        throw new StepFailedException(
                 true,
-                Clean.line(shut.get(), 400)
+                Clean.line(blocked.get(), 400)
                         + cluster.map(name -> "; to override: --ignore-quorum " + Shell.quote(Clean.line(name, 100)))
                                 .orElse(""));
     }
 
-    private void prepare(Attempt attempt, RootSession session) throws NodeException, Setback, InterruptedException {
+    private void prepare(Attempt attempt, RootSession session)
+            throws NodeException, StepFailedException, InterruptedException {
         TargetPlan plan = attempt.plan;
         attempt.step("lock");
         StringBuilder holder = new StringBuilder();
-        order.holder()
+        settings.holder()
                 .forEach((key, value) -> holder.append(key)
                         .append('=')
                         .append(Clean.line(value, 200))
@@ -255,29 +256,29 @@ final class Applier {
         script.call("arm", PREPARING, Long.toString(preparation.toSeconds()));
         script.call("sealed");
         attempt.windowEnds = System.nanoTime() + preparation.toNanos();
-        RootSession.Answer answer;
+        RootSession.ScriptResult result;
         try {
-            answer = session.run(script.text(), STEP_LIMIT, OUTPUT_LIMIT);
+            result = session.run(script.text(), STEP_LIMIT, OUTPUT_LIMIT);
         } catch (NodeException e) {
             // Only the response may have been lost: the node may hold the lock with its timer running.
             attempt.begun = true;
             throw e;
         }
-        answer.output()
+        result.output()
                 .lines()
                 .filter(line -> line.startsWith("@note "))
                 .forEach(line -> watcher.note(plan.target(), Clean.line(line.substring(6), 400)));
-        Optional<String> locked = NodeScript.value(answer.output(), "locked");
+        Optional<String> locked = NodeScript.value(result.output(), "locked");
         if (locked.isPresent()) {
-            throw new Setback(true, LockHolder.explain(locked.get(), answer.output()));
+            throw new StepFailedException(true, LockHolder.explain(locked.get(), result.output()));
         }
-        if (!answer.ok()) {
-            throw new Setback(true, Attempt.complaint(answer.output()));
+        if (!result.ok()) {
+            throw new StepFailedException(true, Attempt.failureMessage(result.output()));
         }
         attempt.begun = true;
         attempt.windowEnds = System.nanoTime() + preparation.toNanos();
         watcher.armed(plan.target(), preparation);
-        Attempt.interruptible();
+        Attempt.checkInterrupted();
         if (plan.files().stream().anyMatch(PlannedFile::writtenFirst)) {
             attempt.step("write");
             NodeScript writes = attempt.script();
@@ -289,7 +290,7 @@ final class Applier {
             }
             attempt.call(session, writes, STEP_LIMIT);
         }
-        Attempt.interruptible();
+        Attempt.checkInterrupted();
     }
 
     private static String joined(List<Change.Rescue> rescues, Function<Change.Rescue, String> part) {
@@ -309,7 +310,8 @@ final class Applier {
 
     // ------------------------------------------------------------------ before the change takes effect
 
-    private void validate(Attempt attempt, RootSession session) throws NodeException, Setback, InterruptedException {
+    private void validate(Attempt attempt, RootSession session)
+            throws NodeException, StepFailedException, InterruptedException {
         TargetPlan plan = attempt.plan;
         if (!plan.validations().isEmpty()) {
             attempt.step("validate");
@@ -318,19 +320,19 @@ final class Applier {
                         session,
                         attempt.script().callWithScript(validation.command(), "validate", "30", validation.purpose()),
                         STEP_LIMIT);
-                Attempt.interruptible();
+                Attempt.checkInterrupted();
             }
         }
         List<PlannedCheck> first =
-                plan.checks().stream().filter(PlannedCheck::judgedFirst).toList();
+                plan.checks().stream().filter(PlannedCheck::evaluatedFirst).toList();
         if (!first.isEmpty()) {
             attempt.step("judge the merged files");
             Policy policy = plan.executor().policy();
-            Source source = session.read(Proof.commands(first, policy));
+            Source source = session.read(ChangeVerifier.commands(first, policy));
             for (PlannedCheck planned : first) {
                 if (planned.check() instanceof Check.OfNode<?> check
-                        && Judge.written(check, source, policy) instanceof Verdict.Fail fail) {
-                    throw new Setback(
+                        && Evaluator.written(check, source, policy) instanceof Verdict.Fail fail) {
+                    throw new StepFailedException(
                             false,
                             "%s would still fail with the new files: %s"
                                     .formatted(check.id(), Clean.line(fail.because(), 500)));
@@ -341,17 +343,18 @@ final class Applier {
 
     // ------------------------------------------------------------------ activation
 
-    private void activate(Attempt attempt, RootSession session) throws NodeException, Setback, InterruptedException {
+    private void activate(Attempt attempt, RootSession session)
+            throws NodeException, StepFailedException, InterruptedException {
         TargetPlan plan = attempt.plan;
         perform(attempt, session, false);
-        Duration window = order.confirm();
+        Duration window = settings.confirm();
         for (PlannedCommand command : plan.commands()) {
             if (command.guarded()) {
                 window = window.plus(command.limit());
             }
         }
         if (!plan.guarded()) {
-            window = window.plus(Proof.longest(plan.checks()));
+            window = window.plus(ChangeVerifier.longest(plan.checks()));
         }
         attempt.step("arm the way back");
         attempt.arm(session, CONFIRMING, PREPARING, window);
@@ -371,11 +374,11 @@ final class Applier {
             attempt.step("reload");
             attempt.call(session, attempt.script().call("activate", "90"), Duration.ofSeconds(100));
         }
-        Attempt.interruptible();
+        Attempt.checkInterrupted();
     }
 
     private void perform(Attempt attempt, RootSession session, boolean guarded)
-            throws NodeException, Setback, InterruptedException {
+            throws NodeException, StepFailedException, InterruptedException {
         TargetPlan plan = attempt.plan;
         for (int i = 0; i < plan.commands().size(); i++) {
             PlannedCommand command = plan.commands().get(i);
@@ -401,33 +404,33 @@ final class Applier {
                                     command.purpose(),
                                     touched.toString().strip()),
                     command.limit().plusSeconds(20));
-            Attempt.interruptible();
+            Attempt.checkInterrupted();
         }
     }
 
     // ------------------------------------------------------------------ confirmation and rollback
 
     /** Confirms over a new login: the session that made the change does not show that access still works. */
-    private Outcome confirm(Attempt attempt) throws NodeException, Setback, InterruptedException {
+    private Outcome confirm(Attempt attempt) throws NodeException, StepFailedException, InterruptedException {
         attempt.step("confirm");
-        try (RootSession session = logins.open(attempt.target, attempt.answerBy)) {
+        try (RootSession session = logins.open(attempt.target, attempt.connectDeadline)) {
             attempt.call(session, attempt.script().call("confirm"), STEP_LIMIT);
         }
         return new Outcome(attempt.plan, State.APPLIED, "changed, verified and confirmed");
     }
 
     /** Rolls back over any login that still works, and verifies the result. Closes the session. */
-    private Outcome takeBack(Attempt attempt, @org.jspecify.annotations.Nullable RootSession open, String why) {
+    private Outcome rollBack(Attempt attempt, @org.jspecify.annotations.Nullable RootSession open, String why) {
         TargetPlan plan = attempt.plan;
         Entry.Step step = new Entry.Step(time.instant(), plan.target(), "put everything back", why);
-        attempt.step = step.words();
+        attempt.step = step.displayName();
         watcher.step(plan.target(), attempt.step);
         try {
             journal.add(step);
         } catch (JournalException e) {
             watcher.note(plan.target(), e.why());
         }
-        long patience = Math.max(attempt.windowEnds, System.nanoTime())
+        long deadline = Math.max(attempt.windowEnds, System.nanoTime())
                 + Duration.ofSeconds(45).toNanos();
         RootSession session = open;
         String last = why;
@@ -437,11 +440,11 @@ final class Applier {
                     if (session == null) {
                         session = sessions.openUrgently(attempt.target, phase -> {});
                     }
-                    Optional<Outcome> settled = askBack(attempt, session, why);
+                    Optional<Outcome> settled = requestRollback(attempt, session, why);
                     if (settled.isPresent()) {
                         return settled.get();
                     }
-                    last = attempt.undone.isEmpty() ? "the rollback is incomplete" : attempt.undone;
+                    last = attempt.rollbackFailures.isEmpty() ? "the rollback is incomplete" : attempt.rollbackFailures;
                 } catch (NodeException e) {
                     last = e.why();
                     if (session != null) {
@@ -449,7 +452,7 @@ final class Applier {
                         session = null;
                     }
                 }
-                if (System.nanoTime() > patience) {
+                if (System.nanoTime() > deadline) {
                     return new Outcome(
                             plan,
                             State.UNCONFIRMED,
@@ -481,9 +484,9 @@ final class Applier {
         }
     }
 
-    private Optional<Outcome> askBack(Attempt attempt, RootSession session, String why) throws NodeException {
+    private Optional<Outcome> requestRollback(Attempt attempt, RootSession session, String why) throws NodeException {
         String directory = NodeScript.BASE + "/" + attempt.state();
-        RootSession.Answer rolled = session.run(
+        RootSession.ScriptResult rolled = session.run(
                 "if [ -e %1$s/rollback ]; then sh %1$s/rollback; fi".formatted(directory),
                 Duration.ofMinutes(6),
                 OUTPUT_LIMIT);
@@ -491,12 +494,13 @@ final class Applier {
                 .lines()
                 .filter(line -> line.startsWith("@note "))
                 .forEach(line -> watcher.note(attempt.plan.target(), Clean.line(line.substring(6), 400)));
-        attempt.undone = rolled.output()
+        attempt.rollbackFailures = rolled.output()
                 .lines()
                 .filter(line -> line.startsWith("@failed-to-"))
                 .map(line -> Clean.line(line.substring(1).replaceFirst("-to-", " to "), 200))
                 .collect(Collectors.joining("; "));
-        RootSession.Answer status = session.run(attempt.script().call("status").text(), STEP_LIMIT, OUTPUT_LIMIT);
+        RootSession.ScriptResult status =
+                session.run(attempt.script().call("status").text(), STEP_LIMIT, OUTPUT_LIMIT);
         String outcome = NodeScript.value(status.output(), "outcome").orElse("");
         if (outcome.equals("confirmed")) {
             // The confirmation arrived; only its response was lost.

@@ -26,23 +26,23 @@ final class Attempt {
     private final String run;
     private final Clock time;
     private final Recorder journal;
-    private final Watcher watcher;
+    private final RolloutListener watcher;
     String step = "";
     boolean begun;
     long windowEnds;
 
     /** The failures that the rollback script reported. */
-    String undone = "";
+    String rollbackFailures = "";
 
     /** The deadline for retrying a connection that gets no response. */
-    long answerBy;
+    long connectDeadline;
 
     /**
      * Creates an attempt.
      *
      * @param run the run ID
      */
-    Attempt(TargetPlan plan, String run, Clock time, Recorder journal, Watcher watcher) {
+    Attempt(TargetPlan plan, String run, Clock time, Recorder journal, RolloutListener watcher) {
         this.run = run;
         this.time = time;
         this.journal = journal;
@@ -52,14 +52,14 @@ final class Attempt {
     }
 
     /** Records a step. A step that cannot be journaled is not executed, because it could not be undone. */
-    void step(String name) throws Setback {
+    void step(String name) throws StepFailedException {
         Entry.Step entry = new Entry.Step(time.instant(), plan.target(), name, "");
-        step = entry.words();
+        step = entry.displayName();
         watcher.step(plan.target(), step);
         try {
             journal.add(entry);
         } catch (JournalException e) {
-            throw new Setback(!begun, e.why());
+            throw new StepFailedException(!begun, e.why());
         }
     }
 
@@ -80,16 +80,17 @@ final class Attempt {
         return new NodeScript(state());
     }
 
-    RootSession.Answer call(RootSession session, NodeScript script, Duration limit) throws NodeException, Setback {
-        RootSession.Answer answer = session.run(script.text(), limit, OUTPUT_LIMIT);
-        answer.output()
+    RootSession.ScriptResult call(RootSession session, NodeScript script, Duration limit)
+            throws NodeException, StepFailedException {
+        RootSession.ScriptResult result = session.run(script.text(), limit, OUTPUT_LIMIT);
+        result.output()
                 .lines()
                 .filter(line -> line.startsWith("@note "))
                 .forEach(line -> watcher.note(plan.target(), Clean.line(line.substring(6), 400)));
-        if (answer.ok()) {
-            return answer;
+        if (result.ok()) {
+            return result;
         }
-        throw new Setback(!begun, complaint(answer.output()));
+        throw new StepFailedException(!begun, failureMessage(result.output()));
     }
 
     /**
@@ -98,7 +99,8 @@ final class Attempt {
      * @param generation the generation of the new timer
      * @param former the generation to disarm
      */
-    void arm(RootSession session, String generation, String former, Duration window) throws NodeException, Setback {
+    void arm(RootSession session, String generation, String former, Duration window)
+            throws NodeException, StepFailedException {
         // Start the local clock first, so that the local deadline is never later than the node's.
         long armedAt = System.nanoTime();
         call(
@@ -108,7 +110,8 @@ final class Attempt {
                         .call("disarm", former),
                 STEP_LIMIT);
         windowEnds = armedAt + window.toNanos();
-        answerBy = windowEnds - Math.min(RESERVE.toNanos(), window.dividedBy(4).toNanos());
+        connectDeadline =
+                windowEnds - Math.min(RESERVE.toNanos(), window.dividedBy(4).toNanos());
         watcher.armed(plan.target(), window);
     }
 
@@ -118,30 +121,30 @@ final class Attempt {
     }
 
     /** Fails if too little time is left to verify the change. */
-    void hasTime() throws Setback, InterruptedException {
-        interruptible();
+    void requireTimeLeft() throws StepFailedException, InterruptedException {
+        checkInterrupted();
         if (left().compareTo(MARGIN) < 0) {
-            throw new Setback(
+            throw new StepFailedException(
                     false, "verification took longer than the rollback timer allows; try a longer --confirm-timeout");
         }
     }
 
-    static void interruptible() throws InterruptedException {
+    static void checkInterrupted() throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
     }
 
     /** Returns the {@code @failed} message and the last lines of the preceding output. */
-    static String complaint(String output) {
+    static String failureMessage(String output) {
         Optional<String> failed = NodeScript.value(output, "failed").map(text -> text.replaceFirst("^\\S+ ", ""));
-        String said = output.lines()
+        String details = output.lines()
                 .filter(line -> !line.startsWith("@") && !line.isBlank())
                 .map(String::strip)
                 .reduce((one, other) -> one + "; " + other)
                 .orElse("");
         String what = failed.orElse("a step failed");
-        String tail = said.length() > 600 ? "…" + said.substring(said.length() - 600) : said;
+        String tail = details.length() > 600 ? "…" + details.substring(details.length() - 600) : details;
         return Clean.line(tail.isEmpty() ? what : what + ": " + tail, 900);
     }
 }

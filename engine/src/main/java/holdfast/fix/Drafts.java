@@ -3,7 +3,7 @@ package holdfast.fix;
 import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
-import holdfast.fix.PlanException.Trouble;
+import holdfast.fix.PlanException.RefusalReason;
 import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
@@ -47,12 +47,12 @@ final class Drafts {
             List<Scan.Seen> verifiedOn,
             List<Proposal> proposals) {
 
-        Refusal refusal(Proposal proposal, Trouble trouble) {
+        Refusal refusal(Proposal proposal, RefusalReason reason) {
             return new Refusal(
                     cluster.isPresent() ? target : proposal.node(),
                     proposal.finding().check(),
-                    Clean.line(trouble.why(), 1000),
-                    trouble.instead());
+                    Clean.line(reason.why(), 1000),
+                    reason.instead());
         }
     }
 
@@ -104,7 +104,7 @@ final class Drafts {
                                 .add(proposal));
             }
         }
-        ofClusters.forEach((cluster, proposals) -> refuseAsAWhole(scanned, cluster, proposals, refusals));
+        ofClusters.forEach((cluster, proposals) -> refuseClusterWide(scanned, cluster, proposals, refusals));
         ofClusters.values().removeIf(List::isEmpty);
         List<Draft> drafts = new ArrayList<>();
         ofNodes.forEach((name, proposals) -> {
@@ -117,11 +117,11 @@ final class Drafts {
             return !shared.isEmpty() && shared.get(0).node().equals(proposal.node()) && shared.add(proposal);
         }));
         ofClusters.forEach(
-                (cluster, proposals) -> drafts.add(draft(called(cluster, scanned), cluster, proposals, seenOf)));
+                (cluster, proposals) -> drafts.add(draft(targetName(cluster, scanned), cluster, proposals, seenOf)));
         ofMembers.forEach((cluster, proposals) -> proposals.stream()
                 .collect(Collectors.groupingBy(Proposal::node, LinkedHashMap::new, Collectors.toList()))
                 .forEach((node, own) ->
-                        drafts.add(draft(called(cluster, scanned) + " on " + node, cluster, own, seenOf))));
+                        drafts.add(draft(targetName(cluster, scanned) + " on " + node, cluster, own, seenOf))));
         return drafts;
     }
 
@@ -166,7 +166,7 @@ final class Drafts {
     }
 
     /** Returns a unique target name: two clusters can have the same name, and the journal must distinguish them. */
-    private static String called(ClusterResult cluster, Scan.Result scanned) {
+    private static String targetName(ClusterResult cluster, Scan.Result scanned) {
         boolean shared = scanned.clusters().stream()
                         .filter(other -> other.name().equals(cluster.name()))
                         .count()
@@ -176,7 +176,7 @@ final class Drafts {
     }
 
     /** Refuses a cluster-wide change that would harm a member or cannot be evaluated on one. */
-    private static void refuseAsAWhole(
+    private static void refuseClusterWide(
             Scan.Result scanned, ClusterResult cluster, List<Proposal> proposals, List<Refusal> refusals) {
         for (String check : proposals.stream()
                 .map(proposal -> proposal.finding().check())
@@ -186,7 +186,7 @@ final class Drafts {
                     .filter(node -> cluster.members().contains(node.name()))
                     .flatMap(node -> node.findings().stream()
                             .filter(finding -> finding.check().equals(check))
-                            .filter(Drafts::standsInTheWay)
+                            .filter(Drafts::blocksClusterChange)
                             .map(finding -> new Refusal(
                                     "cluster " + cluster.name(),
                                     check,
@@ -227,7 +227,7 @@ final class Drafts {
                 .findFirst();
     }
 
-    private static boolean standsInTheWay(Finding finding) {
+    private static boolean blocksClusterChange(Finding finding) {
         return finding.status() == Finding.Status.UNKNOWN
                 || (finding.status() == Finding.Status.FAIL
                         && finding.remedy().isPresent()

@@ -9,9 +9,9 @@ import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.proxmox.MemberLogins;
 import holdfast.proxmox.Membership;
+import holdfast.session.Parallel;
 import holdfast.session.RootSession;
 import holdfast.session.Sessions;
-import holdfast.session.SideBySide;
 import holdfast.text.Clean;
 import holdfast.text.Shell;
 import java.time.Duration;
@@ -79,10 +79,10 @@ final class Health {
      * @param session a session on the node that makes the change
      */
     List<Baseline> before(Attempt attempt, RootSession session, Consumer<String> notes)
-            throws Setback, InterruptedException {
+            throws StepFailedException, InterruptedException {
         attempt.step(STEP);
         TargetPlan plan = attempt.plan;
-        List<Tested> all = SideBySide.map(PARALLEL, plan.verifiedOn(), member -> {
+        List<Tested> all = Parallel.map(PARALLEL, plan.verifiedOn(), member -> {
             Target node = member.target();
             for (int tries = 1; ; tries++) {
                 try {
@@ -104,7 +104,7 @@ final class Health {
         for (Tested tested : all) {
             for (Failure failure : tested.failures()) {
                 if (failure.timedOut() && !plan.isUndo()) {
-                    throw new Setback(
+                    throw new StepFailedException(
                             true,
                             "%s could not be tested before the change (%s), so a failure caused by the change would go unnoticed; check the nodes' load and network, then try again"
                                     .formatted(failure.item().what(), failure.why()));
@@ -165,22 +165,22 @@ final class Health {
     }
 
     /** Tests again what worked before, through new connections. */
-    void after(Attempt attempt, List<Baseline> baselines) throws Setback, InterruptedException {
+    void after(Attempt attempt, List<Baseline> baselines) throws StepFailedException, InterruptedException {
         attempt.step(STEP);
-        for (Optional<String> broken : SideBySide.map(PARALLEL, baselines, before -> broken(before, attempt))) {
+        for (Optional<String> broken : Parallel.map(PARALLEL, baselines, before -> broken(before, attempt))) {
             if (broken.isPresent()) {
-                throw new Setback(false, true, broken.get());
+                throw new StepFailedException(false, true, broken.get());
             }
         }
-        attempt.hasTime();
+        attempt.requireTimeLeft();
     }
 
     private Optional<String> broken(Baseline before, Attempt attempt) throws InterruptedException {
         long settled = System.nanoTime() + SETTLE.toNanos();
-        try (RootSession session = logins.open(before.node(), attempt.answerBy)) {
+        try (RootSession session = logins.open(before.node(), attempt.connectDeadline)) {
             List<Failure> failures = unexpected(test(before.node(), session, before.working()), attempt.plan);
             while (!failures.isEmpty()
-                    && System.nanoTime() - attempt.answerBy < 0
+                    && System.nanoTime() - attempt.connectDeadline < 0
                     && failures.stream().allMatch(failure -> mayRecover(failure, settled))) {
                 Thread.sleep(PAUSE.toMillis());
                 List<HealthItem> again = failures.stream().map(Failure::item).toList();
@@ -211,7 +211,7 @@ final class Health {
 
     private static boolean mayRecover(Failure failure, long settled) {
         return failure.timedOut()
-                || Logins.isSilence(failure.why())
+                || Logins.isUnreachable(failure.why())
                 || (!DENIED.matcher(failure.why()).find() && System.nanoTime() - settled < 0);
     }
 
@@ -243,14 +243,14 @@ final class Health {
     }
 
     private static String run(RootSession session, String calls) throws NodeException {
-        RootSession.Answer answer = session.run(FUNCTIONS + calls, LIMIT, Attempt.OUTPUT_LIMIT);
-        if (!answer.ok()) {
+        RootSession.ScriptResult result = session.run(FUNCTIONS + calls, LIMIT, Attempt.OUTPUT_LIMIT);
+        if (!result.ok()) {
             throw new NodeException(
                     Phase.PROBE,
                     "the health check did not run: %s",
-                    Clean.line(answer.output().strip(), 200));
+                    Clean.line(result.output().strip(), 200));
         }
-        return answer.output();
+        return result.output();
     }
 
     /** The items that did not report success. One without a result counts as timed out. */
@@ -285,7 +285,7 @@ final class Health {
                         new Failure(item, false, "this machine does not connect to the node's ports directly"));
             }
             scanner.get()
-                    .present(
+                    .scanKeys(
                             node.onPort(Integer.parseInt(item.call().get(2))),
                             OptionalInt.empty(),
                             List.of(HostKey.TYPES.getFirst()),

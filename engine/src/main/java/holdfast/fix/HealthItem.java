@@ -22,8 +22,8 @@ record HealthItem(String what, List<String> call) {
     /** Not a function of {@code health.sh}: the controller connects to this SSH port itself. */
     static final String FROM_CONTROLLER = "controller";
 
-    private static final int MOST_CONNECTIONS = 8;
-    private static final int MOST_GUESTS = 3;
+    private static final int MAX_CONNECTIONS = 8;
+    private static final int MAX_GUESTS = 3;
     private static final Pattern SOCKET = Pattern.compile("\\[?(?:::ffff:)?([^\\]%]+)]?(?:%[^:]+)?:(\\d{1,5})");
 
     HealthItem {
@@ -38,35 +38,35 @@ record HealthItem(String what, List<String> call) {
      * Returns the items of one node.
      *
      * @param discovered the untrusted output of the discovery in {@code health.sh}
-     * @param bothWays whether to also test from the other members, because they are not tested themselves
+     * @param bothDirections whether to also test from the other members, because they are not tested themselves
      */
-    static List<HealthItem> all(String node, Peers peers, String discovered, boolean bothWays) {
+    static List<HealthItem> all(String node, Peers peers, String discovered, boolean bothDirections) {
         List<HealthItem> items = new ArrayList<>();
-        peers.address().ifPresent(own -> cluster(items, peers, own, bothWays));
+        peers.address().ifPresent(own -> cluster(items, peers, own, bothDirections));
         items.add(of("writing to /etc/pve on " + node, "test_writable"));
         if (lines(discovered, "ceph").findAny().isPresent()) {
             items.add(of("a new Ceph connection from " + node, "test_ceph"));
         }
         items.addAll(connections(node, peers, discovered));
-        String cameInBy = NodeScript.value(discovered, "came-in-by").orElse("");
+        String sessionPort = NodeScript.value(discovered, "came-in-by").orElse("");
         lines(discovered, "listens")
                 .filter(words -> words.size() == 2 && words.get(1).equals("sshd"))
                 .flatMap(words -> Socket.parse(words.get(0)).stream())
-                .filter(socket -> !socket.isLoopback() && !socket.port().equals(cameInBy))
+                .filter(socket -> !socket.isLoopback() && !socket.port().equals(sessionPort))
                 .map(socket -> of(
                         "a connection from this machine to SSH port %s of %s".formatted(socket.port(), node),
                         FROM_CONTROLLER,
-                        cameInBy,
+                        sessionPort,
                         socket.port()))
                 .distinct()
-                .limit(MOST_CONNECTIONS)
+                .limit(MAX_CONNECTIONS)
                 .forEach(items::add);
         if (lines(discovered, "nat").findAny().isPresent()) {
             items.add(of("NAT for guests on " + node, "test_nat"));
         }
         lines(discovered, "guest")
                 .filter(words -> words.size() == 1 && words.get(0).matches("veth\\d{1,9}i\\d{1,3}"))
-                .limit(MOST_GUESTS)
+                .limit(MAX_GUESTS)
                 .forEach(words -> items.add(of(
                         "the outbound connection of the guest at %s on %s".formatted(words.get(0), node),
                         "test_guest",
@@ -74,12 +74,12 @@ record HealthItem(String what, List<String> call) {
         return items;
     }
 
-    private static void cluster(List<HealthItem> items, Peers peers, String own, boolean bothWays) {
+    private static void cluster(List<HealthItem> items, Peers peers, String own, boolean bothDirections) {
         String self = peers.name();
         items.add(of("quorum on " + self, "test_quorum"));
         for (Peers.Peer peer : peers.others()) {
             items.add(
-                    bothWays
+                    bothDirections
                             ? of(
                                     "root login between %s and %s".formatted(self, peer.name()),
                                     "test_ssh_both_directions",
@@ -98,7 +98,7 @@ record HealthItem(String what, List<String> call) {
         }
         for (Peers.Peer peer : peers.others()) {
             items.add(proxy(self, own, peer.name()));
-            if (bothWays) {
+            if (bothDirections) {
                 items.add(proxy(peer.name(), peer.address(), self));
             }
         }
@@ -152,7 +152,7 @@ record HealthItem(String what, List<String> call) {
                             .filter(peer -> covered.add(socket.port()))
                             .forEach(peer -> items.add(tcp(peer, "the service", node, socket))));
         });
-        return items.subList(0, Math.min(items.size(), MOST_CONNECTIONS));
+        return items.subList(0, Math.min(items.size(), MAX_CONNECTIONS));
     }
 
     private static HealthItem tcp(Peers.Peer from, String service, String node, Socket socket) {

@@ -38,7 +38,7 @@ final class LegacyFail2ban {
         if (entry.reloads().stream().noneMatch(reload -> reload.command().equals(RESTART))) {
             return List.of();
         }
-        if (RemoteFiles.look(session, Set.of(), Set.of(CURRENT_JAIL)).values().stream()
+        if (RemoteFiles.inspect(session, Set.of(), Set.of(CURRENT_JAIL)).values().stream()
                 .anyMatch(look -> !look.digest().equals(PlannedFile.ABSENT))) {
             throw new PlanException(
                     "a later run replaced the fail2ban jail with %s, which needs this run's filter"

@@ -17,7 +17,7 @@ final class Logins {
 
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Duration RELOADING = Duration.ofSeconds(3);
-    private static final Pattern SILENCE =
+    private static final Pattern UNREACHABLE =
             Pattern.compile("refused|timed out|no route to host", Pattern.CASE_INSENSITIVE);
 
     /** Waits between two attempts. */
@@ -44,7 +44,7 @@ final class Logins {
      *
      * @param until the retry deadline, as a {@link System#nanoTime} value
      */
-    Optional<String> own(Target target, long until) throws InterruptedException {
+    Optional<String> asRunUser(Target target, long until) throws InterruptedException {
         return root(sessions, target, false, until);
     }
 
@@ -66,8 +66,8 @@ final class Logins {
             if (byKey && !session.login().byKey()) {
                 return Optional.of("the login used a password instead of a key");
             }
-            RootSession.Answer answer = session.run("id -u", LIMIT, 1024);
-            return answer.ok() ? Optional.empty() : Optional.of("could not run a command as root");
+            RootSession.ScriptResult result = session.run("id -u", LIMIT, 1024);
+            return result.ok() ? Optional.empty() : Optional.of("could not run a command as root");
         } catch (NodeException e) {
             return Optional.of(e.why());
         }
@@ -90,29 +90,29 @@ final class Logins {
                 return sessions.openUrgently(target, phase -> {});
             } catch (NodeException e) {
                 long now = nanoTime.getAsLong();
-                boolean moment = now - reloading < 0;
-                if (e.phase() != Phase.CONNECT || !(moment || (isSilence(e) && now - until < 0))) {
+                boolean mayBeReloading = now - reloading < 0;
+                if (e.phase() != Phase.CONNECT || !(mayBeReloading || (isUnreachable(e) && now - until < 0))) {
                     throw e;
                 }
-                sleeper.sleep(moment ? 300 : 2000);
+                sleeper.sleep(mayBeReloading ? 300 : 2000);
             }
         }
     }
 
-    private static boolean isSilence(NodeException problem) {
+    private static boolean isUnreachable(NodeException problem) {
         for (Throwable cause = problem.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof TimeoutException) {
                 return true;
             }
             if (cause instanceof SocketException) {
-                return SILENCE.matcher(problem.why()).find();
+                return UNREACHABLE.matcher(problem.why()).find();
             }
         }
         return false;
     }
 
     /** Whether an ssh error from a node indicates a connection failure rather than a rejected login. */
-    static boolean isSilence(String said) {
-        return SILENCE.matcher(said).find();
+    static boolean isUnreachable(String message) {
+        return UNREACHABLE.matcher(message).find();
     }
 }

@@ -24,7 +24,7 @@ public record Peers(String name, Optional<String> address, List<Peer> others) {
     public static final Peers NONE = new Peers("", Optional.empty(), List.of());
 
     /** Enough logins to verify that members reach each other; sshd's MaxStartups starts refusing at ten. */
-    private static final int ASKED = 8;
+    private static final int MAX_PEERS = 8;
 
     public Peers {
         others = List.copyOf(others);
@@ -35,7 +35,7 @@ public record Peers(String name, Optional<String> address, List<Peer> others) {
             return NONE;
         }
         List<Peer> before = new ArrayList<>();
-        List<Peer> behind = new ArrayList<>();
+        List<Peer> after = new ArrayList<>();
         Optional<String> own = Optional.empty();
         for (Map.Entry<String, Membership.MemberNode> entry : members.nodes().entrySet()) {
             String name = entry.getKey();
@@ -45,12 +45,12 @@ public record Peers(String name, Optional<String> address, List<Peer> others) {
             if (name.equals(members.nodeName())) {
                 own = ip;
             } else if (entry.getValue().online() && ip.isPresent() && isNodeName(name)) {
-                (own.isPresent() ? behind : before).add(new Peer(name, ip.get()));
+                (own.isPresent() ? after : before).add(new Peer(name, ip.get()));
             }
         }
-        behind.addAll(before);
+        after.addAll(before);
         return isNodeName(members.nodeName())
-                ? new Peers(members.nodeName(), own, behind.subList(0, Math.min(ASKED, behind.size())))
+                ? new Peers(members.nodeName(), own, after.subList(0, Math.min(MAX_PEERS, after.size())))
                 : NONE;
     }
 

@@ -5,21 +5,21 @@ import java.util.List;
 /** Thrown when a proposed plan cannot be created. */
 final class PlanException extends Exception {
     private static final long serialVersionUID = 1L;
-    private final transient Trouble trouble;
+    private final transient RefusalReason reason;
 
     /** Why a plan cannot be created, and what to do about it. */
-    record Trouble(String why, List<String> instead) {
-        Trouble {
+    record RefusalReason(String why, List<String> instead) {
+        RefusalReason {
             instead = List.copyOf(instead);
         }
     }
 
     PlanException(String why, String... instead) {
         super(why);
-        trouble = new Trouble(why, List.of(instead));
+        reason = new RefusalReason(why, List.of(instead));
     }
 
-    Trouble trouble() {
-        return trouble;
+    RefusalReason reason() {
+        return reason;
     }
 }

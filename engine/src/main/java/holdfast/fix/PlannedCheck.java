@@ -11,8 +11,8 @@ import java.time.Duration;
  * @param finding its result before the fix
  * @param node the inventory name of the node where it failed
  * @param guarded whether its remedy can cut off access
- * @param judgedFirst whether it can be evaluated before anything takes effect
+ * @param evaluatedFirst whether it can be evaluated before anything takes effect
  * @param settle how long the fix may need to take effect
  */
 public record PlannedCheck(
-        Check<?> check, Finding finding, String node, boolean guarded, boolean judgedFirst, Duration settle) {}
+        Check<?> check, Finding finding, String node, boolean guarded, boolean evaluatedFirst, Duration settle) {}

@@ -97,9 +97,9 @@ public record PlannedFile(
         if (text.isEmpty() || text.get().isEmpty()) {
             return List.of();
         }
-        String whole = text.get();
-        boolean ended = whole.endsWith("\n");
-        List<String> lines = List.of((ended ? whole.substring(0, whole.length() - 1) : whole).split("\n", -1));
+        String content = text.get();
+        boolean ended = content.endsWith("\n");
+        List<String> lines = List.of((ended ? content.substring(0, content.length() - 1) : content).split("\n", -1));
         if (ended) {
             return lines;
         }

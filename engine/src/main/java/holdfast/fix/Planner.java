@@ -10,17 +10,17 @@ import holdfast.change.WithdrawnContent;
 import holdfast.check.Check;
 import holdfast.fix.Drafts.Draft;
 import holdfast.fix.Drafts.Proposal;
-import holdfast.fix.PlanException.Trouble;
-import holdfast.fix.RemoteFiles.Look;
+import holdfast.fix.PlanException.RefusalReason;
+import holdfast.fix.RemoteFiles.RemoteFile;
 import holdfast.inventory.Assignment;
 import holdfast.node.NodeException;
 import holdfast.probe.Reading;
 import holdfast.problem.ProblemsException;
 import holdfast.proxmox.Membership;
 import holdfast.run.Scan;
+import holdfast.session.Parallel;
 import holdfast.session.RootSession;
 import holdfast.session.Sessions;
-import holdfast.session.SideBySide;
 import holdfast.template.Templates;
 import holdfast.text.Clean;
 import java.time.Duration;
@@ -65,35 +65,35 @@ public final class Planner {
      */
     public Plan plan(Scan.Result scanned) throws InterruptedException {
         List<Refusal> refusals = new ArrayList<>();
-        List<Draft> drafts = Drafts.of(OneOfEach.of(scanned), checks, refusals);
+        List<Draft> drafts = Drafts.of(AliasMerger.of(scanned), checks, refusals);
         List<TargetPlan> targets = new ArrayList<>();
-        for (Made made : SideBySide.map(forks, drafts, this::make)) {
-            made.plan().ifPresent(targets::add);
-            refusals.addAll(made.refusals());
+        for (PlanResult result : Parallel.map(forks, drafts, this::make)) {
+            result.plan().ifPresent(targets::add);
+            refusals.addAll(result.refusals());
         }
         return new Plan(targets, refusals, scanned.aliases());
     }
 
-    private record Made(Optional<TargetPlan> plan, List<Refusal> refusals) {}
+    private record PlanResult(Optional<TargetPlan> plan, List<Refusal> refusals) {}
 
-    private Made make(Draft draft) {
+    private PlanResult make(Draft draft) {
         List<Refusal> refusals = new ArrayList<>();
         Assignment executor = draft.executor().assignment();
         try (RootSession session = sessions.open(executor.target())) {
             List<Proposal> kept = preconditions.met(draft, refusals);
             return kept.isEmpty()
-                    ? new Made(Optional.empty(), refusals)
-                    : new Made(Optional.of(merge(draft, kept, session)), refusals);
+                    ? new PlanResult(Optional.empty(), refusals)
+                    : new PlanResult(Optional.of(merge(draft, kept, session)), refusals);
         } catch (NodeException e) {
             return refused(
                     draft,
                     refusals,
-                    new Trouble(
+                    new RefusalReason(
                             "failed to query %s for the plan: %s"
                                     .formatted(executor.target().name(), Clean.line(e.why(), 500)),
                             List.of("scan again")));
         } catch (PlanException e) {
-            return refused(draft, refusals, e.trouble());
+            return refused(draft, refusals, e.reason());
         } catch (ProblemsException e) {
             // An error in the user's templates affects every node.
             throw e;
@@ -102,13 +102,13 @@ public final class Planner {
             return refused(
                     draft,
                     refusals,
-                    new Trouble("internal error in holdfast: " + e, List.of("please report this bug")));
+                    new RefusalReason("internal error in holdfast: " + e, List.of("please report this bug")));
         }
     }
 
-    private static Made refused(Draft draft, List<Refusal> refusals, Trouble trouble) {
-        draft.proposals().forEach(proposal -> refusals.add(draft.refusal(proposal, trouble)));
-        return new Made(Optional.empty(), refusals);
+    private static PlanResult refused(Draft draft, List<Refusal> refusals, RefusalReason reason) {
+        draft.proposals().forEach(proposal -> refusals.add(draft.refusal(proposal, reason)));
+        return new PlanResult(Optional.empty(), refusals);
     }
 
     private TargetPlan merge(Draft draft, List<Proposal> proposals, RootSession session)
@@ -142,13 +142,13 @@ public final class Planner {
             }
         }
         touched.removeAll(ofPath.keySet());
-        Map<String, Look> looks = RemoteFiles.look(session, ofPath.keySet(), touched);
+        Map<String, RemoteFile> looks = RemoteFiles.inspect(session, ofPath.keySet(), touched);
         List<PlannedFile> files = new ArrayList<>();
         for (Map.Entry<String, List<Change>> entry : ofPath.entrySet()) {
             files.add(file(entry.getKey(), entry.getValue(), found(looks, entry.getKey())));
         }
         for (String path : touched) {
-            Look look = found(looks, path);
+            RemoteFile look = found(looks, path);
             files.add(new PlannedFile(
                     look.real(),
                     path,
@@ -196,7 +196,7 @@ public final class Planner {
                 proposal.finding(),
                 proposal.node(),
                 steps.risk() == FixRisk.GUARDED,
-                steps.judgedBeforeReload(),
+                steps.evaluatedBeforeReload(),
                 steps.settle());
     }
 
@@ -212,7 +212,7 @@ public final class Planner {
         }
     }
 
-    private PlannedFile file(String path, List<Change> changes, Look look) throws PlanException {
+    private PlannedFile file(String path, List<Change> changes, RemoteFile look) throws PlanException {
         Optional<String> text = look.text();
         try {
             for (Change change : changes) {
@@ -248,8 +248,8 @@ public final class Planner {
         }
     }
 
-    private static Look found(Map<String, Look> looks, String path) throws PlanException {
-        Look look = looks.get(path);
+    private static RemoteFile found(Map<String, RemoteFile> looks, String path) throws PlanException {
+        RemoteFile look = looks.get(path);
         if (look == null) {
             throw new PlanException("%s could not be read".formatted(path), "scan again");
         }

@@ -4,7 +4,7 @@ import holdfast.change.FixRisk;
 import holdfast.change.Remedy;
 import holdfast.fix.Drafts.Draft;
 import holdfast.fix.Drafts.Proposal;
-import holdfast.fix.PlanException.Trouble;
+import holdfast.fix.PlanException.RefusalReason;
 import holdfast.node.Target;
 import holdfast.policy.Policy;
 import holdfast.probe.LoginUsed;
@@ -35,15 +35,15 @@ final class Preconditions {
     /** Returns the proposals whose preconditions are met, and adds a refusal for each of the others. */
     List<Proposal> met(Draft draft, List<Refusal> refusals) {
         List<Proposal> kept = new ArrayList<>();
-        Map<Remedy.Need, Optional<Trouble>> needs = new HashMap<>();
+        Map<Remedy.Need, Optional<RefusalReason>> needs = new HashMap<>();
         for (Proposal proposal : draft.proposals()) {
-            Optional<Trouble> trouble = proposal.steps().needs().stream()
+            Optional<RefusalReason> problem = proposal.steps().needs().stream()
                     .sorted()
                     .map(need -> needs.computeIfAbsent(need, wanted -> missing(wanted, draft)))
                     .flatMap(Optional::stream)
                     .findFirst();
-            if (trouble.isPresent()) {
-                refusals.add(draft.refusal(proposal, trouble.get()));
+            if (problem.isPresent()) {
+                refusals.add(draft.refusal(proposal, problem.get()));
             } else {
                 kept.add(proposal);
             }
@@ -65,14 +65,14 @@ final class Preconditions {
         return kept;
     }
 
-    private static Trouble isLocal(Target target) {
-        return new Trouble(
+    private static RefusalReason isLocal(Target target) {
+        return new RefusalReason(
                 "%s is this machine and is not accessed over SSH, so a new login cannot be verified"
                         .formatted(target.name()),
                 List.of("run holdfast from another machine, over SSH"));
     }
 
-    private Optional<Trouble> missing(Remedy.Need need, Draft draft) {
+    private Optional<RefusalReason> missing(Remedy.Need need, Draft draft) {
         return switch (need) {
             case BREAK_GLASS ->
                 draft.verifiedOn().stream()
@@ -90,7 +90,7 @@ final class Preconditions {
                 : policy.sshd().breakGlass();
     }
 
-    private Optional<Trouble> breakGlass(Scan.Seen seen) {
+    private Optional<RefusalReason> breakGlass(Scan.Seen seen) {
         Target target = seen.assignment().target();
         String self = login(seen).user();
         if (target.local()) {
@@ -99,7 +99,7 @@ final class Preconditions {
         Policy policy = seen.assignment().policy();
         List<String> users = breakGlassUsers(policy, self);
         if (users.stream().allMatch("root"::equals)) {
-            return Optional.of(new Trouble(
+            return Optional.of(new RefusalReason(
                     "no break-glass login was verified on %s: only root can log in, and root's authorized_keys is on /etc/pve, which is unavailable if pve-cluster stops or hangs"
                             .formatted(target.name()),
                     List.of(
@@ -110,17 +110,17 @@ final class Preconditions {
             if (user.equals("root")) {
                 continue;
             }
-            Optional<String> trouble;
+            Optional<String> problem;
             try {
-                trouble = logins.breakGlass(target, user, self, System.nanoTime());
+                problem = logins.breakGlass(target, user, self, System.nanoTime());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                trouble = Optional.of("interrupted");
+                problem = Optional.of("interrupted");
             }
-            if (trouble.isPresent()) {
-                return Optional.of(new Trouble(
+            if (problem.isPresent()) {
+                return Optional.of(new RefusalReason(
                         "no break-glass login was verified on %s: %s cannot log in with a key and become root: %s"
-                                .formatted(target.name(), user, Clean.line(trouble.get(), 400)),
+                                .formatted(target.name(), user, Clean.line(problem.get(), 400)),
                         List.of(
                                 "authorize one of this machine's SSH keys for %s, set NOPASSWD in sudoers, then try again"
                                         .formatted(user))));
@@ -136,7 +136,7 @@ final class Preconditions {
     }
 
     /** A cluster-wide change is verified on every member; one that is not queried could be locked out unnoticed. */
-    private static Optional<Trouble> everyMember(Draft draft) {
+    private static Optional<RefusalReason> everyMember(Draft draft) {
         Set<String> read = new HashSet<>();
         Set<String> wanted = new LinkedHashSet<>();
         for (Scan.Seen seen : draft.verifiedOn()) {
@@ -149,7 +149,7 @@ final class Preconditions {
         wanted.removeAll(read);
         return wanted.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Trouble(
+                : Optional.of(new RefusalReason(
                         "the change would also affect %s, where this run cannot verify access"
                                 .formatted(String.join(", ", wanted)),
                         List.of("select all cluster members and make sure that each is reachable")));

@@ -21,7 +21,7 @@ final class QuorumGuard {
     private QuorumGuard() {}
 
     /** What a change puts at risk. */
-    enum Stake {
+    enum QuorumImpact {
         /** The change only writes to {@code /etc/pve}. */
         NOTHING,
         /** The change reloads a service other than corosync. */
@@ -31,10 +31,10 @@ final class QuorumGuard {
     }
 
     /** Returns the probe commands for the decision. */
-    static List<ProbeCommand> commands(Stake stake) {
+    static List<ProbeCommand> commands(QuorumImpact impact) {
         return Stream.concat(
                         MemberState.PROBE.commands(),
-                        stake == Stake.NOTHING ? Stream.empty() : SystemState.OF_PEERS.commands())
+                        impact == QuorumImpact.NOTHING ? Stream.empty() : SystemState.OF_PEERS.commands())
                 .distinct()
                 .toList();
     }
@@ -58,16 +58,16 @@ final class QuorumGuard {
     /**
      * Returns why the node must not be changed now; empty if it may be.
      *
-     * @param stake what the change puts at risk
+     * @param impact what the change puts at risk
      */
-    static Optional<String> blocked(Source source, Stake stake) {
+    static Optional<String> blocked(Source source, QuorumImpact impact) {
         return switch (MemberState.PROBE.read(source)) {
             case Reading.Unknown<MemberState>(var why) ->
                 Optional.of("could not determine whether this node is in a cluster: " + why);
             case Reading.Known<MemberState>(var state) ->
                 !state.clustered()
                         ? Optional.empty()
-                        : switch (stake) {
+                        : switch (impact) {
                             case NOTHING -> QuorumAssessment.againstWriting(state);
                             case SERVICE -> QuorumAssessment.againstReloading(state, peers(source));
                             case MEMBER -> QuorumAssessment.against(state, peers(source));

@@ -29,16 +29,16 @@ final class RemoteFiles {
      *
      * @param digest {@link PlannedFile#ABSENT} if the file does not exist
      */
-    record Look(String real, String digest, Optional<String> text) {}
+    record RemoteFile(String real, String digest, Optional<String> text) {}
 
-    static Map<String, Look> look(RootSession session, Set<String> shown, Set<String> kept)
+    static Map<String, RemoteFile> inspect(RootSession session, Set<String> shown, Set<String> kept)
             throws NodeException, PlanException {
         NodeScript script = new NodeScript("planning");
         shown.forEach(path -> script.call("look", path, "shown"));
         kept.forEach(path -> script.call("look", path, "kept"));
-        RootSession.Answer answer = session.run(script.text(), LIMIT, OUTPUT_LIMIT);
-        Map<String, Look> looks = new HashMap<>();
-        for (String block : answer.output().split("(?m)^(?=@look )")) {
+        RootSession.ScriptResult result = session.run(script.text(), LIMIT, OUTPUT_LIMIT);
+        Map<String, RemoteFile> looks = new HashMap<>();
+        for (String block : result.output().split("(?m)^(?=@look )")) {
             Optional<String> path = NodeScript.value(block, "look");
             Optional<String> kind = NodeScript.value(block, "kind");
             Optional<String> real = NodeScript.value(block, "real");
@@ -52,12 +52,13 @@ final class RemoteFiles {
                         "check the symbolic link");
             }
             switch (kind.get()) {
-                case "absent" -> looks.put(path.get(), new Look(real.get(), PlannedFile.ABSENT, Optional.empty()));
+                case "absent" ->
+                    looks.put(path.get(), new RemoteFile(real.get(), PlannedFile.ABSENT, Optional.empty()));
                 case "file" -> {
                     Optional<String> content = NodeScript.value(block, "content");
                     looks.put(
                             path.get(),
-                            new Look(
+                            new RemoteFile(
                                     real.get(),
                                     NodeScript.value(block, "digest").orElse(""),
                                     shown.contains(path.get())

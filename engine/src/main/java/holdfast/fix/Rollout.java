@@ -67,13 +67,13 @@ public final class Rollout {
      *
      * @param journal records every action before it is performed
      */
-    public Rollout(Sessions sessions, Settings settings, Recorder journal, Watcher watcher) {
+    public Rollout(Sessions sessions, Settings settings, Recorder journal, RolloutListener watcher) {
         this.settings = settings;
         this.journal = journal;
         this.time = sessions.time();
         this.applier = new Applier(
                 sessions,
-                new Applier.Order(
+                new Applier.RunSettings(
                         settings.run(),
                         Map.of("operator", settings.operator(), "controller", settings.controller()),
                         settings.confirm(),
@@ -214,7 +214,7 @@ public final class Rollout {
     }
 
     /** Returns the targets in progress. */
-    public List<String> underWay() {
+    public List<String> inProgress() {
         return List.copyOf(current.values());
     }
 

@@ -28,7 +28,7 @@ public record Share(int number, boolean percent) {
     }
 
     /** Returns this share of a total, rounded down. */
-    public int of(int whole) {
-        return percent ? (int) ((long) whole * number / 100) : number;
+    public int of(int total) {
+        return percent ? (int) ((long) total * number / 100) : number;
     }
 }

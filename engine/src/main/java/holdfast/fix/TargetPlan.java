@@ -73,16 +73,16 @@ public record TargetPlan(
     }
 
     /** Returns what the change puts at risk. Running commands or loading firewall rules can take a member down. */
-    QuorumGuard.Stake stake() {
+    QuorumGuard.QuorumImpact quorumImpact() {
         if (writesOnly()) {
-            return QuorumGuard.Stake.NOTHING;
+            return QuorumGuard.QuorumImpact.NOTHING;
         }
         boolean reloads = leftBy.isEmpty()
                 // The commands of the fail2ban fix replace a reload, and fail2ban does not ban members.
                 && commands.stream().allMatch(command -> command.command().contains("fail2ban"))
                 && rescues.isEmpty()
                 && files.stream().noneMatch(file -> file.path().startsWith("/etc/pve/"));
-        return reloads ? QuorumGuard.Stake.SERVICE : QuorumGuard.Stake.MEMBER;
+        return reloads ? QuorumGuard.QuorumImpact.SERVICE : QuorumGuard.QuorumImpact.MEMBER;
     }
 
     /** Whether there is anything to do. */

@@ -36,7 +36,7 @@ public final class Undoer {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final Duration COMMAND_LIMIT = Duration.ofMinutes(5);
     private static final int OUTPUT_LIMIT = 256 * 1024;
-    private static final String PUT_BACK = ScriptFile.beside(Undoer.class, "restore-file.sh");
+    private static final String RESTORE_SCRIPT = ScriptFile.beside(Undoer.class, "restore-file.sh");
 
     private final Sessions sessions;
 
@@ -48,18 +48,18 @@ public final class Undoer {
      * Returns the plan that undoes a run.
      *
      * @param run the run
-     * @param overtaken the targets that were restored and then changed by a later run, which now owns their state
+     * @param superseded the targets that were restored and then changed by a later run, which now owns their state
      * @param nodes the inventory's nodes by name
      * @param selected the nodes to undo it on; empty for all nodes of the run
      */
     public Plan plan(
-            RecordedRun run, Set<String> overtaken, Map<String, Assignment> nodes, Optional<Set<String>> selected) {
+            RecordedRun run, Set<String> superseded, Map<String, Assignment> nodes, Optional<Set<String>> selected) {
         List<TargetPlan> targets = new ArrayList<>();
         List<Refusal> refusals = new ArrayList<>();
         List<Entry.Planned> planned = new ArrayList<>(run.planned().values());
         // Undo in reverse order: a cluster's change before those of its nodes.
         for (Entry.Planned entry : planned.reversed()) {
-            if (overtaken.contains(entry.target())) {
+            if (superseded.contains(entry.target())) {
                 continue;
             }
             if (selected.isPresent()) {
@@ -76,11 +76,11 @@ public final class Undoer {
                 }
             }
             Optional<Entry.State> state = run.stateOf(entry.target());
-            boolean half = state.isEmpty() || state.get() == Entry.State.UNCONFIRMED;
-            if (!half && state.get() != Entry.State.APPLIED) {
+            boolean incomplete = state.isEmpty() || state.get() == Entry.State.UNCONFIRMED;
+            if (!incomplete && state.get() != Entry.State.APPLIED) {
                 continue;
             }
-            if (isForGood(entry)) {
+            if (isIrreversible(entry)) {
                 refusals.add(refused(
                         entry,
                         "this change cannot be undone: %s"
@@ -92,9 +92,9 @@ public final class Undoer {
                 continue;
             }
             // Runs that create or revoke tokens leave no state on the node.
-            half &= !run.started().command().startsWith("token ");
+            incomplete &= !run.started().command().startsWith("token ");
             try {
-                target(run, entry, nodes, half).ifPresent(targets::add);
+                target(run, entry, nodes, incomplete).ifPresent(targets::add);
             } catch (NodeException e) {
                 refusals.add(refused(
                         entry,
@@ -102,7 +102,7 @@ public final class Undoer {
                         "make sure that the node is reachable, then try again"));
             } catch (PlanException e) {
                 refusals.add(
-                        refused(entry, e.trouble().why(), e.trouble().instead().toArray(String[]::new)));
+                        refused(entry, e.reason().why(), e.reason().instead().toArray(String[]::new)));
             } catch (RuntimeException e) {
                 refusals.add(refused(entry, "internal error in holdfast: " + e, "please report this bug"));
             }
@@ -111,7 +111,7 @@ public final class Undoer {
     }
 
     /** Whether the change consists only of commands that cannot be undone. */
-    private static boolean isForGood(Entry.Planned entry) {
+    private static boolean isIrreversible(Entry.Planned entry) {
         return entry.files().isEmpty()
                 && !entry.commands().isEmpty()
                 && entry.commands().stream().allMatch(command -> command.undo().isBlank());
@@ -122,7 +122,7 @@ public final class Undoer {
     }
 
     private Optional<TargetPlan> target(
-            RecordedRun run, Entry.Planned entry, Map<String, Assignment> nodes, boolean half)
+            RecordedRun run, Entry.Planned entry, Map<String, Assignment> nodes, boolean incomplete)
             throws NodeException, PlanException {
         Assignment executor = named(nodes, entry.node());
         List<Assignment> verified = new ArrayList<>();
@@ -135,8 +135,8 @@ public final class Undoer {
         try (RootSession session = sessions.open(executor.target())) {
             boolean left = false;
             String kept = NodeScript.state(run.id(), !entry.members().isEmpty());
-            if (half) {
-                RootSession.Answer status =
+            if (incomplete) {
+                RootSession.ScriptResult status =
                         session.run(new NodeScript(kept).call("status").text(), LIMIT, OUTPUT_LIMIT);
                 String outcome = NodeScript.value(status.output(), "outcome").orElse("");
                 if (status.output().lines().anyMatch("@guard alive"::equals)) {
@@ -170,7 +170,7 @@ public final class Undoer {
             if (!left && !notes.isEmpty() && notes.size() == entry.files().size()) {
                 throw new PlanException(notes.getFirst(), "to undo an earlier run, specify its ID: holdfast undo RUN");
             }
-            if (!left && isBack(entry, files)) {
+            if (!left && isRestored(entry, files)) {
                 return Optional.empty();
             }
             List<PlannedCommand> commands = new ArrayList<>();
@@ -239,7 +239,7 @@ public final class Undoer {
     }
 
     /** Whether every file already has its previous content, so that nothing is left to undo. */
-    private static boolean isBack(Entry.Planned entry, List<PlannedFile> files) {
+    private static boolean isRestored(Entry.Planned entry, List<PlannedFile> files) {
         return !entry.files().isEmpty()
                 && entry.files().stream().noneMatch(Entry.FileChange::keptOnNode)
                 && entry.files().stream().anyMatch(file -> !file.afterDigest().equals(file.beforeDigest()))
@@ -266,10 +266,10 @@ public final class Undoer {
         Set<String> shown = new LinkedHashSet<>();
         Set<String> kept = new LinkedHashSet<>();
         entry.files().forEach(file -> (file.keptOnNode() ? kept : shown).add(file.path()));
-        Map<String, RemoteFiles.Look> looks = RemoteFiles.look(session, shown, kept);
+        Map<String, RemoteFiles.RemoteFile> looks = RemoteFiles.inspect(session, shown, kept);
         List<PlannedFile> files = new ArrayList<>();
         for (Entry.FileChange file : entry.files()) {
-            RemoteFiles.Look look = looks.get(file.path());
+            RemoteFiles.RemoteFile look = looks.get(file.path());
             if (look == null) {
                 throw new PlanException("%s could not be read".formatted(file.path()), "try again");
             }
@@ -343,7 +343,7 @@ public final class Undoer {
                                 NodeScript.state(run.id(), !entry.members().isEmpty()),
                                 NodeScript.number(i));
                 commands.add(new PlannedCommand(
-                        "COPY=" + Shell.quote(kept) + " FILE=" + Shell.quote(file.path()) + "\n" + PUT_BACK,
+                        "COPY=" + Shell.quote(kept) + " FILE=" + Shell.quote(file.path()) + "\n" + RESTORE_SCRIPT,
                         "restore %s from the backup on the node".formatted(file.path()),
                         "",
                         List.of(file.path()),

@@ -4,7 +4,7 @@ import holdfast.ansible.AnsibleConfig;
 import holdfast.node.Target;
 import holdfast.policy.Policy;
 import holdfast.problem.Problem;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.yaml.Value;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
  * @param policy the policy for this host
  * @param ansible the defaults from {@code ansible.cfg} for settings that the inventory and the command line leave unset
  * @param where where the host first appears
- * @param mistakes errors that must be fixed before this host is used
- * @param faults reasons why its connection settings are unusable; the host is reported and the run continues
+ * @param errors errors that must be fixed before this host is used
+ * @param connectionErrors reasons why its connection settings are unusable; the host is reported and the run continues
  */
 public record Host(
         String name,
@@ -32,15 +32,15 @@ public record Host(
         Access access,
         Policy policy,
         AnsibleConfig ansible,
-        Where where,
-        List<Problem> mistakes,
-        List<Problem> faults) {
+        SourceLocation where,
+        List<Problem> errors,
+        List<Problem> connectionErrors) {
 
     public Host {
         groups = List.copyOf(groups);
         vars = Collections.unmodifiableMap(new LinkedHashMap<>(vars));
-        mistakes = List.copyOf(mistakes);
-        faults = List.copyOf(faults);
+        errors = List.copyOf(errors);
+        connectionErrors = List.copyOf(connectionErrors);
     }
 
     /** Returns the node to connect to; {@code login} supplies the settings that the inventory leaves unset. */
@@ -67,9 +67,9 @@ public record Host(
 
     /** Returns why the connection settings are unusable, with locations; empty if they are usable. */
     public Optional<String> unusable() {
-        return faults.isEmpty()
+        return connectionErrors.isEmpty()
                 ? Optional.empty()
-                : Optional.of(faults.stream().map(Problem::toString).collect(Collectors.joining("; ")));
+                : Optional.of(connectionErrors.stream().map(Problem::toString).collect(Collectors.joining("; ")));
     }
 
     /** Omits the variables, which may include a password. */

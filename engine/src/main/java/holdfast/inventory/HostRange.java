@@ -1,7 +1,7 @@
 package holdfast.inventory;
 
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -23,7 +23,7 @@ final class HostRange {
     }
 
     /** Returns the names in order. For an invalid range, adds a problem and returns an empty list. */
-    static List<String> expand(String pattern, Where where, Problems problems) {
+    static List<String> expand(String pattern, SourceLocation where, Problems problems) {
         List<String> names = List.of("");
         Matcher matcher = RANGE.matcher(pattern);
         int end = 0;

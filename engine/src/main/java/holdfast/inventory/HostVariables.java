@@ -1,10 +1,10 @@
 package holdfast.inventory;
 
 import holdfast.ansible.Jinja;
-import holdfast.ansible.NotOpened;
 import holdfast.ansible.SpecialVariables;
+import holdfast.ansible.UnreadableValueException;
 import holdfast.ansible.Vault;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.yaml.Value;
 import holdfast.yaml.Value.Kind;
 import holdfast.yaml.Value.Mapping;
@@ -27,16 +27,16 @@ import org.jspecify.annotations.Nullable;
 /** The merged variables of one host. Templates are evaluated and encrypted values are decrypted on demand. */
 final class HostVariables implements Jinja.Variables {
 
-    private static final String NEEDS = "depends on ";
-    private static final String CIRCLE = "is a template with a circular reference: ";
+    private static final String DEPENDS_ON = "depends on ";
+    private static final String CYCLE = "is a template with a circular reference: ";
     private static final int MAX_TEXT = 1 << 20;
     private static final int MAX_DEPTH = 100;
 
     private final String host;
-    private final Where where;
+    private final SourceLocation where;
     private final Map<String, Value> vars;
     private final Vault vault;
-    private final Set<String> sealed;
+    private final Set<String> encryptedFiles;
     private final Jinja jinja;
     /** The variables being evaluated, for detecting cycles. */
     private final Set<String> open = new LinkedHashSet<>();
@@ -67,17 +67,22 @@ final class HostVariables implements Jinja.Variables {
     /**
      * Creates the variables of a host.
      *
-     * @param sealed the encrypted files
+     * @param encryptedFiles the encrypted files
      */
-    HostVariables(String host, Where where, Map<String, Value> vars, Surroundings surroundings, Set<String> sealed) {
+    HostVariables(
+            String host,
+            SourceLocation where,
+            Map<String, Value> vars,
+            InventoryContext context,
+            Set<String> encryptedFiles) {
         this.host = host;
         this.where = where;
         this.vars = vars;
-        this.vault = surroundings.vault();
-        this.sealed = sealed;
+        this.vault = context.vault();
+        this.encryptedFiles = encryptedFiles;
         this.jinja = new Jinja(this, name -> {
             secret |= Variables.isSecret(name);
-            return surroundings.environment().apply(name);
+            return context.environment().apply(name);
         });
     }
 
@@ -89,27 +94,29 @@ final class HostVariables implements Jinja.Variables {
     }
 
     /** Whether a value was encrypted, either individually or as part of its file. */
-    static boolean isSealed(Value value, Set<String> sealed) {
+    static boolean isEncrypted(Value value, Set<String> encryptedFiles) {
         return (value instanceof Scalar scalar && scalar.kind() == Kind.VAULT)
-                || (!sealed.isEmpty() && sealed.contains(value.where().file()));
+                || (!encryptedFiles.isEmpty()
+                        && encryptedFiles.contains(value.where().file()));
     }
 
     /** Returns a scalar's text, decrypted or evaluated. */
-    Text text(Scalar scalar) throws NotOpened {
+    Text text(Scalar scalar) throws UnreadableValueException {
         secret = false;
         String text = opened(scalar);
         return new Text(text, secret);
     }
 
-    private String opened(Scalar scalar) throws NotOpened {
+    private String opened(Scalar scalar) throws UnreadableValueException {
         String text = scalar.text();
-        boolean encrypted = isSealed(scalar, sealed);
+        boolean encrypted = isEncrypted(scalar, encryptedFiles);
         secret |= encrypted;
         if (scalar.kind() == Kind.VAULT) {
             return vault.open(text).reveal();
         }
         if (text.startsWith("ENC[") && text.endsWith("]")) {
-            throw new NotOpened("is encrypted with SOPS, which is not supported: use a plain-text value");
+            throw new UnreadableValueException(
+                    "is encrypted with SOPS, which is not supported: use a plain-text value");
         }
         if (scalar.kind() != Kind.STRING || !Jinja.isTemplate(text)) {
             return text;
@@ -118,17 +125,17 @@ final class HostVariables implements Jinja.Variables {
             String made = jinja.evaluate(text, left);
             left -= made.length();
             return made;
-        } catch (NotOpened e) {
+        } catch (UnreadableValueException e) {
             // The reason quotes the template.
             throw encrypted
-                    ? new NotOpened(
+                    ? new UnreadableValueException(
                             "is a template that only Ansible can evaluate; details are hidden because it is encrypted")
                     : e;
         }
     }
 
     @Override
-    public @Nullable Object get(String name) throws NotOpened {
+    public @Nullable Object get(String name) throws UnreadableValueException {
         Value value = vars.get(name);
         if (value == null) {
             return ofAnsible(name);
@@ -145,27 +152,29 @@ final class HostVariables implements Jinja.Variables {
         return evaluated.value();
     }
 
-    private @Nullable Object evaluated(String name, Value value) throws NotOpened {
+    private @Nullable Object evaluated(String name, Value value) throws UnreadableValueException {
         if (open.size() == MAX_DEPTH) {
-            throw new NotOpened("is a template with more than %d levels of variable references".formatted(MAX_DEPTH));
+            throw new UnreadableValueException(
+                    "is a template with more than %d levels of variable references".formatted(MAX_DEPTH));
         }
         if (!open.add(name)) {
-            throw new NotOpened(CIRCLE + String.join(" → ", open) + " → " + name);
+            throw new UnreadableValueException(CYCLE + String.join(" → ", open) + " → " + name);
         }
         try {
             return plain(value);
-        } catch (NotOpened e) {
+        } catch (UnreadableValueException e) {
             // The reported location is the template's, but the cause may be in another file.
-            throw e.why().startsWith(NEEDS) || e.why().startsWith(CIRCLE)
+            throw e.why().startsWith(DEPENDS_ON) || e.why().startsWith(CYCLE)
                     ? e
-                    : new NotOpened("%s%s (%s), which %s".formatted(NEEDS, name, value.where(), e.why()));
+                    : new UnreadableValueException(
+                            "%s%s (%s), which %s".formatted(DEPENDS_ON, name, value.where(), e.why()));
         } finally {
             open.remove(name);
         }
     }
 
     /** Returns the few magic variables that identify a host or file; other magic variables are unsupported. */
-    private Object ofAnsible(String name) throws NotOpened {
+    private Object ofAnsible(String name) throws UnreadableValueException {
         return switch (name) {
             case "inventory_hostname", "ansible_host" -> host;
             case "inventory_hostname_short" -> host.split("\\.", 2)[0];
@@ -173,10 +182,11 @@ final class HostVariables implements Jinja.Variables {
             case "inventory_dir" ->
                 file().map(Path::getParent).<Object>map(Path::toString).orElseGet(() -> Jinja.undefined(name));
             default -> {
-                if (SpecialVariables.isOfRun(name)) {
+                if (SpecialVariables.isRuntimeVariable(name)) {
                     // Ansible defines this variable, so falling back to a default could silently select another
                     // machine.
-                    throw new NotOpened("%s%s, which is only defined when Ansible runs".formatted(NEEDS, name));
+                    throw new UnreadableValueException(
+                            "%s%s, which is only defined when Ansible runs".formatted(DEPENDS_ON, name));
                 }
                 yield Jinja.undefined(name);
             }
@@ -193,7 +203,7 @@ final class HostVariables implements Jinja.Variables {
         }
     }
 
-    private @Nullable Object plain(Value value) throws NotOpened {
+    private @Nullable Object plain(Value value) throws UnreadableValueException {
         switch (value) {
             case Mapping map -> {
                 Map<String, @Nullable Object> fields = new LinkedHashMap<>();

@@ -1,7 +1,7 @@
 package holdfast.inventory;
 
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.text.Clean;
 import holdfast.yaml.Value;
 import holdfast.yaml.Value.Kind;
@@ -26,12 +26,12 @@ final class IniInventory {
             "(?<int>[-+]?(?:0|[1-9][0-9_]*))|(?<float>[-+]?(?:\\d+\\.\\d*|\\.\\d+)(?:[eE][-+]?\\d+)?)|(?<bool>True|False)|(?<null>None)");
 
     private final String file;
-    private final Draft draft;
+    private final InventoryDraft draft;
     private final Problems problems;
     /** Deferred actions for lines that may precede the group they refer to. */
     private final List<Runnable> later = new ArrayList<>();
 
-    private IniInventory(String file, Draft draft, Problems problems) {
+    private IniInventory(String file, InventoryDraft draft, Problems problems) {
         this.file = file;
         this.draft = draft;
         this.problems = problems;
@@ -42,19 +42,19 @@ final class IniInventory {
      *
      * @param problems receives syntax errors; invalid names are reported to the draft
      */
-    static void read(String file, String text, Draft draft, Problems problems) {
+    static void read(String file, String text, InventoryDraft draft, Problems problems) {
         new IniInventory(file, draft, problems).lines(text);
     }
 
     private void lines(String text) {
-        String group = Draft.UNGROUPED;
+        String group = InventoryDraft.UNGROUPED;
         String state = "hosts";
         Map<String, Map<String, Listed>> listed = new HashMap<>();
-        Map<String, Where> wanted = new LinkedHashMap<>();
+        Map<String, SourceLocation> wanted = new LinkedHashMap<>();
         String[] lines = text.split("\\r?\\n", -1);
         for (int i = 0; i < lines.length; i++) {
             String line = lines[i].strip();
-            Where where = new Where(file, i + 1, lines[i].indexOf(line) + 1);
+            SourceLocation where = new SourceLocation(file, i + 1, lines[i].indexOf(line) + 1);
             if (line.isEmpty() || line.startsWith("#") || line.startsWith(";")) {
                 continue;
             }
@@ -109,7 +109,7 @@ final class IniInventory {
         later.forEach(Runnable::run);
     }
 
-    private void child(String line, String group, Where where, Map<String, Where> wanted) {
+    private void child(String line, String group, SourceLocation where, Map<String, SourceLocation> wanted) {
         List<Words.Word> words = words(line, where);
         if (words.size() != 1) {
             if (!words.isEmpty()) {
@@ -126,7 +126,7 @@ final class IniInventory {
         });
     }
 
-    private void host(String line, String group, Where where, Map<String, Listed> listed) {
+    private void host(String line, String group, SourceLocation where, Map<String, Listed> listed) {
         List<Words.Word> words = words(line, where);
         if (words.isEmpty()) {
             return;
@@ -152,9 +152,10 @@ final class IniInventory {
             // It is common to list a range and then one of its hosts again with specific settings.
             Listed earlier = listed.putIfAbsent((range ? "range " : "") + name, new Listed(where, vars));
             if (earlier != null) {
-                Problems told =
-                        earlier.agreesWith(vars) ? draft.doubts : Objects.requireNonNull(draft.hosts.get(name)).faults;
-                told.add(
+                Problems sink = earlier.agreesWith(vars)
+                        ? draft.strictProblems
+                        : Objects.requireNonNull(draft.hosts.get(name)).connectionErrors;
+                sink.add(
                         where,
                         "host " + name + " is listed in group " + group + " twice, first on line "
                                 + earlier.where.line());
@@ -163,19 +164,19 @@ final class IniInventory {
     }
 
     /** A host's line in a group. */
-    private record Listed(Where where, Map<String, Value> vars) {
+    private record Listed(SourceLocation where, Map<String, Value> vars) {
 
         /** Whether another line has no conflicting connection settings. */
         boolean agreesWith(Map<String, Value> others) {
             return vars.keySet().stream()
-                    .filter(Variables::decides)
+                    .filter(Variables::affectsConnection)
                     .noneMatch(name -> vars.get(name) instanceof Scalar mine
-                            && others.get(name) instanceof Scalar theirs
-                            && !mine.text().equals(theirs.text()));
+                            && others.get(name) instanceof Scalar existing
+                            && !mine.text().equals(existing.text()));
         }
     }
 
-    private List<Words.Word> words(String line, Where where) {
+    private List<Words.Word> words(String line, SourceLocation where) {
         try {
             return Words.split(line);
         } catch (IllegalArgumentException e) {
@@ -184,7 +185,7 @@ final class IniInventory {
         }
     }
 
-    private void variable(String line, String group, Where where) {
+    private void variable(String line, String group, SourceLocation where) {
         int equals = line.indexOf('=');
         if (equals < 1) {
             problems.add(where, "each line under [" + group + ":vars] must be key=value");
@@ -195,13 +196,13 @@ final class IniInventory {
         }
         String raw = line.substring(equals + 1);
         int column = equals + 1 + raw.indexOf(raw.strip());
-        Draft.lay(
+        InventoryDraft.merge(
                 draft.find(group).vars,
                 Map.of(line.substring(0, equals).strip(), value(where.right(column), raw.strip())));
     }
 
     /** Like Ansible, parses a value as a Python literal if possible, and as a string otherwise. */
-    static Value value(Where where, String text) {
+    static Value value(SourceLocation where, String text) {
         Optional<String> quoted = quoted(text);
         if (quoted.isPresent()) {
             return new Scalar(where, quoted.get(), Kind.STRING);

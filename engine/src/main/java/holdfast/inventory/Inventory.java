@@ -1,13 +1,13 @@
 package holdfast.inventory;
 
 import holdfast.ansible.AnsibleConfig;
-import holdfast.inventory.Draft.DraftGroup;
-import holdfast.inventory.Draft.DraftHost;
+import holdfast.inventory.InventoryDraft.DraftGroup;
+import holdfast.inventory.InventoryDraft.DraftHost;
 import holdfast.policy.Policies;
 import holdfast.policy.Policy;
 import holdfast.problem.Problem;
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.text.Clean;
 import holdfast.yaml.TextFile;
 import holdfast.yaml.Value;
@@ -49,25 +49,25 @@ public final class Inventory {
     private final Map<String, Group> groups;
     private final List<String> notices;
     /** Errors by group. Until they are fixed, the group's hosts may not be the intended ones. */
-    private final Map<String, List<Problem>> mistakes;
+    private final Map<String, List<Problem>> errors;
     /** Problems that are reported only in strict mode. */
-    private final List<Problem> doubts;
+    private final List<Problem> strictProblems;
     /** The encrypted files, whose values must never be displayed. */
-    private final Set<String> sealed;
+    private final Set<String> encryptedFiles;
 
     private Inventory(
             Map<String, Host> hosts,
             Map<String, Group> groups,
             List<String> notices,
-            Map<String, List<Problem>> mistakes,
-            List<Problem> doubts,
-            Set<String> sealed) {
+            Map<String, List<Problem>> errors,
+            List<Problem> strictProblems,
+            Set<String> encryptedFiles) {
         this.hosts = hosts;
         this.groups = groups;
         this.notices = List.copyOf(notices);
-        this.mistakes = mistakes;
-        this.doubts = doubts;
-        this.sealed = Set.copyOf(sealed);
+        this.errors = errors;
+        this.strictProblems = strictProblems;
+        this.encryptedFiles = Set.copyOf(encryptedFiles);
     }
 
     /**
@@ -80,41 +80,42 @@ public final class Inventory {
      *     are reported when those are selected
      */
     public static Inventory load(
-            List<String> sources, List<String> extraVars, List<Path> policyFiles, Surroundings surroundings) {
+            List<String> sources, List<String> extraVars, List<Path> policyFiles, InventoryContext context) {
         Problems problems = new Problems();
         Policies policies = Policies.read(policyFiles, problems);
-        Draft draft = new Draft(problems, surroundings.vault(), surroundings.trusted());
-        draft.notices.addAll(surroundings.notices());
-        draft.ignored = surroundings.ansible()::ignores;
-        if (surroundings.ansible().mergesHashes()) {
+        InventoryDraft draft = new InventoryDraft(problems, context.vault(), context.trusted());
+        draft.notices.addAll(context.notices());
+        draft.ignored = context.ansible()::ignores;
+        if (context.ansible().mergesHashes()) {
             draft.notices.add(
                     "hash_behaviour = merge in %s is not supported, so later maps replace earlier ones; check the addresses and users with: holdfast inventory list"
-                            .formatted(Clean.line(surroundings.ansible().source())));
+                            .formatted(Clean.line(context.ansible().source())));
         }
         Sources reader = new Sources(draft, policies);
-        reader.read(sources, surroundings.project());
+        reader.read(sources, context.project());
         reader.checkPolicies();
-        Inventory inventory = build(draft, reader.extra(extraVars), policies, surroundings);
+        Inventory inventory = build(draft, reader.extra(extraVars), policies, context);
         if (sources.isEmpty()) {
             problems.add(
-                    Where.in("--inventory"), "no inventory specified: use -i with a file, a directory or a host list");
-        } else if (inventory.hosts.isEmpty() && problems.isEmpty() && inventory.mistakes.isEmpty()) {
+                    SourceLocation.in("--inventory"),
+                    "no inventory specified: use -i with a file, a directory or a host list");
+        } else if (inventory.hosts.isEmpty() && problems.isEmpty() && inventory.errors.isEmpty()) {
             problems.add(
-                    Where.in(String.join(" ", sources)),
+                    SourceLocation.in(String.join(" ", sources)),
                     "the inventory is empty: add at least one host under \"hosts:\"");
         }
         if (!problems.isEmpty()) {
             // Loading fails anyway, so report all errors at once.
-            inventory.mistakes.values().forEach(found -> found.forEach(problems::add));
-            inventory.hosts.values().forEach(host -> host.mistakes().forEach(problems::add));
+            inventory.errors.values().forEach(found -> found.forEach(problems::add));
+            inventory.hosts.values().forEach(host -> host.errors().forEach(problems::add));
         }
-        draft.told(problems).throwIfAny();
+        draft.redacted(problems).throwIfAny();
         return inventory;
     }
 
     /** Like {@link #load(List, List, List, Surroundings)}, without an Ansible configuration. */
     public static Inventory load(List<String> sources, List<String> extraVars, List<Path> policyFiles) {
-        return load(sources, extraVars, policyFiles, Surroundings.ofThisProcess());
+        return load(sources, extraVars, policyFiles, InventoryContext.ofThisProcess());
     }
 
     /** Like {@link #load(List, List, List)}, with the baseline policy. */
@@ -123,25 +124,25 @@ public final class Inventory {
     }
 
     private static Inventory build(
-            Draft draft, Map<String, Value> extra, Policies policies, Surroundings surroundings) {
+            InventoryDraft draft, Map<String, Value> extra, Policies policies, InventoryContext context) {
         List<String> precedence = draft.byPrecedence();
-        AnsibleConfig ansible = surroundings.ansible();
+        AnsibleConfig ansible = context.ansible();
         Map<String, Host> hosts = new LinkedHashMap<>();
-        Map<String, String> rivals = new LinkedHashMap<>();
+        Map<String, String> conflicts = new LinkedHashMap<>();
         draft.hosts.forEach((name, host) -> {
             Set<String> ancestors = draft.ancestors(host);
             List<String> groups =
                     precedence.stream().filter(ancestors::contains).toList();
             Map<String, Value> vars = merged(draft, groups, host, extra);
-            Variables.rivals(vars).forEach(names -> rivals.putIfAbsent(names, name));
+            Variables.conflicts(vars).forEach(names -> conflicts.putIfAbsent(names, name));
             Value holdfast = vars.getOrDefault(Variables.HOLDFAST, new Scalar(host.where, "", Kind.NULL));
-            Policy policy = policies.merge(holdfast, host.mistakes);
-            groups.stream().map(draft::find).forEach(group -> host.faults.addAll(group.faults));
+            Policy policy = policies.merge(holdfast, host.errors);
+            groups.stream().map(draft::find).forEach(group -> host.connectionErrors.addAll(group.connectionErrors));
             Access access = Variables.read(
-                    new HostVariables(name, host.where, vars, surroundings, draft.sealed),
-                    surroundings,
-                    host.mistakes,
-                    host.faults);
+                    new HostVariables(name, host.where, vars, context, draft.encryptedFiles),
+                    context,
+                    host.errors,
+                    host.connectionErrors);
             hosts.put(
                     name,
                     new Host(
@@ -152,8 +153,8 @@ public final class Inventory {
                             policy,
                             ansible,
                             host.where,
-                            draft.told(host.mistakes).list(),
-                            draft.told(host.faults).list()));
+                            draft.redacted(host.errors).list(),
+                            draft.redacted(host.connectionErrors).list()));
         });
         Map<String, Group> groups = new LinkedHashMap<>();
         draft.groups.forEach((name, group) ->
@@ -161,22 +162,22 @@ public final class Inventory {
         draft.hosts.keySet().stream()
                 .filter(draft.groups::containsKey)
                 .forEach(name -> draft.notices.add(name + " is used as both a host name and a group name"));
-        rivals.forEach((names, host) -> draft.notices.add(
+        conflicts.forEach((names, host) -> draft.notices.add(
                 "%s have different values (first seen for host %s): holdfast uses the former and Ansible the latter; remove one of them"
                         .formatted(names, host)));
-        Map<String, List<Problem>> mistakes = new LinkedHashMap<>();
+        Map<String, List<Problem>> errors = new LinkedHashMap<>();
         draft.groups.forEach((name, group) -> {
-            if (!group.mistakes.isEmpty()) {
-                mistakes.put(name, draft.told(group.mistakes).list());
+            if (!group.errors.isEmpty()) {
+                errors.put(name, draft.redacted(group.errors).list());
             }
         });
         return new Inventory(
                 hosts,
                 groups,
                 List.copyOf(draft.notices),
-                mistakes,
-                draft.told(draft.doubts).list(),
-                draft.sealed);
+                errors,
+                draft.redacted(draft.strictProblems).list(),
+                draft.encryptedFiles);
     }
 
     /**
@@ -184,21 +185,21 @@ public final class Inventory {
      * host_vars.
      */
     private static Map<String, Value> merged(
-            Draft draft, List<String> groups, DraftHost host, Map<String, Value> extra) {
+            InventoryDraft draft, List<String> groups, DraftHost host, Map<String, Value> extra) {
         Map<String, Value> vars = new LinkedHashMap<>();
         List<DraftGroup> layers = groups.stream().map(draft::find).toList();
-        layers.forEach(group -> Draft.lay(vars, group.vars));
-        vars.remove(Draft.PRIORITY);
-        layers.forEach(group -> Draft.lay(vars, group.fileVars));
-        Draft.lay(vars, host.vars);
-        Draft.lay(vars, host.fileVars);
-        Draft.lay(vars, extra);
+        layers.forEach(group -> InventoryDraft.merge(vars, group.vars));
+        vars.remove(InventoryDraft.PRIORITY);
+        layers.forEach(group -> InventoryDraft.merge(vars, group.fileVars));
+        InventoryDraft.merge(vars, host.vars);
+        InventoryDraft.merge(vars, host.fileVars);
+        InventoryDraft.merge(vars, extra);
         return vars;
     }
 
     /** Whether a value was encrypted in its source. */
-    boolean isSealed(Value value) {
-        return HostVariables.isSealed(value, sealed);
+    boolean isEncrypted(Value value) {
+        return HostVariables.isEncrypted(value, encryptedFiles);
     }
 
     /** All hosts, in inventory order. */
@@ -239,8 +240,8 @@ public final class Inventory {
      */
     public List<Host> select() {
         Problems problems = new Problems();
-        mistakes.values().forEach(found -> found.forEach(problems::add));
-        hosts.values().forEach(host -> host.mistakes().forEach(problems::add));
+        errors.values().forEach(found -> found.forEach(problems::add));
+        hosts.values().forEach(host -> host.errors().forEach(problems::add));
         problems.throwIfAny();
         return hosts();
     }
@@ -252,12 +253,12 @@ public final class Inventory {
      */
     public Inventory strict() {
         Problems problems = new Problems();
-        mistakes.values().forEach(found -> found.forEach(problems::add));
+        errors.values().forEach(found -> found.forEach(problems::add));
         hosts.values().forEach(host -> {
-            host.mistakes().forEach(problems::add);
-            host.faults().forEach(problems::add);
+            host.errors().forEach(problems::add);
+            host.connectionErrors().forEach(problems::add);
         });
-        doubts.forEach(problems::add);
+        strictProblems.forEach(problems::add);
         problems.throwIfAny();
         return this;
     }
@@ -270,7 +271,7 @@ public final class Inventory {
      */
     public List<Host> select(String pattern) {
         Problems problems = new Problems();
-        Where where = Where.in("--limit");
+        SourceLocation where = SourceLocation.in("--limit");
         List<String> terms = new ArrayList<>();
         for (String term : Patterns.split(pattern)) {
             if (term.startsWith("@") && term.indexOf('\0') < 0) {
@@ -288,12 +289,12 @@ public final class Inventory {
                 .filter(host -> selected.contains(host.name()))
                 .toList();
         // An error in a group can hide hosts that should be included or excluded.
-        Set<String> concerned = mistakes.isEmpty() ? new HashSet<>() : within(patterns.groups(terms));
+        Set<String> concerned = errors.isEmpty() ? new HashSet<>() : within(patterns.groups(terms));
         chosen.forEach(host -> {
-            host.mistakes().forEach(problems::add);
+            host.errors().forEach(problems::add);
             concerned.addAll(host.groups());
         });
-        mistakes.forEach((group, found) -> {
+        errors.forEach((group, found) -> {
             if (concerned.contains(group)) {
                 found.forEach(problems::add);
             }
@@ -324,7 +325,9 @@ public final class Inventory {
                 .toList();
         if (text.isPresent() && terms.isEmpty()) {
             // Combined with "!canary", an empty file would otherwise select all other hosts.
-            problems.add(Where.in(file.toString()), "the file lists no hosts: add one host per line, or omit the file");
+            problems.add(
+                    SourceLocation.in(file.toString()),
+                    "the file lists no hosts: add one host per line, or omit the file");
         }
         return terms;
     }

@@ -1,9 +1,9 @@
 package holdfast.inventory;
 
-import holdfast.ansible.NotOpened;
+import holdfast.ansible.UnreadableValueException;
 import holdfast.ansible.Vault;
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
 import holdfast.yaml.Confusables;
@@ -39,10 +39,10 @@ final class InventoryFiles {
     private static final int MAX_FILES = 1000;
     static final int MAX_DEPTH = 8;
 
-    private final Draft draft;
+    private final InventoryDraft draft;
     private final Problems problems;
 
-    InventoryFiles(Draft draft) {
+    InventoryFiles(InventoryDraft draft) {
         this.draft = draft;
         this.problems = draft.problems;
     }
@@ -86,7 +86,8 @@ final class InventoryFiles {
         }
         if (!any && depth == 0) {
             unrelated.forEach((file, why) -> problems.add(
-                    Where.in(file.toString()), "not an inventory: " + why + "; this directory contains no inventory"));
+                    SourceLocation.in(file.toString()),
+                    "not an inventory: " + why + "; this directory contains no inventory"));
         } else if (!any && unrelated.size() > 1) {
             draft.notices.add("no inventory found in %s: skipped %s"
                     .formatted(Clean.line(directory.toString()), Plural.count(unrelated.size(), "file")));
@@ -114,12 +115,14 @@ final class InventoryFiles {
                     .sorted()
                     .collect(Collectors.toList());
             if (found.size() > MAX_FILES) {
-                tooMany.add(Where.in(directory.toString()), "the directory contains more than " + MAX_FILES + " files");
+                tooMany.add(
+                        SourceLocation.in(directory.toString()),
+                        "the directory contains more than " + MAX_FILES + " files");
                 return List.of();
             }
             return found;
         } catch (IOException e) {
-            unreadable.add(Where.in(directory.toString()), "cannot list the directory: " + e.getMessage());
+            unreadable.add(SourceLocation.in(directory.toString()), "cannot list the directory: " + e.getMessage());
             return List.of();
         }
     }
@@ -148,28 +151,32 @@ final class InventoryFiles {
         String text = read.get();
         if (PRIVATE_KEY.matcher(text).lookingAt()) {
             // For ssh, -i specifies a key.
-            found.add(Where.in(name), "this is a private key, but -i expects an inventory: use --private-key for keys");
+            found.add(
+                    SourceLocation.in(name),
+                    "this is a private key, but -i expects an inventory: use --private-key for keys");
             return refused(found, listed);
         }
         if (isSshConfiguration(text)) {
-            found.add(Where.in(name), "this is an SSH configuration file, but -i expects an inventory: use -F instead");
+            found.add(
+                    SourceLocation.in(name),
+                    "this is an SSH configuration file, but -i expects an inventory: use -F instead");
             return refused(found, listed);
         }
-        if (Vault.isSealed(text)) {
+        if (Vault.isEncrypted(text)) {
             try {
                 text = draft.open(name, text);
-            } catch (NotOpened e) {
-                found.add(Where.in(name), "the file " + e.why());
+            } catch (UnreadableValueException e) {
+                found.add(SourceLocation.in(name), "the file " + e.why());
                 return refused(found, listed);
             }
         }
         if (text.startsWith("#!")) {
-            found.add(new Where(name, 1, 1), "this script is not executable: run chmod +x on it");
+            found.add(new SourceLocation(name, 1, 1), "this script is not executable: run chmod +x on it");
             return refused(found, listed && !Unrelated.isInventoryProgram(text));
         }
         String extension = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
         if (extension.equals("toml")) {
-            found.add(Where.in(name), "TOML inventories are not supported: use YAML or INI");
+            found.add(SourceLocation.in(name), "TOML inventories are not supported: use YAML or INI");
             return refused(found, listed && !TOML_HOSTS.matcher(text).find());
         }
         boolean json = extension.equals("json");
@@ -177,7 +184,7 @@ final class InventoryFiles {
             Optional<Value> document =
                     json ? Json.read(name, text, found) : Yaml.read(name, text, found, draft.repeated::put);
             Optional<String> unrelated =
-                    listed ? Unrelated.document(document, text, draft.told(found)) : Optional.empty();
+                    listed ? Unrelated.document(document, text, draft.redacted(found)) : Optional.empty();
             if (unrelated.isEmpty()) {
                 problems.addAll(found);
                 document.ifPresent(value -> YamlInventory.read(value, draft));
@@ -200,7 +207,7 @@ final class InventoryFiles {
         Problems found = new Problems();
         int number = 0;
         for (String line : text.split("\n", -1)) {
-            Where where = new Where(name, ++number, 1);
+            SourceLocation where = new SourceLocation(name, ++number, 1);
             if (!line.startsWith("#") && !line.startsWith(";")) {
                 Confusables.inIni(line)
                         .ifPresent(confusable -> found.add(where.right(confusable.column()), confusable.message()));
@@ -215,7 +222,7 @@ final class InventoryFiles {
     /** Reports a file's errors or, for an unrelated file, returns the first as the reason for skipping it. */
     private Optional<String> refused(Problems found, boolean unrelated) {
         if (unrelated) {
-            return found.list().stream().findFirst().map(Unrelated::told);
+            return found.list().stream().findFirst().map(Unrelated::describe);
         }
         problems.addAll(found);
         return Optional.empty();
@@ -225,16 +232,16 @@ final class InventoryFiles {
         Problems found = new Problems();
         if (!draft.trusted) {
             found.add(
-                    Where.in(file.toString()),
+                    SourceLocation.in(file.toString()),
                     "an untrusted holdfast.yml cannot run this inventory script: specify it with -i, or trust the directory in config.yml");
             return refused(found, false);
         }
-        Optional<Value> answer = InventoryProgram.list(file, found);
-        if (answer.isPresent()) {
-            InventoryProgram.read(file, answer.get(), draft);
+        Optional<Value> output = InventoryProgram.list(file, found);
+        if (output.isPresent()) {
+            InventoryProgram.read(file, output.get(), draft);
             return Optional.empty();
         }
-        return refused(found, listed && !InventoryProgram.isMeant(file));
+        return refused(found, listed && !InventoryProgram.looksLikeInventory(file));
     }
 
     private static boolean isYaml(String extension, String text) {

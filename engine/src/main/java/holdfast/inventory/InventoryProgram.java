@@ -1,7 +1,7 @@
 package holdfast.inventory;
 
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.process.Subprocess;
 import holdfast.text.Clean;
 import holdfast.yaml.Json;
@@ -23,7 +23,7 @@ import java.util.concurrent.TimeoutException;
 final class InventoryProgram {
 
     private static final int MAX_OUTPUT = 16 << 20;
-    private static final int MAX_COMPLAINT = 64 << 10;
+    private static final int MAX_STDERR = 64 << 10;
     /** For {@code --list}, and again for all calls of {@code --host} together. */
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -50,7 +50,7 @@ final class InventoryProgram {
     }
 
     /** Whether a failing program looks like an inventory script, in which case hosts may be missing. */
-    static boolean isMeant(Path file) {
+    static boolean looksLikeInventory(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             return Unrelated.isInventoryProgram(new String(in.readNBytes(MAX_OUTPUT), StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
@@ -60,44 +60,44 @@ final class InventoryProgram {
 
     /** Returns the output of {@code --list}. On failure, adds a problem and returns empty. */
     static Optional<Value> list(Path program, Problems problems) {
-        return new InventoryProgram(program, problems).ask(System.nanoTime() + LIMIT.toNanos(), "--list");
+        return new InventoryProgram(program, problems).query(System.nanoTime() + LIMIT.toNanos(), "--list");
     }
 
     /** Adds the output of {@code --list} to the draft, and queries each host whose variables it does not contain. */
-    static void read(Path program, Value answer, Draft draft) {
-        new InventoryProgram(program, draft.problems).read(answer, draft);
+    static void read(Path program, Value output, InventoryDraft draft) {
+        new InventoryProgram(program, draft.problems).read(output, draft);
     }
 
-    private void read(Value answer, Draft draft) {
+    private void read(Value output, InventoryDraft draft) {
         long deadline = System.nanoTime() + LIMIT.toNanos();
-        for (String host : JsonInventory.read(answer, draft)) {
-            Optional<Value> vars = ask(deadline, "--host", host);
+        for (String host : JsonInventory.read(output, draft)) {
+            Optional<Value> vars = query(deadline, "--host", host);
             if (vars.isEmpty()) {
                 return;
             }
             Optional.ofNullable(draft.hosts.get(host))
-                    .ifPresent(known -> Draft.lay(
+                    .ifPresent(known -> InventoryDraft.merge(
                             known.vars, YamlInventory.variables(vars.get(), "output of --host " + host, problems)));
         }
     }
 
-    private Optional<Value> ask(long deadline, String... arguments) {
+    private Optional<Value> query(long deadline, String... arguments) {
         String command = program + " " + String.join(" ", arguments);
         return run(deadline, command, arguments)
                 .flatMap(text -> text.isBlank() && arguments.length > 1
                         // As in Ansible, this means a host without variables.
-                        ? Optional.of(new Value.Scalar(Where.in(command), "", Value.Kind.NULL))
+                        ? Optional.of(new Value.Scalar(SourceLocation.in(command), "", Value.Kind.NULL))
                         : Json.read(command, text, problems));
     }
 
     private Optional<String> run(long deadline, String command, String... arguments) {
-        Where where = Where.in(command);
+        SourceLocation where = SourceLocation.in(command);
         List<String> words = new ArrayList<>(List.of(program.toAbsolutePath().toString()));
         words.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(words).redirectInput(new File("/dev/null"));
         try {
             Duration left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
-            Subprocess.Result result = Subprocess.run(builder, left, MAX_OUTPUT, MAX_COMPLAINT);
+            Subprocess.Result result = Subprocess.run(builder, left, MAX_OUTPUT, MAX_STDERR);
             if (result.output().length > MAX_OUTPUT) {
                 problems.add(where, "the output exceeds " + MAX_OUTPUT + " bytes");
                 return Optional.empty();
@@ -105,7 +105,7 @@ final class InventoryProgram {
             if (result.exitStatus() != 0) {
                 problems.add(
                         where,
-                        "failed with exit status " + result.exitStatus() + ": " + said(result.errors())
+                        "failed with exit status " + result.exitStatus() + ": " + errorText(result.errors())
                                 + interpreter().map(why -> "; " + why).orElse(""));
                 return Optional.empty();
             }
@@ -144,8 +144,8 @@ final class InventoryProgram {
                 : Optional.empty();
     }
 
-    private static String said(byte[] complaint) {
-        String text = new String(complaint, StandardCharsets.UTF_8).strip();
+    private static String errorText(byte[] stderr) {
+        String text = new String(stderr, StandardCharsets.UTF_8).strip();
         return text.isEmpty()
                 ? "no error output"
                 : Clean.line(text.substring(Math.max(0, text.length() - 600)).replace('\n', ' '));

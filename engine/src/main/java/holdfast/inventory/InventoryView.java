@@ -76,7 +76,7 @@ final class InventoryView {
     }
 
     private void put(Map<String, @Nullable Object> map, String name, Value value, boolean policy) {
-        if (!policy && (inventory.isSealed(value) || Variables.isSecret(name))) {
+        if (!policy && (inventory.isEncrypted(value) || Variables.isSecret(name))) {
             withheld.add(name);
         } else {
             map.put(name, plain(value, policy));
@@ -114,7 +114,7 @@ final class InventoryView {
 
     static String graph(Inventory inventory) {
         List<String> lines = new ArrayList<>();
-        draw(inventory, Draft.ALL, 0, lines);
+        draw(inventory, InventoryDraft.ALL, 0, lines);
         return String.join("\n", lines) + "\n";
     }
 
@@ -125,7 +125,7 @@ final class InventoryView {
         }
         lines.add(branch(depth) + "@" + name + ":");
         group.children().forEach(child -> draw(inventory, child, depth + 1, lines));
-        if (!name.equals(Draft.ALL)) {
+        if (!name.equals(InventoryDraft.ALL)) {
             group.hosts().forEach(host -> lines.add(branch(depth + 1) + host));
         }
     }

@@ -1,7 +1,7 @@
 package holdfast.inventory;
 
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.yaml.Value;
 import holdfast.yaml.Value.Entry;
 import holdfast.yaml.Value.Mapping;
@@ -20,12 +20,12 @@ final class JsonInventory {
     private static final String META = "_meta";
     private static final List<String> KEYS = List.of("hosts", "children", "vars");
 
-    private final Draft draft;
+    private final InventoryDraft draft;
     private final Problems problems;
     /** The hosts in this output. */
     private final Set<String> hosts = new LinkedHashSet<>();
 
-    private JsonInventory(Draft draft) {
+    private JsonInventory(InventoryDraft draft) {
         this.draft = draft;
         this.problems = draft.problems;
     }
@@ -35,7 +35,7 @@ final class JsonInventory {
      *
      * @return the hosts whose variables are not included and must be queried individually
      */
-    static Set<String> read(Value document, Draft draft) {
+    static Set<String> read(Value document, InventoryDraft draft) {
         return new JsonInventory(draft).document(document);
     }
 
@@ -65,9 +65,9 @@ final class JsonInventory {
         byHost.entries().forEach((host, entry) -> {
             Map<String, Value> vars = YamlInventory.variables(entry.value(), "variables of host " + host, problems);
             // As in Ansible, ignore hosts that are in no group of the output.
-            Draft.DraftHost known = hosts.contains(host) ? draft.hosts.get(host) : null;
+            InventoryDraft.DraftHost known = hosts.contains(host) ? draft.hosts.get(host) : null;
             if (known != null) {
-                Draft.lay(known.vars, vars);
+                InventoryDraft.merge(known.vars, vars);
             }
         });
         return Set.of();
@@ -82,7 +82,7 @@ final class JsonInventory {
             case Mapping map
             when isHost(map) -> {
                 add(name, name, entry.where());
-                Draft.lay(draft.find(name).vars, YamlInventory.variables(map, "variables", problems));
+                InventoryDraft.merge(draft.find(name).vars, YamlInventory.variables(map, "variables", problems));
             }
             case Mapping map ->
                 map.entries().forEach((key, part) -> {
@@ -91,7 +91,7 @@ final class JsonInventory {
                         case "children" ->
                             each(part.value(), "children", (child, value) -> draft.child(name, child, value.where()));
                         case "vars" ->
-                            Draft.lay(
+                            InventoryDraft.merge(
                                     draft.find(name).vars,
                                     YamlInventory.variables(part.value(), "vars of group " + name, problems));
                         default ->
@@ -118,7 +118,7 @@ final class JsonInventory {
         each(names, "hosts", (host, value) -> add(host, group, value.where()));
     }
 
-    private void add(String host, String group, Where where) {
+    private void add(String host, String group, SourceLocation where) {
         hosts.addAll(draft.hosts(host, group, Map.of(), where));
     }
 

@@ -27,7 +27,7 @@ final class Notices {
         List<String> others = names.stream()
                 .filter(name -> !Variables.isSecret(name) && !isOfHostKeys(name))
                 .map(name -> Clean.line(name)
-                        + Variables.misspelt(name)
+                        + Variables.suggestion(name)
                                 .map(" (did you mean %s?)"::formatted)
                                 .orElse(""))
                 .toList();

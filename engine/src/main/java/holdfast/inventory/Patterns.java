@@ -1,7 +1,7 @@
 package holdfast.inventory;
 
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.text.Clean;
 import holdfast.text.Names;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ final class Patterns {
 
     private final Set<String> hosts;
     private final Map<String, List<String>> groups;
-    private final Where where;
+    private final SourceLocation where;
     private final Problems problems;
 
     /**
@@ -41,7 +41,7 @@ final class Patterns {
      * @param hosts all names, in inventory order
      * @param groups each group's hosts, including those of its children, in subscript order
      */
-    Patterns(List<String> hosts, Map<String, List<String>> groups, Where where, Problems problems) {
+    Patterns(List<String> hosts, Map<String, List<String>> groups, SourceLocation where, Problems problems) {
         this.hosts = new LinkedHashSet<>(hosts);
         this.groups = groups;
         this.where = where;
@@ -89,11 +89,11 @@ final class Patterns {
                     .map(Patterns::address)
                     .toList();
         }
-        String whole = address(pattern.strip());
-        if (Names.isIpv6(unsigned(whole)) || WITH_PORT.matcher(whole).matches()) {
-            return List.of(whole);
+        String trimmed = address(pattern.strip());
+        if (Names.isIpv6(unsigned(trimmed)) || WITH_PORT.matcher(trimmed).matches()) {
+            return List.of(trimmed);
         }
-        return TERM.matcher(whole).results().map(MatchResult::group).toList();
+        return TERM.matcher(trimmed).results().map(MatchResult::group).toList();
     }
 
     /** An IPv6 address may be in brackets. */

@@ -2,7 +2,7 @@ package holdfast.inventory;
 
 import holdfast.policy.Policies;
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.text.Clean;
 import holdfast.yaml.Value;
 import holdfast.yaml.Yaml;
@@ -18,14 +18,14 @@ import java.util.Set;
 /** Finds and reads the {@code -i} sources and the {@code group_vars} and {@code host_vars} next to them. */
 final class Sources {
 
-    private final Draft draft;
+    private final InventoryDraft draft;
     private final Problems problems;
     private final Policies policies;
     private final Set<Path> directories = new LinkedHashSet<>();
     private final InventoryFiles files;
     private final VariableFiles variableFiles;
 
-    Sources(Draft draft, Policies policies) {
+    Sources(InventoryDraft draft, Policies policies) {
         this.draft = draft;
         this.problems = draft.problems;
         this.policies = policies;
@@ -52,7 +52,7 @@ final class Sources {
                 hostList(source);
             } else {
                 problems.add(
-                        Where.in(source),
+                        SourceLocation.in(source),
                         "no such inventory file or directory; for a host list, add a trailing comma: \"" + source
                                 + ",\"");
             }
@@ -76,14 +76,14 @@ final class Sources {
         int at = 0;
         for (String item : source.split(",", -1)) {
             if (!item.isBlank()) {
-                Where where = new Where("--inventory", 1, at + 1);
+                SourceLocation where = new SourceLocation("--inventory", 1, at + 1);
                 // As with ssh, the host may be prefixed with a user.
                 String host = item.strip();
                 int user = host.lastIndexOf('@');
                 Map<String, Value> vars = user > 0
                         ? Map.of("ansible_user", new Value.Scalar(where, host.substring(0, user), Value.Kind.STRING))
                         : Map.of();
-                draft.hosts(host.substring(user > 0 ? user + 1 : 0), Draft.UNGROUPED, vars, where);
+                draft.hosts(host.substring(user > 0 ? user + 1 : 0), InventoryDraft.UNGROUPED, vars, where);
             }
             at += item.length() + 1;
         }
@@ -93,13 +93,13 @@ final class Sources {
     Map<String, Value> extra(List<String> extraVars) {
         Map<String, Value> vars = new LinkedHashMap<>();
         for (String extra : extraVars) {
-            Where where = new Where("--extra-vars", 1, 1);
+            SourceLocation where = new SourceLocation("--extra-vars", 1, 1);
             if (extra.startsWith("@") && path(extra.substring(1)).isPresent()) {
                 variableFiles.file(Path.of(extra.substring(1)), vars, problems, problems);
             } else if (extra.startsWith("{") || extra.startsWith("[")) {
                 Yaml.read(where, extra, problems)
-                        .ifPresent(
-                                value -> Draft.lay(vars, YamlInventory.variables(value, "extra variables", problems)));
+                        .ifPresent(value -> InventoryDraft.merge(
+                                vars, YamlInventory.variables(value, "extra variables", problems)));
             } else {
                 pairs(extra, where, vars);
             }
@@ -108,7 +108,7 @@ final class Sources {
         return vars;
     }
 
-    private void pairs(String extra, Where where, Map<String, Value> vars) {
+    private void pairs(String extra, SourceLocation where, Map<String, Value> vars) {
         try {
             for (Words.Word word : Words.split(extra)) {
                 int equals = word.text().indexOf('=');
@@ -117,7 +117,7 @@ final class Sources {
                             where.right(word.column()),
                             "\"" + Clean.line(word.text(), 80) + "\" is not in the form key=value, {map} or @file");
                 } else {
-                    Draft.lay(
+                    InventoryDraft.merge(
                             vars,
                             Map.of(
                                     word.text().substring(0, equals),
@@ -134,19 +134,19 @@ final class Sources {
     /** Validates every {@code holdfast} map, even one that another overrides. */
     void checkPolicies() {
         draft.groups.values().forEach(group -> {
-            check(group.vars, group.mistakes);
-            check(group.fileVars, group.mistakes);
+            check(group.vars, group.errors);
+            check(group.fileVars, group.errors);
         });
         draft.hosts.values().forEach(host -> {
-            check(host.vars, host.mistakes);
-            check(host.fileVars, host.mistakes);
+            check(host.vars, host.errors);
+            check(host.fileVars, host.errors);
         });
     }
 
-    private void check(Map<String, Value> vars, Problems mistakes) {
+    private void check(Map<String, Value> vars, Problems errors) {
         Value holdfast = vars.get(Variables.HOLDFAST);
         if (holdfast != null) {
-            policies.check(holdfast, mistakes);
+            policies.check(holdfast, errors);
         }
     }
 }

@@ -23,9 +23,9 @@ final class Unrelated {
             "(README|LICENSE|LICENCE|COPYING|NOTICE|CHANGELOG|CHANGES|AUTHORS|VERSION|CODEOWNERS|TODO|[Mm]akefile|Dockerfile|Vagrantfile|Jenkinsfile)(\\..*)?");
     private static final Pattern INVENTORY = Pattern.compile("(hosts|inventory)([._-].*)?");
     private static final Set<String> PARTS = Set.of("hosts", "children", "vars");
-    private static final Set<String> TOP = Set.of(Draft.ALL, Draft.UNGROUPED);
+    private static final Set<String> TOP = Set.of(InventoryDraft.ALL, InventoryDraft.UNGROUPED);
     /** Keys that reveal an inventory even if it is not valid YAML or JSON. */
-    private static final Pattern MEANT =
+    private static final Pattern INVENTORY_KEYS =
             Pattern.compile("(?m)^[ \\t{]*+[\"']?(all|ungrouped|hosts|children|vars|plugin)[\"']?\\s*:");
 
     private static final Pattern SECTION = Pattern.compile("\\[[^:\\]\\s]+(:\\w+)?]\\s*([#;].*)?");
@@ -50,9 +50,9 @@ final class Unrelated {
      */
     static Optional<String> document(Optional<Value> document, String text, Problems found) {
         if (document.isEmpty()) {
-            return MEANT.matcher(text).find()
+            return INVENTORY_KEYS.matcher(text).find()
                     ? Optional.empty()
-                    : found.list().stream().findFirst().map(Unrelated::told);
+                    : found.list().stream().findFirst().map(Unrelated::describe);
         }
         return switch (document.get()) {
             case Sequence list -> Optional.of("the file contains a list, like a playbook or a requirements file");
@@ -82,7 +82,7 @@ final class Unrelated {
         boolean variables = false;
         List<String> hosts = new ArrayList<>();
         String state = "";
-        Optional<String> stranger = Optional.empty();
+        Optional<String> invalidLine = Optional.empty();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             Matcher section = SECTION.matcher(line);
@@ -95,8 +95,8 @@ final class Unrelated {
                 variables |= !state.isEmpty();
             } else if (state.isEmpty()) {
                 hosts.add(line);
-                if (stranger.isEmpty() && !HOST.matcher(line).matches()) {
-                    stranger = Optional.of("line %d is not a host entry".formatted(i + 1));
+                if (invalidLine.isEmpty() && !HOST.matcher(line).matches()) {
+                    invalidLine = Optional.of("line %d is not a host entry".formatted(i + 1));
                 }
             }
         }
@@ -106,9 +106,9 @@ final class Unrelated {
                     && hosts.stream().allMatch(line -> SETTING.matcher(line).matches() && !line.contains("ansible_"));
             return settings ? Optional.of("the file contains settings but no hosts") : Optional.empty();
         }
-        boolean meant = INVENTORY.matcher(name).matches()
+        boolean intended = INVENTORY.matcher(name).matches()
                 || hosts.stream().anyMatch(line -> CONNECTION.matcher(line).find());
-        return meant ? Optional.empty() : stranger;
+        return intended ? Optional.empty() : invalidLine;
     }
 
     /** Whether a failing program looks like an inventory script. */
@@ -116,7 +116,7 @@ final class Unrelated {
         return text.contains("--list") || text.contains("hostvars");
     }
 
-    static String told(Problem problem) {
+    static String describe(Problem problem) {
         return (problem.where().line() > 0 ? "line " + problem.where().line() + ": " : "") + problem.message();
     }
 }

@@ -1,11 +1,11 @@
 package holdfast.inventory;
 
-import holdfast.ansible.NotOpened;
+import holdfast.ansible.UnreadableValueException;
 import holdfast.ansible.Vault;
-import holdfast.inventory.Draft.DraftGroup;
-import holdfast.inventory.Draft.DraftHost;
+import holdfast.inventory.InventoryDraft.DraftGroup;
+import holdfast.inventory.InventoryDraft.DraftHost;
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.text.Clean;
 import holdfast.yaml.TextFile;
 import holdfast.yaml.Value;
@@ -26,12 +26,12 @@ final class VariableFiles {
 
     private static final List<String> EXTENSIONS = List.of("", ".yml", ".yaml", ".json");
 
-    private final Draft draft;
+    private final InventoryDraft draft;
     private final Problems problems;
     /** The files that could not be decrypted, by reason. */
     private final Map<String, List<String>> encrypted = new LinkedHashMap<>();
 
-    VariableFiles(Draft draft) {
+    VariableFiles(InventoryDraft draft) {
         this.draft = draft;
         this.problems = draft.problems;
     }
@@ -42,19 +42,20 @@ final class VariableFiles {
         Path hostVars = directory.resolve("host_vars");
         if (Files.isDirectory(groupVars)) {
             for (Map.Entry<String, DraftGroup> group : draft.groups.entrySet()) {
-                Draft.lay(
+                InventoryDraft.merge(
                         group.getValue().fileVars,
-                        variables(groupVars, group.getKey(), group.getValue().mistakes, group.getValue().faults));
+                        variables(
+                                groupVars, group.getKey(), group.getValue().errors, group.getValue().connectionErrors));
             }
-            strangers(groupVars, draft.groups.keySet(), "group");
+            warnAboutUnmatched(groupVars, draft.groups.keySet(), "group");
         }
         if (Files.isDirectory(hostVars)) {
             for (Map.Entry<String, DraftHost> host : draft.hosts.entrySet()) {
-                Draft.lay(
+                InventoryDraft.merge(
                         host.getValue().fileVars,
-                        variables(hostVars, host.getKey(), host.getValue().mistakes, host.getValue().faults));
+                        variables(hostVars, host.getKey(), host.getValue().errors, host.getValue().connectionErrors));
             }
-            strangers(hostVars, draft.hosts.keySet(), "host");
+            warnAboutUnmatched(hostVars, draft.hosts.keySet(), "host");
         }
     }
 
@@ -65,7 +66,7 @@ final class VariableFiles {
     }
 
     /** Warns about files that match no host or group, since a misspelled name would otherwise be silently ignored. */
-    private void strangers(Path directory, Set<String> known, String what) {
+    private void warnAboutUnmatched(Path directory, Set<String> known, String what) {
         // With too many files, the warnings would not be useful.
         for (Path entry : InventoryFiles.list(directory, problems, new Problems())) {
             String name = InventoryFiles.name(entry);
@@ -82,7 +83,7 @@ final class VariableFiles {
         return !name.contains("/") && !name.equals(".") && !name.equals("..");
     }
 
-    private Map<String, Value> variables(Path directory, String name, Problems mistakes, Problems faults) {
+    private Map<String, Value> variables(Path directory, String name, Problems errors, Problems connectionErrors) {
         Map<String, Value> vars = new LinkedHashMap<>();
         if (!isFileName(name)) {
             return vars;
@@ -100,19 +101,20 @@ final class VariableFiles {
                 .forEach(hidden -> draft.notices.add("skipped %s: Ansible reads %s instead"
                         .formatted(Clean.line(hidden.toString()), Clean.line(first.toString()))));
         if (Files.isDirectory(first)) {
-            directory(first, vars, mistakes, faults, 0);
+            directory(first, vars, errors, connectionErrors, 0);
         } else {
-            file(first, vars, mistakes, faults);
+            file(first, vars, errors, connectionErrors);
         }
         return vars;
     }
 
-    private void directory(Path directory, Map<String, Value> vars, Problems mistakes, Problems faults, int depth) {
+    private void directory(
+            Path directory, Map<String, Value> vars, Problems errors, Problems connectionErrors, int depth) {
         if (depth > InventoryFiles.MAX_DEPTH) {
-            mistakes.add(Where.in(directory.toString()), "the directories are nested too deeply");
+            errors.add(SourceLocation.in(directory.toString()), "the directories are nested too deeply");
             return;
         }
-        for (Path entry : InventoryFiles.list(directory, mistakes, mistakes)) {
+        for (Path entry : InventoryFiles.list(directory, errors, errors)) {
             String name = InventoryFiles.name(entry);
             if (name.startsWith(".") || name.endsWith("~")) {
                 continue;
@@ -120,13 +122,13 @@ final class VariableFiles {
             boolean hasExtension = name.indexOf('.') >= 0;
             if (!Files.isDirectory(entry)) {
                 if (!hasExtension || name.matches(".*\\.(yml|yaml|json)")) {
-                    file(entry, vars, mistakes, faults);
+                    file(entry, vars, errors, connectionErrors);
                 }
             } else if (hasExtension) {
                 draft.notices.add(Clean.line(entry.toString())
                         + " was skipped: Ansible ignores variable directories with a dot in their name");
             } else {
-                directory(entry, vars, mistakes, faults, depth + 1);
+                directory(entry, vars, errors, connectionErrors, depth + 1);
             }
         }
     }
@@ -134,30 +136,30 @@ final class VariableFiles {
     /**
      * Merges a file's variables into others.
      *
-     * @param mistakes receives errors that must be fixed
-     * @param faults receives problems that make the connection settings ambiguous
+     * @param errors receives errors that must be fixed
+     * @param connectionErrors receives problems that make the connection settings ambiguous
      */
-    void file(Path file, Map<String, Value> vars, Problems mistakes, Problems faults) {
-        Optional<String> read = TextFile.read(file, mistakes);
+    void file(Path file, Map<String, Value> vars, Problems errors, Problems connectionErrors) {
+        Optional<String> read = TextFile.read(file, errors);
         if (read.isEmpty()) {
             return;
         }
         String text = read.get();
-        if (Vault.isSealed(text)) {
+        if (Vault.isEncrypted(text)) {
             try {
                 text = draft.open(file.toString(), text);
-            } catch (NotOpened e) {
-                draft.doubts.add(Where.in(file.toString()), "the file " + e.why());
+            } catch (UnreadableValueException e) {
+                draft.strictProblems.add(SourceLocation.in(file.toString()), "the file " + e.why());
                 encrypted.computeIfAbsent(e.why(), why -> new ArrayList<>()).add(Clean.line(file.toString()));
                 return;
             }
         }
         Problems found = new Problems();
         Optional<Value> document = TextFile.parse(file, text, found, draft.repeated::put);
-        mistakes.addAll(found);
+        errors.addAll(found);
         document.ifPresent(value -> {
-            draft.repeats(value, mistakes, faults);
-            Draft.lay(vars, YamlInventory.variables(value, "variables", mistakes));
+            draft.reportDuplicates(value, errors, connectionErrors);
+            InventoryDraft.merge(vars, YamlInventory.variables(value, "variables", errors));
         });
     }
 }

@@ -2,10 +2,10 @@ package holdfast.inventory;
 
 import holdfast.ansible.AnsibleConfig;
 import holdfast.ansible.Jinja;
-import holdfast.ansible.NotOpened;
 import holdfast.ansible.SpecialVariables;
+import holdfast.ansible.UnreadableValueException;
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.text.Clean;
 import holdfast.text.Names;
 import holdfast.yaml.Confusables;
@@ -57,7 +57,7 @@ final class Variables {
             "ansible_ssh_args",
             "ansible_ssh_common_args",
             "ansible_ssh_extra_args",
-            Draft.PRIORITY);
+            InventoryDraft.PRIORITY);
 
     private static final String PREFIX = "ansible_";
     private static final List<String> READ_ENDS =
@@ -71,7 +71,7 @@ final class Variables {
     private static final Set<String> FILE_OPTIONS = Set.of("-F", "-i");
 
     /** The SSH arguments, with their values, that only specify how to address a host. */
-    private static final Pattern PLACE = Pattern.compile(
+    private static final Pattern ADDRESS_OPTION = Pattern.compile(
             "-J ?.+|-p ?.+|-l ?.+|-[46C]|-o ?(?i:ProxyJump|HostName|Port|User|AddressFamily|ConnectTimeout)\\s*[= ].+");
 
     private final HostVariables vars;
@@ -79,36 +79,36 @@ final class Variables {
     private final AnsibleConfig ansible;
     private final Optional<Path> project;
     private final boolean trusted;
-    private final Problems mistakes;
-    private final Problems faults;
+    private final Problems errors;
+    private final Problems connectionErrors;
     /** The primary names of the settings whose values must never be displayed. */
     private final Set<String> secret = new HashSet<>();
 
     private boolean foreign;
 
-    private Variables(HostVariables vars, Surroundings surroundings, Problems mistakes, Problems faults) {
+    private Variables(HostVariables vars, InventoryContext context, Problems errors, Problems connectionErrors) {
         this.vars = vars;
-        this.home = surroundings.home();
-        this.ansible = surroundings.ansible();
-        this.project = surroundings.project();
-        this.trusted = surroundings.trusted();
-        this.mistakes = mistakes;
-        this.faults = faults;
+        this.home = context.home();
+        this.ansible = context.ansible();
+        this.project = context.project();
+        this.trusted = context.trusted();
+        this.errors = errors;
+        this.connectionErrors = connectionErrors;
     }
 
     /**
      * Reads a host's connection settings.
      *
-     * @param mistakes receives errors that must be fixed before this host is used
-     * @param faults receives settings that may be valid but are unusable here: another connection type, or values that
+     * @param errors receives errors that must be fixed before this host is used
+     * @param connectionErrors receives settings that may be valid but are unusable here: another connection type, or values that
      *     cannot be decrypted or evaluated
      */
-    static Access read(HostVariables vars, Surroundings surroundings, Problems mistakes, Problems faults) {
-        return new Variables(vars, surroundings, mistakes, faults).access();
+    static Access read(HostVariables vars, InventoryContext context, Problems errors, Problems connectionErrors) {
+        return new Variables(vars, context, errors, connectionErrors).access();
     }
 
     /** Whether a variable determines which host is contacted and how, so that two values for it conflict. */
-    static boolean decides(String name) {
+    static boolean affectsConnection(String name) {
         return READ.contains(name) || name.equals(HOLDFAST);
     }
 
@@ -118,7 +118,7 @@ final class Variables {
     }
 
     /** Suggests the supported variable for an unrecognized name that may be a typo. */
-    static Optional<String> misspelt(String name) {
+    static Optional<String> suggestion(String name) {
         return SpecialVariables.isSetting(name)
                 ? Optional.empty()
                 // The common prefix would make all names look similar.
@@ -129,7 +129,7 @@ final class Variables {
     /**
      * Returns the pairs of synonymous variables with different values. holdfast uses the first, and Ansible the second.
      */
-    static List<String> rivals(Map<String, Value> vars) {
+    static List<String> conflicts(Map<String, Value> vars) {
         return Stream.of(HOST, PORT, USER)
                 .filter(names -> vars.get(names.getFirst()) instanceof Scalar one
                         && vars.get(names.getLast()) instanceof Scalar other
@@ -148,7 +148,7 @@ final class Variables {
     private Access access() {
         becomeUser();
         return new Access(
-                text(HOST, Names::isHost, Draft.HOST_RULE),
+                text(HOST, Names::isHost, InventoryDraft.HOST_RULE),
                 port(),
                 text(USER, Names::isLogin, AnsibleConfig.LOGIN_RULE),
                 text(KEY, this::isPath, "a file path (no leading \"-\", no control characters, no ~user/ prefix)")
@@ -183,24 +183,24 @@ final class Variables {
                         "SSH arguments with balanced quotes",
                         // A multi-line YAML value is a single line for ssh.
                         text -> text.strip().replaceAll("\\s+", " "))
-                .filter(text -> trusted || onlyPlaces(name, text))
+                .filter(text -> trusted || hasOnlyAddressOptions(name, text))
                 .or(() -> otherwise)
                 .ifPresent(text -> split(text)
                         .ifPresentOrElse(
                                 words::addAll,
-                                () -> mistakes.add(
-                                        Where.in(ansible.source()),
+                                () -> errors.add(
+                                        SourceLocation.in(ansible.source()),
                                         "%s has an unclosed quote".formatted(name.substring(PREFIX.length())))));
     }
 
     /** Other SSH arguments could run commands or disable host key checking. */
-    private boolean onlyPlaces(String name, String text) {
+    private boolean hasOnlyAddressOptions(String name, String text) {
         List<String> words = split(text).orElseThrow();
         for (int i = 0; i < words.size(); i++) {
             String word = words.get(i);
             String argument = word.matches("-[Jplo]") && i + 1 < words.size() ? word + " " + words.get(++i) : word;
-            if (!PLACE.matcher(argument).matches()) {
-                faults.add(
+            if (!ADDRESS_OPTION.matcher(argument).matches()) {
+                connectionErrors.add(
                         Objects.requireNonNull(vars.written(name)).where(),
                         name
                                 + " contains SSH options that are not allowed in an inventory from an untrusted holdfast.yml: specify the inventory with -i, or trust the directory in config.yml");
@@ -243,7 +243,7 @@ final class Variables {
     private void becomeUser() {
         evaluated(BECOME_USER, text -> true, "root", UnaryOperator.identity())
                 .filter(text -> !text.value().equals("root"))
-                .ifPresent(text -> faults.add(
+                .ifPresent(text -> connectionErrors.add(
                         Objects.requireNonNull(vars.written("ansible_become_user"))
                                 .where(),
                         "ansible_become_user must be root (the only user holdfast supports), not " + shown(text)));
@@ -263,7 +263,7 @@ final class Variables {
                 evaluated(CONNECTION, text -> text.matches("[\\w.]+"), "ssh or local", UnaryOperator.identity());
         connection.filter(text -> !known.contains(text.value())).ifPresent(text -> {
             foreign = true;
-            faults.add(
+            connectionErrors.add(
                     Objects.requireNonNull(vars.written("ansible_connection")).where(),
                     "ansible_connection must be ssh or local, not " + shown(text));
         });
@@ -285,13 +285,13 @@ final class Variables {
      * Returns the value of the first of these variables that is set. If it is invalid, adds a problem and returns
      * empty.
      */
-    private Optional<String> text(List<String> names, Predicate<String> right, String rule) {
-        return text(names, right, rule, UnaryOperator.identity());
+    private Optional<String> text(List<String> names, Predicate<String> valid, String rule) {
+        return text(names, valid, rule, UnaryOperator.identity());
     }
 
     private Optional<String> text(
-            List<String> names, Predicate<String> right, String rule, UnaryOperator<String> tidy) {
-        return evaluated(names, right, rule, tidy).map(HostVariables.Text::value);
+            List<String> names, Predicate<String> valid, String rule, UnaryOperator<String> tidy) {
+        return evaluated(names, valid, rule, tidy).map(HostVariables.Text::value);
     }
 
     /** Formats a value for a message. */
@@ -302,33 +302,33 @@ final class Variables {
     }
 
     private Optional<HostVariables.Text> evaluated(
-            List<String> names, Predicate<String> right, String rule, UnaryOperator<String> tidy) {
+            List<String> names, Predicate<String> valid, String rule, UnaryOperator<String> tidy) {
         for (String name : names) {
             Value value = vars.written(name);
             if (value == null) {
                 continue;
             }
             if (!(value instanceof Scalar scalar)) {
-                mistakes.add(value.where(), "%s must be %s, not %s".formatted(name, rule, value.what()));
+                errors.add(value.where(), "%s must be %s, not %s".formatted(name, rule, value.what()));
                 return Optional.empty();
             }
             try {
                 HostVariables.Text written = vars.text(scalar);
                 HostVariables.Text tidied = new HostVariables.Text(tidy.apply(written.value()), written.secret());
                 String text = tidied.value();
-                if (text.isEmpty() && Jinja.isTemplate(scalar.text()) && !right.test(text)) {
+                if (text.isEmpty() && Jinja.isTemplate(scalar.text()) && !valid.test(text)) {
                     // As in Ansible, an unset environment variable leaves the setting unset.
                     continue;
                 }
-                if (text.equals(Clean.line(text)) && right.test(text)) {
+                if (text.equals(Clean.line(text)) && valid.test(text)) {
                     if (tidied.secret()) {
                         secret.add(names.getFirst());
                     }
                     return Optional.of(tidied);
                 }
-                mistakes.add(scalar.where(), "%s must be %s, not %s".formatted(name, rule, shown(tidied)));
-            } catch (NotOpened e) {
-                faults.add(scalar.where(), name + " " + e.why());
+                errors.add(scalar.where(), "%s must be %s, not %s".formatted(name, rule, shown(tidied)));
+            } catch (UnreadableValueException e) {
+                connectionErrors.add(scalar.where(), name + " " + e.why());
             }
             return Optional.empty();
         }

@@ -1,9 +1,9 @@
 package holdfast.inventory;
 
-import holdfast.inventory.Draft.DraftGroup;
-import holdfast.inventory.Draft.DraftHost;
+import holdfast.inventory.InventoryDraft.DraftGroup;
+import holdfast.inventory.InventoryDraft.DraftHost;
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.yaml.Value;
 import holdfast.yaml.Value.Entry;
 import holdfast.yaml.Value.Kind;
@@ -20,15 +20,15 @@ final class YamlInventory {
 
     private static final List<String> KEYS = List.of("children", "hosts", "vars");
 
-    private final Draft draft;
+    private final InventoryDraft draft;
     private final Problems problems;
 
-    private YamlInventory(Draft draft) {
+    private YamlInventory(InventoryDraft draft) {
         this.draft = draft;
         this.problems = draft.problems;
     }
 
-    static void read(Value document, Draft draft) {
+    static void read(Value document, InventoryDraft draft) {
         new YamlInventory(draft).document(document);
     }
 
@@ -57,20 +57,20 @@ final class YamlInventory {
             return;
         }
         DraftGroup drafted = draft.find(name);
-        twice(entry, drafted);
+        duplicate(entry, drafted);
         if (!(entry.value() instanceof Mapping group)) {
-            drafted.mistakes.add(
+            drafted.errors.add(
                     entry.value().where(),
                     "group " + name + " must be a map with hosts, children or vars, not "
                             + entry.value().what());
             return;
         }
         group.entries().forEach((key, part) -> {
-            twice(part, drafted);
+            duplicate(part, drafted);
             switch (key) {
                 case "vars" -> {
-                    draft.repeats(part.value(), drafted.mistakes, drafted.faults);
-                    Draft.lay(drafted.vars, vars(part.value(), "vars of group " + name));
+                    draft.reportDuplicates(part.value(), drafted.errors, drafted.connectionErrors);
+                    InventoryDraft.merge(drafted.vars, vars(part.value(), "vars of group " + name));
                 }
                 case "children" ->
                     members(part.value(), "children").forEach((child, at) -> {
@@ -79,7 +79,7 @@ final class YamlInventory {
                     });
                 case "hosts" -> members(part.value(), "hosts").forEach((pattern, at) -> host(pattern, name, at));
                 default ->
-                    drafted.mistakes.add(
+                    drafted.errors.add(
                             part.where(),
                             "\"" + key + "\" is not a valid group key: expected hosts, children or vars"
                                     + Problems.didYouMean(key, KEYS)
@@ -92,19 +92,19 @@ final class YamlInventory {
     private void host(String pattern, String group, Entry at) {
         for (String name : draft.hosts(pattern, group, vars(at.value(), "variables of host " + pattern), at.where())) {
             DraftHost host = Objects.requireNonNull(draft.hosts.get(name));
-            twice(at).ifPresent(message -> host.faults.add(at.where(), message));
-            draft.repeats(at.value(), host.mistakes, host.faults);
+            duplicate(at).ifPresent(message -> host.connectionErrors.add(at.where(), message));
+            draft.reportDuplicates(at.value(), host.errors, host.connectionErrors);
         }
     }
 
     /** Duplicate maps are merged. Any other duplicate hides the first value, whose hosts could then not be reported. */
-    private void twice(Entry entry, DraftGroup group) {
-        twice(entry)
-                .ifPresent(message ->
-                        (entry.value() instanceof Mapping ? group.faults : group.mistakes).add(entry.where(), message));
+    private void duplicate(Entry entry, DraftGroup group) {
+        duplicate(entry)
+                .ifPresent(message -> (entry.value() instanceof Mapping ? group.connectionErrors : group.errors)
+                        .add(entry.where(), message));
     }
 
-    private Optional<String> twice(Entry entry) {
+    private Optional<String> duplicate(Entry entry) {
         return Optional.ofNullable(draft.repeated.get(entry.where()));
     }
 
@@ -134,7 +134,7 @@ final class YamlInventory {
         if (value instanceof Mapping map) {
             map.entries().forEach((name, entry) -> vars.put(name, unmarked(entry.value())));
         } else if (!value.isNull()) {
-            Where where = value.where();
+            SourceLocation where = value.where();
             problems.add(where, "the " + what + " must be a map of names and values, not " + value.what());
         }
         return vars;

@@ -112,7 +112,7 @@ public sealed interface Entry {
             implements Entry {
 
         /** Returns the step name shown to users. The journal stores the stable internal name. */
-        public String words() {
+        public String displayName() {
             return switch (step) {
                 case "ask for quorum" -> "check quorum";
                 case "judge the merged files" -> "evaluate the merged files";

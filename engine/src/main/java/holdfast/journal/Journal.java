@@ -24,7 +24,7 @@ public final class Journal implements AutoCloseable {
     private final String run;
     private final Path file;
     private FileChannel channel;
-    private String previous = Lines.NOTHING_BEFORE;
+    private String previous = LineCodec.INITIAL_DIGEST;
     private long length;
     private boolean broken;
 
@@ -56,7 +56,7 @@ public final class Journal implements AutoCloseable {
             if (broken) {
                 throw new JournalException("cannot append to the journal %s because an earlier write failed", file);
             }
-            byte[] line = Lines.write(entry, previous);
+            byte[] line = LineCodec.write(entry, previous);
             if (length + line.length + 1 > LIMIT) {
                 throw new JournalException(
                         "the journal %s would exceed 64 MiB; select fewer nodes with --limit and run again", file);
@@ -93,7 +93,7 @@ public final class Journal implements AutoCloseable {
         } catch (IOException e) {
             broken = true;
             cutTornLine();
-            throw Trouble.of(e, "write", file);
+            throw JournalErrors.of(e, "write", file);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -117,7 +117,7 @@ public final class Journal implements AutoCloseable {
             broken = true;
             channel.close();
         } catch (IOException e) {
-            throw Trouble.of(e, "close", file);
+            throw JournalErrors.of(e, "close", file);
         } finally {
             lock.unlock();
         }

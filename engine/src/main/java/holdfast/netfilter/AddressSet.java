@@ -166,20 +166,20 @@ public final class AddressSet {
         long[] newHigh = new long[high.length + other.high.length];
         long[] newLow = new long[newHigh.length];
         int count = 0;
-        int mine = 0;
-        int theirs = 0;
+        int index = 0;
+        int otherIndex = 0;
         boolean inside = false;
-        while (mine < high.length || theirs < other.high.length) {
-            int order = mine == high.length
+        while (index < high.length || otherIndex < other.high.length) {
+            int order = index == high.length
                     ? 1
-                    : theirs == other.high.length
+                    : otherIndex == other.high.length
                             ? -1
-                            : compare(high[mine], low[mine], other.high[theirs], other.low[theirs]);
-            long placeHigh = order <= 0 ? high[mine] : other.high[theirs];
-            long placeLow = order <= 0 ? low[mine] : other.low[theirs];
-            mine += order <= 0 ? 1 : 0;
-            theirs += order >= 0 ? 1 : 0;
-            boolean now = rule.has(mine % 2 == 1, theirs % 2 == 1);
+                            : compare(high[index], low[index], other.high[otherIndex], other.low[otherIndex]);
+            long placeHigh = order <= 0 ? high[index] : other.high[otherIndex];
+            long placeLow = order <= 0 ? low[index] : other.low[otherIndex];
+            index += order <= 0 ? 1 : 0;
+            otherIndex += order >= 0 ? 1 : 0;
+            boolean now = rule.has(index % 2 == 1, otherIndex % 2 == 1);
             if (now != inside) {
                 newHigh[count] = placeHigh;
                 newLow[count++] = placeLow;
@@ -267,12 +267,12 @@ public final class AddressSet {
             long lower = endless ? 0 : there.low[i + 1];
             long borrow = Long.compareUnsigned(lower, there.low[i]) < 0 ? 1 : 0;
             double length = number(upper - there.high[i] - borrow, lower - there.low[i]);
-            size += length == 0 ? WHOLE : length;
+            size += length == 0 ? IPV6_SIZE : length;
         }
         return size / Math.pow(2, (ipv6 ? 128.0 : 32.0) - network.prefix());
     }
 
-    private static final double WHOLE = Math.pow(2, 128);
+    private static final double IPV6_SIZE = Math.pow(2, 128);
 
     private static double number(long high, long low) {
         return unsigned(high) * Math.pow(2, 64) + unsigned(low);
@@ -283,9 +283,9 @@ public final class AddressSet {
     }
 
     /** Returns the smallest list of networks that forms the set, in order, up to a limit. */
-    public List<Cidr> networks(int most) {
+    public List<Cidr> networks(int limit) {
         List<Cidr> networks = new ArrayList<>();
-        for (int i = 0; i < high.length && networks.size() < most; i += 2) {
+        for (int i = 0; i < high.length && networks.size() < limit; i += 2) {
             boolean endless = i + 1 == high.length;
             networks.addAll(Cidr.range(
                             address(high[i], low[i]),
@@ -294,7 +294,7 @@ public final class AddressSet {
                                     : address(low[i + 1] == 0 ? high[i + 1] - 1 : high[i + 1], low[i + 1] - 1))
                     .orElse(List.of()));
         }
-        return List.copyOf(networks.subList(0, Math.min(most, networks.size())));
+        return List.copyOf(networks.subList(0, Math.min(limit, networks.size())));
     }
 
     private String address(long upper, long lower) {

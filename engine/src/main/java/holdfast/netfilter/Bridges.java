@@ -62,10 +62,10 @@ public final class Bridges {
     private static final int TAGS = 4095;
 
     /** SDN creates at most one veth pair per network. */
-    private static final int MOST_CABLES = 1000;
+    private static final int MAX_VETH_PAIRS = 1000;
 
     /** More than the largest real hosts need; limits the work that a malicious node can cause. */
-    private static final long MOST_STEPS = 50_000_000;
+    private static final long MAX_STEPS = 50_000_000;
 
     private static final Pattern NIC = Pattern.compile("(?:tap|veth)(\\d{1,9})i\\d+");
 
@@ -107,7 +107,7 @@ public final class Bridges {
                     default -> {}
                 }
             }
-            if (bridges.peers.size() > MOST_CABLES) {
+            if (bridges.peers.size() > MAX_VETH_PAIRS) {
                 return Reading.unknown("too many veth pairs between bridges to analyze");
             }
             if (bridges.bridges.containsValue(true)) {
@@ -160,12 +160,12 @@ public final class Bridges {
             if (name.matches()) {
                 String port = nic[2];
                 String bridge = nic[3];
-                List<Object> way =
+                List<Object> trace =
                         List.of(bridge, bridges.containsKey(bridge) ? Optional.ofNullable(filters.get(port)) : port);
                 nics.add(new Nic(
                         Integer.parseInt(name.group(1)),
                         nic[1],
-                        known.computeIfAbsent(way, unused -> reached(nic[1], port, bridge))));
+                        known.computeIfAbsent(trace, unused -> reached(nic[1], port, bridge))));
             }
         }
     }
@@ -173,23 +173,23 @@ public final class Bridges {
     private Reading<SortedSet<String>> reached(String name, String port, String bridge) {
         BitSet everything = new BitSet();
         everything.set(UNTAGGED, TAGS);
-        Way way = new Way();
+        FrameTrace trace = new FrameTrace();
         if (bridges.containsKey(bridge)) {
-            way.enter(port, bridge, everything);
+            trace.enter(port, bridge, everything);
         } else if (bridge.equals("-") && name.equals(port)) {
-            way.arrive(port, everything);
+            trace.arrive(port, everything);
         } else {
             return Reading.unknown(
                     "%s is connected to %s, which is not a Linux bridge",
                     name, bridge.equals("-") ? "Open vSwitch" : bridge);
         }
-        return way.unknown.isEmpty()
-                ? Reading.known(Collections.unmodifiableSortedSet(way.reached))
-                : Reading.unknown("could not trace traffic through %s", way.unknown.first());
+        return trace.unknown.isEmpty()
+                ? Reading.known(Collections.unmodifiableSortedSet(trace.reached))
+                : Reading.unknown("could not trace traffic through %s", trace.unknown.first());
     }
 
     /** The path of a guest's frames. */
-    private final class Way {
+    private final class FrameTrace {
         private final SortedSet<String> reached = new TreeSet<>();
         private final SortedSet<String> unknown = new TreeSet<>();
         private final Map<String, BitSet> seen = new HashMap<>();
@@ -225,10 +225,10 @@ public final class Bridges {
 
         private boolean isTooFar(int further) {
             steps += further;
-            if (steps > MOST_STEPS) {
+            if (steps > MAX_STEPS) {
                 unknown.add("a network with too many bridges and VLANs");
             }
-            return steps > MOST_STEPS;
+            return steps > MAX_STEPS;
         }
 
         private Vlans vlans(String port) {

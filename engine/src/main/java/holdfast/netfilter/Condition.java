@@ -37,7 +37,7 @@ sealed interface Condition {
     }
 
     /** The source address. */
-    record Sources(AddressSet who) implements Condition {}
+    record Sources(AddressSet addresses) implements Condition {}
 
     /**
      * The source address is in a set that is too large to transfer.

@@ -94,12 +94,12 @@ record IpSets(Map<String, AddressSet> addresses, Map<String, Double> large) {
         Map<String, AddressSet> addresses = new HashMap<>();
         drafts.forEach((name, draft) -> {
             if (!draft.lists) {
-                addresses.put(name, who(draft));
+                addresses.put(name, members(draft));
             }
         });
         drafts.forEach((name, draft) -> {
             if (draft.lists) {
-                listed(draft, addresses).ifPresent(who -> addresses.put(name, who));
+                listed(draft, addresses).ifPresent(members -> addresses.put(name, members));
             }
         });
         return new IpSets(addresses, large);
@@ -120,12 +120,12 @@ record IpSets(Map<String, AddressSet> addresses, Map<String, Double> large) {
     }
 
     /** The most specific network that contains an address decides. */
-    private static AddressSet who(Draft draft) {
+    private static AddressSet members(Draft draft) {
         if (draft.entries.stream().noneMatch(Entry::not)) {
             return AddressSet.of(
                     draft.ipv6, draft.entries.stream().map(Entry::network).toList());
         }
-        AddressSet who = AddressSet.none(draft.ipv6);
+        AddressSet members = AddressSet.none(draft.ipv6);
         List<Entry> widestFirst = draft.entries.stream()
                 .sorted(Comparator.comparingInt(entry -> entry.network().prefix()))
                 .toList();
@@ -136,9 +136,9 @@ record IpSets(Map<String, AddressSet> addresses, Map<String, Double> large) {
             for (; i < widestFirst.size() && widestFirst.get(i).network().prefix() == prefix; i++) {
                 (widestFirst.get(i).not() ? out : in).add(widestFirst.get(i).network());
             }
-            who = who.or(AddressSet.of(draft.ipv6, in)).minus(AddressSet.of(draft.ipv6, out));
+            members = members.or(AddressSet.of(draft.ipv6, in)).minus(AddressSet.of(draft.ipv6, out));
         }
-        return who;
+        return members;
     }
 
     /** A set of sets has one family as soon as it has members. */

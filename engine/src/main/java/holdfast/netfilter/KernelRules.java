@@ -57,7 +57,7 @@ public final class KernelRules {
     private static final Pattern GLOBAL_IPV6 = Pattern.compile("\\s(?!fe80:|::1/)\\p{XDigit}*:[\\p{XDigit}:]+/");
 
     /** Whether other hosts can reach this node over IPv6; unknown counts as yes. */
-    public boolean speaksIpv6() {
+    public boolean hasIpv6() {
         return !(sections.text("addresses") instanceof Reading.Known<String>(var addresses))
                 || GLOBAL_IPV6.matcher(addresses).find();
     }
@@ -90,13 +90,13 @@ public final class KernelRules {
     }
 
     /** Returns the combined packet filter of all back ends. */
-    public Reading<PacketFilter> understood() {
+    public Reading<PacketFilter> packetFilter() {
         Reading<PacketFilter> made = filter.get();
         if (made == null) {
             made = new RuleSections(sections).filter();
             filter = new WeakReference<>(made);
         }
-        return made.then(known -> Reading.known(known.unasked()));
+        return made.then(known -> Reading.known(known.withNewBudget()));
     }
 
     /** Returns how the node's guests are connected. */

@@ -71,13 +71,13 @@ public record ListeningSocket(
                 program.find() ? program.group(1) : ""));
     }
 
-    boolean speaks(boolean wantsIpv6) {
+    boolean acceptsFamily(boolean wantsIpv6) {
         return wantsIpv6 ? ipv6 : ipv4;
     }
 
     boolean listensOn(Endpoint endpoint) {
         return port == endpoint.port()
-                && speaks(endpoint.isIpv6())
+                && acceptsFamily(endpoint.isIpv6())
                 && address.map(endpoint.address()::equals).orElse(true);
     }
 

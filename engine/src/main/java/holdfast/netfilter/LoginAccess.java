@@ -64,11 +64,11 @@ record LoginAccess(Optional<List<Cidr>> networks, List<String> ports) {
         return Cidr.enclosing(start.group(1) + "0.".repeat(3 - octets) + "0/" + 8 * octets);
     }
 
-    Answer restrict(ListeningSocket socket, Answer answer) {
+    Reachability restrict(ListeningSocket socket, Reachability reachability) {
         return networks.filter(known -> socket.program().equals("sshd")
                         && (ports.isEmpty() || ports.contains(Integer.toString(socket.port()))))
-                .map(known -> AddressSet.of(answer.in().isIpv6(), known))
-                .map(allowed -> answer.refusing(allowed, allowed, "sshd's AllowUsers"))
-                .orElse(answer);
+                .map(known -> AddressSet.of(reachability.in().isIpv6(), known))
+                .map(allowed -> reachability.refusing(allowed, allowed, "sshd's AllowUsers"))
+                .orElse(reachability);
     }
 }

@@ -45,14 +45,14 @@ public record MemberAccess(PacketFilter filter, List<InetAddress> members) {
     }
 
     /** Returns the addresses behind an interface that reach the service with this node as their gateway. */
-    public Answer routed(Endpoint service, String link) {
+    public Reachability routed(Endpoint service, String link) {
         return netfilter(service)
-                .ask(new Connection(service.address(), service.port(), link), goal(service))
+                .evaluate(new Connection(service.address(), service.port(), link), goal(service))
                 .of(filter.behind(link, service.isIpv6()).minus(AddressSet.LINK_LOCAL.inFamily(service.isIpv6())));
     }
 
     /** Returns the addresses that reach the service through a forwarded port of this node, by port. */
-    public SortedMap<Integer, Answer> forwarded(Endpoint service) {
+    public SortedMap<Integer, Reachability> forwarded(Endpoint service) {
         Netfilter netfilter = netfilter(service);
         List<Netfilter.Translation> translations = netfilter.translations().stream()
                 .filter(nat -> nat.target()
@@ -63,7 +63,7 @@ public record MemberAccess(PacketFilter filter, List<InetAddress> members) {
         Goal goal = goal(service);
         return filter.fromAllLinks(
                 service.isIpv6(),
-                link -> PacketFilter.ask(
+                link -> PacketFilter.evaluate(
                         netfilter,
                         link,
                         translations.isEmpty()
@@ -91,7 +91,7 @@ public record MemberAccess(PacketFilter filter, List<InetAddress> members) {
                 || filter.sockets().stream()
                         .filter(socket -> socket.transport() == Transport.TCP && socket.port() == service.port())
                         .flatMap(socket -> filter.callers(socket, service.isIpv6()).stream())
-                        .anyMatch(answer -> answer.possible().contains(source));
+                        .anyMatch(reachability -> reachability.possible().contains(source));
     }
 
     private Netfilter netfilter(Endpoint service) {

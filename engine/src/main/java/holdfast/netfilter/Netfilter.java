@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  *
  * @param translations the rules that may change a packet's destination
  * @param largeSets the share of the address space in each set that was too large to transfer
- * @param alike for each address of the node, the first one that no rule distinguishes from it
+ * @param equivalents for each address of the node, the first one that no rule distinguishes from it
  * @param outsideLargeSets whether clients are assumed to be in none of the large sets
  * @param budget how many rules may still be tested
  */
@@ -31,7 +31,7 @@ record Netfilter(
         List<BaseChain> baseChains,
         List<Translation> translations,
         Map<String, Double> largeSets,
-        Map<InetAddress, InetAddress> alike,
+        Map<InetAddress, InetAddress> equivalents,
         boolean outsideLargeSets,
         AtomicInteger budget) {
 
@@ -48,7 +48,7 @@ record Netfilter(
         }
     }
 
-    private record Result(Answer answer, int lastPort) {}
+    private record Result(Reachability reachability, int lastPort) {}
 
     static Netfilter of(boolean ipv6, Transport transport, Routing routing, List<Ruleset> rulesets, int budget) {
         List<BaseChain> bases = new ArrayList<>();
@@ -84,22 +84,22 @@ record Netfilter(
                 List.copyOf(bases),
                 List.copyOf(translations),
                 Map.copyOf(large),
-                alike(routing.interfaces(), destinations),
+                equivalents(routing.interfaces(), destinations),
                 false,
                 new AtomicInteger(budget));
     }
 
-    private static Map<InetAddress, InetAddress> alike(Interfaces interfaces, Set<AddressSet> tested) {
+    private static Map<InetAddress, InetAddress> equivalents(Interfaces interfaces, Set<AddressSet> tested) {
         Map<List<AddressSet>, InetAddress> first = new HashMap<>();
-        Map<InetAddress, InetAddress> alike = new HashMap<>();
+        Map<InetAddress, InetAddress> equivalents = new HashMap<>();
         for (List<InetAddress> addresses : interfaces.addresses().values()) {
             for (InetAddress address : addresses) {
                 List<AddressSet> holding =
                         tested.stream().filter(set -> set.contains(address)).toList();
-                alike.put(address, first.computeIfAbsent(holding, key -> address));
+                equivalents.put(address, first.computeIfAbsent(holding, key -> address));
             }
         }
-        return Map.copyOf(alike);
+        return Map.copyOf(equivalents);
     }
 
     /** One of each group of addresses that give the same result. The first is kept apart: REDIRECT does not change it. */
@@ -107,7 +107,8 @@ record Netfilter(
         Set<InetAddress> seen = new HashSet<>();
         List<InetAddress> distinct = new ArrayList<>();
         for (InetAddress address : addresses) {
-            if ((distinct.isEmpty() && !translations.isEmpty()) || seen.add(alike.getOrDefault(address, address))) {
+            if ((distinct.isEmpty() && !translations.isEmpty())
+                    || seen.add(equivalents.getOrDefault(address, address))) {
                 distinct.add(address);
             }
         }
@@ -115,7 +116,7 @@ record Netfilter(
     }
 
     Netfilter with(boolean outside, AtomicInteger left) {
-        return new Netfilter(ipv6, transport, routing, baseChains, translations, largeSets, alike, outside, left);
+        return new Netfilter(ipv6, transport, routing, baseChains, translations, largeSets, equivalents, outside, left);
     }
 
     boolean spend(int rules) {
@@ -139,35 +140,35 @@ record Netfilter(
     }
 
     /** Returns the addresses that reach the goal with this connection. */
-    Answer ask(Connection connection, Goal goal) {
-        return tryAll(connection, goal).answer();
+    Reachability evaluate(Connection connection, Goal goal) {
+        return tryAll(connection, goal).reachability();
     }
 
     /** Returns the addresses that reach the goal through a redirected port, by the first port of each range. */
-    SortedMap<Integer, Answer> askOtherPorts(InetAddress to, String arrival, Goal goal) {
-        SortedMap<Integer, Answer> answers = new TreeMap<>();
+    SortedMap<Integer, Reachability> evaluateOtherPorts(InetAddress to, String arrival, Goal goal) {
+        SortedMap<Integer, Reachability> results = new TreeMap<>();
         Goal redirected = goal.redirected();
         for (int port = 1; port <= Ports.ALL.to() && !isExhausted(); port++) {
             if (port != goal.endpoint().port()) {
                 Result result = tryAll(new Connection(to, port, arrival), redirected);
-                if (!result.answer().possible().isEmpty()) {
-                    answers.put(port, result.answer());
+                if (!result.reachability().possible().isEmpty()) {
+                    results.put(port, result.reachability());
                 }
                 port = result.lastPort();
             }
         }
-        return answers;
+        return results;
     }
 
     /** A client chooses its source port, so one port of each range that the rules distinguish is tried. */
     private Result tryAll(Connection connection, Goal goal) {
-        Answer answer = Answer.nobody(ipv6);
+        Reachability reachability = Reachability.none(ipv6);
         int lastPort = Ports.ALL.to();
         for (int sourcePort = 1; sourcePort <= Ports.ALL.to(); sourcePort++) {
             int lastSourcePort = Ports.ALL.to();
             for (boolean adjusting : List.of(false, true)) {
                 Matching matching = new Matching(this, connection, sourcePort, adjusting);
-                answer = answer.or(new Walk(this, connection, goal, matching).answer());
+                reachability = reachability.or(new RuleTraversal(this, connection, goal, matching).evaluate());
                 lastPort = Math.min(lastPort, matching.lastPort());
                 lastSourcePort = Math.min(lastSourcePort, matching.lastSourcePort());
                 if (!matching.metAdjustable()) {
@@ -176,6 +177,6 @@ record Netfilter(
             }
             sourcePort = lastSourcePort;
         }
-        return new Result(answer, lastPort);
+        return new Result(reachability, lastPort);
     }
 }

@@ -28,7 +28,7 @@ final class NftStatements {
             Pattern.compile("\\{\"(?:meta\"|ct\"|payload\":\\{\"protocol\":\"(?:ip6?|tcp|udp|th|ether)\")");
 
     /** The kernel's limit for the expressions of a rule. */
-    private static final int MOST = 128;
+    private static final int MAX_EXPRESSIONS = 128;
 
     private final NftMatches matches;
     private final JsonNode statements;
@@ -54,7 +54,9 @@ final class NftStatements {
     }
 
     Rule rule() {
-        return !statements.isArray() || statements.size() > MOST ? unconditional(new Action.Unknown()) : from(0);
+        return !statements.isArray() || statements.size() > MAX_EXPRESSIONS
+                ? unconditional(new Action.Unknown())
+                : from(0);
     }
 
     private Rule from(int start) {
@@ -151,7 +153,7 @@ final class NftStatements {
                 .elements(map.path("data"))
                 .filter(pairs -> pairs.stream().allMatch(pair -> pair.isArray() && pair.size() == 2))
                 .map(pairs -> new Action.Block(
-                        Rule.together(pairs.stream()
+                        Rule.mergeAdjacent(pairs.stream()
                                 .sorted(Comparator.comparing(
                                         pair -> NftMatches.isCatchAll(NftTable.value(pair.path(0)))))
                                 .map(pair -> new Rule(

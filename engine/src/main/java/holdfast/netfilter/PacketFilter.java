@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public final class PacketFilter {
 
     /** How many rules are tested for all queries together. A node could send chains that jump to each other in a loop. */
-    private static final int MOST = 5_000_000;
+    private static final int RULE_BUDGET = 5_000_000;
 
     private final List<Netfilter> netfilters;
     private final Interfaces interfaces;
@@ -37,7 +37,7 @@ public final class PacketFilter {
             LoginAccess logins,
             List<String> unrecognized,
             boolean outsideLargeSets) {
-        AtomicInteger budget = new AtomicInteger(MOST);
+        AtomicInteger budget = new AtomicInteger(RULE_BUDGET);
         this.netfilters = netfilters.stream()
                 .map(netfilter -> netfilter.with(outsideLargeSets, budget))
                 .toList();
@@ -49,7 +49,7 @@ public final class PacketFilter {
     }
 
     /** Returns a copy with a new budget. */
-    PacketFilter unasked() {
+    PacketFilter withNewBudget() {
         return new PacketFilter(netfilters, sockets, proxies, logins, unrecognized, false);
     }
 
@@ -101,42 +101,42 @@ public final class PacketFilter {
      * Returns the addresses that can connect to a socket through any port; empty if it cannot be addressed in this
      * family.
      */
-    public Optional<Answer> callers(ListeningSocket socket, boolean ipv6) {
-        return callersByPort(socket, ipv6).values().stream().reduce(Answer::or);
+    public Optional<Reachability> callers(ListeningSocket socket, boolean ipv6) {
+        return callersByPort(socket, ipv6).values().stream().reduce(Reachability::or);
     }
 
     /**
      * Returns the addresses that can connect to a socket, by destination port: its own, or one that is redirected to
      * it.
      */
-    public SortedMap<Integer, Answer> callersByPort(ListeningSocket socket, boolean ipv6) {
+    public SortedMap<Integer, Reachability> callersByPort(ListeningSocket socket, boolean ipv6) {
         return fromAllLinks(ipv6, link -> fromLink(socket, ipv6, link, Optional.empty()));
     }
 
     /** Returns the addresses that reach a socket by connecting to this port. */
-    public Optional<Answer> callersOfPort(ListeningSocket socket, boolean ipv6, int port) {
+    public Optional<Reachability> callersOfPort(ListeningSocket socket, boolean ipv6, int port) {
         return Optional.ofNullable(fromAllLinks(ipv6, link -> fromLink(socket, ipv6, link, Optional.of(port)))
                 .get(port));
     }
 
     /** Which source addresses the rules accept on one interface, regardless of the routes. */
-    public Optional<Answer> callers(ListeningSocket socket, boolean ipv6, String link) {
-        return fromLink(socket, ipv6, link, Optional.empty()).values().stream().reduce(Answer::or);
+    public Optional<Reachability> callers(ListeningSocket socket, boolean ipv6, String link) {
+        return fromLink(socket, ipv6, link, Optional.empty()).values().stream().reduce(Reachability::or);
     }
 
     /** Returns the addresses whose connections to this port are forwarded to another host. */
-    public Answer forwarded(Transport transport, int port, boolean ipv6) {
+    public Reachability forwarded(Transport transport, int port, boolean ipv6) {
         Netfilter netfilter = netfilter(ipv6, transport);
         return fromAllLinks(
                         ipv6,
-                        link -> ask(
+                        link -> evaluate(
                                 netfilter,
                                 link,
                                 interfaces.own(link, ipv6),
                                 Optional.of(port),
                                 (to, any) -> new Goal(
                                         new Endpoint(elsewhere(link, ipv6).orElse(to), port), Packet::isForwarded)))
-                .getOrDefault(port, Answer.nobody(ipv6));
+                .getOrDefault(port, Reachability.none(ipv6));
     }
 
     /** An address that is not the node's, for a translation with an unknown target. */
@@ -144,11 +144,11 @@ public final class PacketFilter {
         return behind(link, ipv6).first().filter(address -> !interfaces.isOwn(address));
     }
 
-    private SortedMap<Integer, Answer> fromLink(
+    private SortedMap<Integer, Reachability> fromLink(
             ListeningSocket socket, boolean ipv6, String link, Optional<Integer> port) {
         Netfilter netfilter = netfilter(ipv6, socket.transport());
         // A device without routes of its own is a VRF, and its member interfaces are not known.
-        if (!socket.speaks(ipv6)
+        if (!socket.acceptsFamily(ipv6)
                 || socket.link()
                         .filter(only -> !only.equals(link) && (socket.isLocal() || links().contains(only)))
                         .isPresent()) {
@@ -168,14 +168,15 @@ public final class PacketFilter {
                 .distinct()
                 .toList();
         boolean redirected = translations.stream().anyMatch(nat -> nat.leadsTo(socket.port()));
-        SortedMap<Integer, Answer> answers = ask(
+        SortedMap<Integer, Reachability> results = evaluate(
                 netfilter,
                 link,
                 bound.isEmpty() ? List.of() : targets,
                 port.or(() -> redirected ? Optional.empty() : Optional.of(socket.port())),
-                (to, asked) -> goal(socket, bound.contains(to) ? to : bound.getFirst(), new Endpoint(to, asked)));
-        answers.replaceAll((key, answer) -> logins.restrict(socket, proxies.restrict(socket, answer)));
-        return answers;
+                (to, requested) ->
+                        goal(socket, bound.contains(to) ? to : bound.getFirst(), new Endpoint(to, requested)));
+        results.replaceAll((key, reachability) -> logins.restrict(socket, proxies.restrict(socket, reachability)));
+        return results;
     }
 
     /** The addresses that a client may connect to: a NAT rule can also name one that is only routed to the node. */
@@ -191,8 +192,8 @@ public final class PacketFilter {
                         .filter(address -> !address.isLoopbackAddress() && !address.isAnyLocalAddress()));
     }
 
-    private static Goal goal(ListeningSocket socket, InetAddress address, Endpoint asked) {
-        boolean published = socket.publishesContainer() && socket.listensOn(asked);
+    private static Goal goal(ListeningSocket socket, InetAddress address, Endpoint requested) {
+        boolean published = socket.publishesContainer() && socket.listensOn(requested);
         return new Goal(
                 new Endpoint(address, socket.port()),
                 packet -> packet.isForwarded() ? published : socket.listensOn(packet.destination()));
@@ -204,33 +205,38 @@ public final class PacketFilter {
      * @param port empty for the goal's own port and all ports that are redirected to it
      * @param goals the goal for an address and a port; the port is 0 for the search through all ports
      */
-    static SortedMap<Integer, Answer> ask(
+    static SortedMap<Integer, Reachability> evaluate(
             Netfilter netfilter,
             String link,
             List<InetAddress> targets,
             Optional<Integer> port,
             BiFunction<InetAddress, Integer, Goal> goals) {
-        SortedMap<Integer, Answer> answers = new TreeMap<>();
+        SortedMap<Integer, Reachability> results = new TreeMap<>();
         for (InetAddress to : netfilter.distinct(targets)) {
             Goal anyPort = goals.apply(to, 0);
-            int asked = port.orElse(anyPort.endpoint().port());
+            int requested = port.orElse(anyPort.endpoint().port());
             if (port.isEmpty()) {
                 netfilter
-                        .askOtherPorts(to, link, anyPort)
-                        .forEach((other, answer) -> answers.merge(other, answer, Answer::or));
+                        .evaluateOtherPorts(to, link, anyPort)
+                        .forEach((other, reachability) -> results.merge(other, reachability, Reachability::or));
             }
             // Last, so that it reports an exhausted budget.
-            answers.merge(asked, netfilter.ask(new Connection(to, asked, link), goals.apply(to, asked)), Answer::or);
+            results.merge(
+                    requested,
+                    netfilter.evaluate(new Connection(to, requested, link), goals.apply(to, requested)),
+                    Reachability::or);
         }
-        return answers;
+        return results;
     }
 
     /** A connection needs replies, so only the addresses that are routed through an interface count there. */
-    SortedMap<Integer, Answer> fromAllLinks(boolean ipv6, Function<String, SortedMap<Integer, Answer>> query) {
-        SortedMap<Integer, Answer> all = new TreeMap<>();
+    SortedMap<Integer, Reachability> fromAllLinks(
+            boolean ipv6, Function<String, SortedMap<Integer, Reachability>> query) {
+        SortedMap<Integer, Reachability> all = new TreeMap<>();
         for (Map.Entry<String, AddressSet> link : new TreeMap<>(interfaces.behind(ipv6)).entrySet()) {
             query.apply(link.getKey())
-                    .forEach((port, answer) -> all.merge(port, answer.of(link.getValue()), Answer::or));
+                    .forEach((port, reachability) ->
+                            all.merge(port, reachability.of(link.getValue()), Reachability::or));
         }
         return all;
     }

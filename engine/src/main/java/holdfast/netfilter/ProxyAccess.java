@@ -69,11 +69,11 @@ record ProxyAccess(Networks allowed, Networks denied, String policy, boolean lit
                 literal);
     }
 
-    Answer restrict(ListeningSocket socket, Answer answer) {
-        boolean ipv6 = answer.in().isIpv6();
+    Reachability restrict(ListeningSocket socket, Reachability reachability) {
+        boolean ipv6 = reachability.in().isIpv6();
         return socket.program().startsWith("pveproxy") || socket.program().startsWith("spiceproxy")
-                ? answer.refusing(callers(ipv6, false), callers(ipv6, true), "/etc/default/pveproxy")
-                : answer;
+                ? reachability.refusing(callers(ipv6, false), callers(ipv6, true), "/etc/default/pveproxy")
+                : reachability;
     }
 
     private AddressSet callers(boolean ipv6, boolean upperBound) {

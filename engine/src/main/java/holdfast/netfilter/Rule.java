@@ -30,11 +30,11 @@ record Rule(List<Text> texts, List<Condition> conditions, Action action) {
     /**
      * Merges adjacent rules that differ only in their source address: block lists can have a hundred thousand entries.
      */
-    static List<Rule> together(List<Rule> rules) {
+    static List<Rule> mergeAdjacent(List<Rule> rules) {
         List<Rule> fewer = new ArrayList<>();
         for (int start = 0; start < rules.size(); ) {
             int end = start + 1;
-            while (end < rules.size() && rules.get(start).isAlike(rules.get(end))) {
+            while (end < rules.size() && rules.get(start).canMergeWith(rules.get(end))) {
                 end++;
             }
             fewer.add(end == start + 1 ? rules.get(start) : merged(rules.subList(start, end)));
@@ -70,7 +70,7 @@ record Rule(List<Text> texts, List<Condition> conditions, Action action) {
     }
 
     /** Whether two rules can be merged. Jumps cannot, because they return to the next rule. */
-    private boolean isAlike(Rule other) {
+    private boolean canMergeWith(Rule other) {
         return (action instanceof Action.Accept || action instanceof Action.Drop || action instanceof Action.Return)
                 && action.equals(other.action)
                 && sources().size() == 1

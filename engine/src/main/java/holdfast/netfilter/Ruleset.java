@@ -52,7 +52,7 @@ record Ruleset(boolean ipv6, List<Hook> hooks, Map<String, List<Rule>> chains, L
     Ruleset {
         hooks = List.copyOf(hooks);
         Map<String, List<Rule>> fewer = new HashMap<>();
-        chains.forEach((name, rules) -> fewer.put(name, Rule.together(rules)));
+        chains.forEach((name, rules) -> fewer.put(name, Rule.mergeAdjacent(rules)));
         chains = Map.copyOf(fewer);
         unrecognized = List.copyOf(unrecognized);
     }

@@ -28,14 +28,14 @@ public record HostKey(String type, String base64) {
      * @throws IllegalArgumentException if it is not a valid key of the given type
      */
     public HostKey {
-        if (!isRight(type, base64)) {
+        if (!isValid(type, base64)) {
             throw new IllegalArgumentException("invalid host key");
         }
     }
 
     /** Parses the two fields of a line; empty if the key is malformed or its type is not in {@link #TYPES}. */
     public static Optional<HostKey> of(String type, String base64) {
-        return isRight(type, base64) ? Optional.of(new HostKey(type, base64)) : Optional.empty();
+        return isValid(type, base64) ? Optional.of(new HostKey(type, base64)) : Optional.empty();
     }
 
     /** Parses a key in SSH wire format; empty if it is too long or its type is not in {@link #TYPES}. */
@@ -43,7 +43,7 @@ public record HostKey(String type, String base64) {
         return of(type, Base64.getEncoder().encodeToString(blob));
     }
 
-    private static boolean isRight(String type, String base64) {
+    private static boolean isValid(String type, String base64) {
         if (!TYPES.contains(type) || base64.length() > 2 * LIMIT) {
             return false;
         }

@@ -10,10 +10,10 @@ public interface HostKeyScanner {
     /**
      * Resolves a target against the SSH configuration, without connecting.
      *
-     * @param usualPort the port to use if neither the target nor the SSH configuration sets one
+     * @param defaultPort the port to use if neither the target nor the SSH configuration sets one
      * @throws NodeException if the configuration is invalid
      */
-    Endpoint endpoint(Target target, OptionalInt usualPort) throws NodeException;
+    Endpoint endpoint(Target target, OptionalInt defaultPort) throws NodeException;
 
     /**
      * The endpoint that ssh would connect to.
@@ -29,10 +29,10 @@ public interface HostKeyScanner {
      * Runs one key exchange per type and disconnects once the server has demonstrated possession of the key. No key is
      * trusted or stored, and no login is attempted.
      *
-     * @param usualPort the port to use if neither the target nor the SSH configuration sets one
+     * @param defaultPort the port to use if neither the target nor the SSH configuration sets one
      * @param types a non-empty subset of {@link HostKey#TYPES}
      * @throws NodeException if the host could not be queried at all
      */
-    Presented present(Target target, OptionalInt usualPort, Collection<String> types, Consumer<Phase> progress)
+    ScannedHostKeys scanKeys(Target target, OptionalInt defaultPort, Collection<String> types, Consumer<Phase> progress)
             throws NodeException;
 }

@@ -20,7 +20,7 @@ public sealed interface Channel permits CommandChannel, WebhookChannel, MailChan
      * @throws NotifyException if a notice could not be delivered
      * @throws InterruptedException if the thread is interrupted
      */
-    void look() throws NotifyException, InterruptedException;
+    void checkConnection() throws NotifyException, InterruptedException;
 
     /** Returns the name to use in messages. It contains no secrets. */
     String name();

@@ -15,16 +15,16 @@ public record CommandChannel(String command, Duration limit) implements Channel 
 
     @Override
     public void send(Notice notice) throws NotifyException, InterruptedException {
-        Delivery.run(List.of("/bin/sh", "-c", command), notice.json() + "\n", limit, name());
+        DeliveryProcess.run(List.of("/bin/sh", "-c", command), notice.json() + "\n", limit, name());
     }
 
     /** Checks the shell syntax of the command and that its program exists. */
     @Override
-    public void look() throws NotifyException, InterruptedException {
-        Delivery.run(List.of("/bin/sh", "-n", "-c", command), "", limit, name());
+    public void checkConnection() throws NotifyException, InterruptedException {
+        DeliveryProcess.run(List.of("/bin/sh", "-n", "-c", command), "", limit, name());
         String first = command.strip().split("[\\s;&|<>()]", 2)[0];
         if (PROGRAM.matcher(first).matches()) {
-            Delivery.run(
+            DeliveryProcess.run(
                     List.of(
                             "/bin/sh",
                             "-c",

@@ -68,7 +68,7 @@ public record Condition(
         }
 
         /** Returns the subject as it appears in messages. */
-        public String words() {
+        public String displayName() {
             return scope.equals("node") || scope.isEmpty() ? name : name.isEmpty() ? scope : scope + " " + name;
         }
     }
@@ -85,10 +85,10 @@ public record Condition(
      */
     public record Key(Kind kind, Scope subject, String check) {
 
-        private static final String BETWEEN = "\t";
+        private static final String SEPARATOR = "\t";
 
         String text() {
-            return String.join(BETWEEN, kind.label(), subject.scope(), clean(subject.name()), clean(check));
+            return String.join(SEPARATOR, kind.label(), subject.scope(), clean(subject.name()), clean(check));
         }
 
         private static String clean(String text) {
@@ -97,7 +97,7 @@ public record Condition(
 
         /** Parses a key; empty if a newer version wrote it. */
         static Optional<Key> of(String text) {
-            String[] parts = text.split(BETWEEN, -1);
+            String[] parts = text.split(SEPARATOR, -1);
             for (Kind kind : Kind.values()) {
                 if (parts.length == 4 && kind.label().equals(parts[0])) {
                     return Optional.of(new Key(kind, new Scope(parts[1], parts[2]), parts[3]));
@@ -180,13 +180,13 @@ public record Condition(
      * be reworded.
      */
     static Scope subject(ClusterResult cluster, Run run) {
-        boolean alone = run.clusters().stream()
+        boolean unique = run.clusters().stream()
                         .filter(other -> other.name().equals(cluster.name()))
                         .count()
                 == 1;
         return new Scope(
                 "cluster",
-                alone
+                unique
                         ? cluster.name()
                         : "%s (%s)"
                                 .formatted(

@@ -26,7 +26,7 @@ public record MailChannel(String sendmail, String address, Duration limit) imple
     public void send(Notice notice) throws NotifyException, InterruptedException {
         // With -i, a line with a single dot does not end the message. The recipient follows --, and is never read from
         // a header.
-        Delivery.run(
+        DeliveryProcess.run(
                 List.of(sendmail, "-i", "--", address),
                 MailMessage.of(notice, Optional.empty(), address),
                 limit,
@@ -35,7 +35,7 @@ public record MailChannel(String sendmail, String address, Duration limit) imple
 
     /** Does nothing: the program was located when the channel was created, and only sending a message can test more. */
     @Override
-    public void look() {}
+    public void checkConnection() {}
 
     @Override
     public String name() {

@@ -44,8 +44,8 @@ public record Notice(
     /** The class path location of the JSON Schema. */
     public static final String SCHEMA_RESOURCE = "/holdfast/notify/notice-1.schema.json";
 
-    private static final int EVENTS = 500;
-    private static final int LINES = 40;
+    private static final int MAX_JSON_EVENTS = 500;
+    private static final int MAX_TEXT_EVENTS = 40;
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     public Notice {
@@ -93,15 +93,15 @@ public record Notice(
             return "holdfast: test notification";
         }
         Map<String, Integer> counted = new LinkedHashMap<>();
-        events.forEach(event -> counted.merge(event.words(), 1, Integer::sum));
+        events.forEach(event -> counted.merge(event.description(), 1, Integer::sum));
         long critical = events.stream()
                 .filter(event -> event.change() != Notification.Change.ENDED
                         && event.severity().filter(Severity.CRITICAL::equals).isPresent())
                 .count();
         List<String> parts = new ArrayList<>();
-        counted.forEach((words, count) -> parts.add(count + " " + words));
+        counted.forEach((label, count) -> parts.add(count + " " + label));
         if (events.size() == 1 && events.get(0).kind() == Condition.Kind.RUN_FAILED) {
-            return "holdfast: " + events.get(0).words();
+            return "holdfast: " + events.get(0).description();
         }
         return "holdfast: %s%s"
                 .formatted(String.join(", ", parts), critical == 0 ? "" : " (%d critical)".formatted(critical));
@@ -111,10 +111,10 @@ public record Notice(
     public String text() {
         StringBuilder text = new StringBuilder(headline()).append('\n').append('\n');
         events.stream()
-                .limit(LINES)
+                .limit(MAX_TEXT_EVENTS)
                 .forEach(event -> text.append("- ").append(line(event)).append('\n'));
-        if (events.size() > LINES) {
-            text.append("- and ").append(events.size() - LINES).append(" more\n");
+        if (events.size() > MAX_TEXT_EVENTS) {
+            text.append("- and ").append(events.size() - MAX_TEXT_EVENTS).append(" more\n");
         }
         counts.ifPresent(known -> text.append('\n')
                 .append("%s (%d unreachable): %d passed, %d failed, %d unknown, %d waived\n"
@@ -146,8 +146,8 @@ public record Notice(
                                 .filter(severity -> event.change() != Notification.Change.ENDED)
                                 .map(severity -> severity.label().toUpperCase(Locale.ROOT) + " ")
                                 .orElse(""),
-                        Clean.line(event.subject().words(), 120),
-                        event.words(),
+                        Clean.line(event.subject().displayName(), 120),
+                        event.description(),
                         event.check().isEmpty() ? "" : ": " + Clean.line(event.check(), 80),
                         event.message().isEmpty() ? "" : ": " + Clean.line(event.message(), 300));
     }
@@ -175,7 +175,7 @@ public record Notice(
             root.putNull("summary");
         }
         ArrayNode array = root.putArray("events");
-        events.stream().limit(EVENTS).forEach(event -> {
+        events.stream().limit(MAX_JSON_EVENTS).forEach(event -> {
             ObjectNode json = array.addObject();
             json.put("event", event.change().label());
             json.put("kind", event.kind().label());
@@ -187,7 +187,7 @@ public record Notice(
             json.put("severity", event.severity().map(Severity::label).orElse(null));
             json.put("message", Clean.line(event.message(), 1200));
         });
-        root.put("eventsLeftOut", Math.max(0, events.size() - EVENTS));
+        root.put("eventsLeftOut", Math.max(0, events.size() - MAX_JSON_EVENTS));
         return MAPPER.writeValueAsString(root);
     }
 }

@@ -92,7 +92,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         }
 
         /** Returns a short description of the event. */
-        public String words() {
+        public String description() {
             return switch (kind) {
                 case FAILING ->
                     switch (change) {
@@ -119,7 +119,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
      * Determines the events to report after a run.
      *
      * @param run the run
-     * @param told the previously delivered state; empty for a new channel
+     * @param notified the previously delivered state; empty for a new channel
      * @param baseline the run to compare with for a new channel; without one, only critical failures and expired
      *     waivers are reported
      * @param previous loads the scan before this one; called only for states that an older version stored
@@ -127,33 +127,33 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
      */
     public static Notification of(
             Run run,
-            Map<String, String> told,
+            Map<String, String> notified,
             Optional<Run> baseline,
             Supplier<Optional<Run>> previous,
             Set<Topic> wanted) {
         FormerSeverities severities = new FormerSeverities(baseline, previous);
         List<Condition> now = Condition.of(run);
-        boolean first = told.isEmpty() || told.keySet().stream().allMatch(Notification::isOfRun);
+        boolean first = notified.isEmpty() || notified.keySet().stream().allMatch(Notification::isOfRun);
         Map<String, String> before = new LinkedHashMap<>();
         if (first) {
             baseline.ifPresent(former -> Condition.of(former).forEach(one -> before.put(one.key(), one.state())));
         }
-        before.putAll(told);
-        boolean compares = !first || baseline.isPresent();
+        before.putAll(notified);
+        boolean hasBaseline = !first || baseline.isPresent();
         List<Event> events = new ArrayList<>();
         Map<String, String> after = new LinkedHashMap<>();
         for (Condition condition : now) {
             after.put(condition.key(), condition.state());
             String former = before.get(condition.key());
             if (former == null || hasChanged(condition, former, severities)) {
-                add(events, began(condition, former == null ? Change.BEGAN : Change.CHANGED, compares), wanted);
+                add(events, began(condition, former == null ? Change.BEGAN : Change.CHANGED, hasBaseline), wanted);
             }
         }
-        Told known = Told.of(run, now);
+        RunCoverage known = RunCoverage.of(run, now);
         before.forEach((key, state) -> {
             if (!after.containsKey(key)) {
                 Optional<Condition.Key> missing = Condition.Key.of(key);
-                switch (missing.map(known::standing).orElse(Standing.NOT_KNOWN)) {
+                switch (missing.map(known::statusOf).orElse(ConditionStatus.NOT_KNOWN)) {
                     case ENDED -> missing.ifPresent(ended -> add(events, ended(ended, run), wanted));
                     case GONE -> {}
                     // Keep the state that was last delivered.
@@ -174,9 +174,9 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
     }
 
     /** Determines the events to report when the run itself failed. */
-    public static Notification ofFailure(String message, Map<String, String> told, Set<Topic> wanted) {
+    public static Notification ofFailure(String message, Map<String, String> notified, Set<Topic> wanted) {
         Condition failure = Condition.failedRun(message);
-        Map<String, String> after = new LinkedHashMap<>(told);
+        Map<String, String> after = new LinkedHashMap<>(notified);
         List<Event> events = new ArrayList<>();
         if (!failure.state().equals(after.put(failure.key(), failure.state()))) {
             add(events, began(failure, Change.BEGAN, true), wanted);
@@ -191,44 +191,45 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
     }
 
     /** The subjects and checks for which a run has results. */
-    private record Told(Set<Condition.Scope> silent, Set<Condition.Scope> there, Set<String> unknown, Run run) {
+    private record RunCoverage(
+            Set<Condition.Scope> unreachable, Set<Condition.Scope> present, Set<String> unknown, Run run) {
 
-        static Told of(Run run, Collection<Condition> now) {
-            Set<Condition.Scope> silent = new HashSet<>();
-            Set<Condition.Scope> there = new HashSet<>();
+        static RunCoverage of(Run run, Collection<Condition> now) {
+            Set<Condition.Scope> unreachable = new HashSet<>();
+            Set<Condition.Scope> present = new HashSet<>();
             Set<String> unknown = new HashSet<>();
             for (NodeResult node : run.nodes()) {
                 if (node.state() != NodeResult.State.OK) {
-                    silent.add(new Condition.Scope("node", node.name()));
+                    unreachable.add(new Condition.Scope("node", node.name()));
                 }
             }
             for (Condition condition : now) {
                 switch (condition.kind()) {
-                    case PRESENT -> there.add(condition.subject());
+                    case PRESENT -> present.add(condition.subject());
                     case UNTOLD -> unknown.add(condition.subject() + "\n" + condition.check());
                     case FAILING, LOST, WAIVER_EXPIRED, RUN_FAILED -> {}
                 }
             }
-            return new Told(silent, there, unknown, run);
+            return new RunCoverage(unreachable, present, unknown, run);
         }
 
         /** Determines the status of an earlier condition that is absent from this run. */
-        Standing standing(Condition.Key key) {
+        ConditionStatus statusOf(Condition.Key key) {
             return switch (key.kind()) {
                 case FAILING, UNTOLD -> {
                     if (isGone(key.subject())) {
                         // The node's removal is reported; its failures are dropped without separate events.
-                        yield Standing.GONE;
+                        yield ConditionStatus.GONE;
                     }
-                    boolean evaluated = there.contains(key.subject())
-                            && !silent.contains(key.subject())
+                    boolean evaluated = present.contains(key.subject())
+                            && !unreachable.contains(key.subject())
                             && run.checks().contains(key.check())
                             && !unknown.contains(key.subject() + "\n" + key.check());
-                    yield evaluated ? Standing.ENDED : Standing.NOT_KNOWN;
+                    yield evaluated ? ConditionStatus.ENDED : ConditionStatus.NOT_KNOWN;
                 }
-                case PRESENT -> isGone(key.subject()) ? Standing.ENDED : Standing.NOT_KNOWN;
-                case LOST -> isGone(key.subject()) ? Standing.GONE : Standing.ENDED;
-                case WAIVER_EXPIRED, RUN_FAILED -> Standing.ENDED;
+                case PRESENT -> isGone(key.subject()) ? ConditionStatus.ENDED : ConditionStatus.NOT_KNOWN;
+                case LOST -> isGone(key.subject()) ? ConditionStatus.GONE : ConditionStatus.ENDED;
+                case WAIVER_EXPIRED, RUN_FAILED -> ConditionStatus.ENDED;
             };
         }
 
@@ -237,11 +238,11 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
          * report its name.
          */
         private boolean isGone(Condition.Scope subject) {
-            return !there.contains(subject) && (!subject.scope().equals("cluster") || silent.isEmpty());
+            return !present.contains(subject) && (!subject.scope().equals("cluster") || unreachable.isEmpty());
         }
     }
 
-    private enum Standing {
+    private enum ConditionStatus {
         ENDED,
         GONE,
         NOT_KNOWN
@@ -253,11 +254,11 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         }
     }
 
-    private static Event began(Condition condition, Change change, boolean compares) {
+    private static Event began(Condition condition, Change change, boolean hasBaseline) {
         Set<Topic> topics = EnumSet.noneOf(Topic.class);
         switch (condition.kind()) {
             case FAILING -> {
-                if (compares) {
+                if (hasBaseline) {
                     topics.add(Topic.DRIFT);
                 }
                 if (condition.severity().filter(Severity.CRITICAL::equals).isPresent()) {
@@ -265,7 +266,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 }
             }
             case UNTOLD, LOST, PRESENT -> {
-                if (compares) {
+                if (hasBaseline) {
                     topics.add(Topic.DRIFT);
                 }
             }

@@ -25,7 +25,7 @@ import org.apache.commons.net.smtp.SMTPReply;
 /** Sends email through an SMTP server, for machines without a local mail system and for sandboxed services. */
 public final class SmtpChannel implements Channel {
 
-    private static final Duration ANSWER = Duration.ofSeconds(15);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
     private final SmtpServer server;
     private final Optional<Secret> password;
@@ -70,7 +70,7 @@ public final class SmtpChannel implements Channel {
 
     /** Logs in and submits the sender and recipient, which the server accepts or rejects before any message is sent. */
     @Override
-    public void look() throws NotifyException, InterruptedException {
+    public void checkConnection() throws NotifyException, InterruptedException {
         session(Optional.empty());
     }
 
@@ -87,28 +87,28 @@ public final class SmtpChannel implements Channel {
 
     private void session(Optional<String> message) throws NotifyException, InterruptedException {
         AuthenticatingSMTPClient client = client();
-        AtomicBoolean taken = new AtomicBoolean();
-        FutureTask<Void> talk = new FutureTask<>(() -> {
-            talk(client, message);
-            taken.set(true);
+        AtomicBoolean accepted = new AtomicBoolean();
+        FutureTask<Void> converse = new FutureTask<>(() -> {
+            converse(client, message);
+            accepted.set(true);
             // The message is already accepted. Treating a failed QUIT as an error would send it twice.
             client.logout();
             return null;
         });
-        Thread.ofVirtual().start(talk);
+        Thread.ofVirtual().start(converse);
         try {
-            talk.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            converse.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            if (taken.get()) {
+            if (accepted.get()) {
                 return;
             }
             throw failure("the SMTP session timed out after %d s".formatted(limit.toSeconds()));
         } catch (ExecutionException e) {
-            if (taken.get()) {
+            if (accepted.get()) {
                 return;
             }
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw cause instanceof NotifyException told ? told : failure(words(cause));
+            throw cause instanceof NotifyException notifyException ? notifyException : failure(describe(cause));
         } finally {
             // Aborts anything that the session is still waiting for.
             close(client);
@@ -118,14 +118,15 @@ public final class SmtpChannel implements Channel {
     private AuthenticatingSMTPClient client() {
         boolean implicit = server.encryption() == SmtpServer.Encryption.TLS;
         // Without an explicit context, the library trusts any certificate within its validity period.
-        AuthenticatingSMTPClient client = new AuthenticatingSMTPClient(implicit, trust.orElseGet(Trust::ofThisProgram));
+        AuthenticatingSMTPClient client =
+                new AuthenticatingSMTPClient(implicit, trust.orElseGet(TlsTrust::defaultContext));
         client.setEndpointCheckingEnabled(true);
-        client.setConnectTimeout((int) ANSWER.toMillis());
-        client.setDefaultTimeout((int) ANSWER.toMillis());
+        client.setConnectTimeout((int) RESPONSE_TIMEOUT.toMillis());
+        client.setDefaultTimeout((int) RESPONSE_TIMEOUT.toMillis());
         return client;
     }
 
-    private void talk(AuthenticatingSMTPClient client, Optional<String> message)
+    private void converse(AuthenticatingSMTPClient client, Optional<String> message)
             throws IOException, GeneralSecurityException, NotifyException {
         client.connect(server.host(), server.port());
         expect(client, SMTPReply.isPositiveCompletion(client.getReplyCode()), "is not ready");
@@ -175,10 +176,10 @@ public final class SmtpChannel implements Channel {
                 .anyMatch(line -> line.matches(extension));
     }
 
-    private void expect(AuthenticatingSMTPClient client, boolean fine, String otherwise) throws NotifyException {
-        if (!fine) {
+    private void expect(AuthenticatingSMTPClient client, boolean succeeded, String failureText) throws NotifyException {
+        if (!succeeded) {
             throw failure("the server %s: %s"
-                    .formatted(otherwise, Clean.line(client.getReplyString().strip(), 300)));
+                    .formatted(failureText, Clean.line(client.getReplyString().strip(), 300)));
         }
     }
 
@@ -186,12 +187,12 @@ public final class SmtpChannel implements Channel {
         return new NotifyException("%s: %s", name(), why);
     }
 
-    private static String words(Throwable problem) {
+    private static String describe(Throwable problem) {
         return switch (problem) {
-            case SSLException untrusted -> Trust.words(untrusted);
+            case SSLException untrusted -> TlsTrust.explain(untrusted);
             case UnknownHostException unknown -> "the server's host name cannot be resolved";
             case ConnectException refused -> "cannot connect to the server (%s)".formatted(reason(refused));
-            case SocketTimeoutException silent -> "the server did not respond in time; check the port";
+            case SocketTimeoutException timeout -> "the server did not respond in time; check the port";
             default -> "the connection was lost (%s)".formatted(reason(problem));
         };
     }

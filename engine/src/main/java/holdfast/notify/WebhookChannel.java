@@ -35,24 +35,24 @@ public final class WebhookChannel implements Channel {
     /**
      * The timeouts and retry delays.
      *
-     * @param answer the timeout of one attempt
+     * @param attemptTimeout the timeout of one attempt
      * @param pause the delay before the second attempt; it doubles each time
-     * @param whole the timeout for all attempts together
+     * @param totalTimeout the timeout for all attempts together
      */
-    public record Patience(Duration answer, Duration pause, Duration whole) {
+    public record RetryPolicy(Duration attemptTimeout, Duration pause, Duration totalTimeout) {
         /** About four attempts within a minute. */
-        public static final Patience USUAL =
-                new Patience(Duration.ofSeconds(15), Duration.ofSeconds(2), Duration.ofSeconds(60));
+        public static final RetryPolicy DEFAULT =
+                new RetryPolicy(Duration.ofSeconds(15), Duration.ofSeconds(2), Duration.ofSeconds(60));
     }
 
     private static final String PREFIX = "whsec_";
 
-    private static final int TRIES = 6;
+    private static final int MAX_ATTEMPTS = 6;
 
     private final URI address;
     private final Optional<Secret> secret;
     private final Optional<SSLContext> trust;
-    private final Patience patience;
+    private final RetryPolicy retryPolicy;
     private final Clock clock;
 
     /**
@@ -61,12 +61,12 @@ public final class WebhookChannel implements Channel {
      * @param address an HTTPS URL
      * @param secret the signing key: Base64 with an optional {@code whsec_} prefix, or else the raw bytes of the text
      * @param trust the trusted certificates; empty for Java's defaults
-     * @param patience the timeouts and retry delays
+     * @param retryPolicy the timeouts and retry delays
      * @param clock the source of the signed timestamp
      * @throws IllegalArgumentException if the URL is not HTTPS or has no host
      */
     public WebhookChannel(
-            URI address, Optional<Secret> secret, Optional<SSLContext> trust, Patience patience, Clock clock) {
+            URI address, Optional<Secret> secret, Optional<SSLContext> trust, RetryPolicy retryPolicy, Clock clock) {
         if (!"https".equalsIgnoreCase(address.getScheme())
                 || address.getHost() == null
                 || address.getPort() > 65_535
@@ -79,7 +79,7 @@ public final class WebhookChannel implements Channel {
         this.address = address;
         this.secret = secret;
         this.trust = trust;
-        this.patience = patience;
+        this.retryPolicy = retryPolicy;
         this.clock = clock;
     }
 
@@ -96,19 +96,19 @@ public final class WebhookChannel implements Channel {
 
     @Override
     public void send(Notice notice) throws NotifyException, InterruptedException {
-        long deadline = System.nanoTime() + patience.whole().toNanos();
-        Duration pause = patience.pause();
+        long deadline = System.nanoTime() + retryPolicy.totalTimeout().toNanos();
+        Duration pause = retryPolicy.pause();
         String body = notice.json();
         HttpClient client = client();
         try {
             for (int tries = 1; ; tries++) {
-                Try result = attempt(client, notice.id(), body);
+                Attempt result = attempt(client, notice.id(), body);
                 if (result.delivered()) {
                     return;
                 }
                 // Always pause, even if the server allows an immediate retry.
                 Duration wait = pause.plusSeconds(result.retryAfter().orElse(0));
-                if (!result.again() || tries == TRIES || System.nanoTime() + wait.toNanos() >= deadline) {
+                if (!result.retryable() || tries == MAX_ATTEMPTS || System.nanoTime() + wait.toNanos() >= deadline) {
                     throw new NotifyException("delivery to %s failed: %s", name(), result.why());
                 }
                 Thread.sleep(wait);
@@ -122,7 +122,7 @@ public final class WebhookChannel implements Channel {
 
     private HttpClient client() {
         HttpClient.Builder builder = HttpClient.newBuilder()
-                .connectTimeout(patience.answer())
+                .connectTimeout(retryPolicy.attemptTimeout())
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .version(HttpClient.Version.HTTP_1_1);
         trust.ifPresent(builder::sslContext);
@@ -131,16 +131,16 @@ public final class WebhookChannel implements Channel {
 
     /** Sends a HEAD request, which has no side effects. Any response shows that the server is reachable and trusted. */
     @Override
-    public void look() throws NotifyException, InterruptedException {
+    public void checkConnection() throws NotifyException, InterruptedException {
         HttpClient client = client();
         try {
-            Try result = asked(
+            Attempt result = execute(
                     client,
                     HttpRequest.newBuilder(address)
-                            .timeout(patience.answer())
+                            .timeout(retryPolicy.attemptTimeout())
                             .header("User-Agent", "holdfast")
                             .method("HEAD", HttpRequest.BodyPublishers.noBody()));
-            if (!result.answered()) {
+            if (!result.responded()) {
                 throw new NotifyException("%s is unreachable: %s", name(), result.why());
             }
         } finally {
@@ -151,56 +151,58 @@ public final class WebhookChannel implements Channel {
     /**
      * The result of one attempt.
      *
-     * @param answered whether a trusted server responded
+     * @param responded whether a trusted server responded
      */
-    private record Try(boolean answered, boolean delivered, boolean again, OptionalLong retryAfter, String why) {}
+    private record Attempt(
+            boolean responded, boolean delivered, boolean retryable, OptionalLong retryAfter, String why) {}
 
-    private Try attempt(HttpClient client, String id, String body) throws InterruptedException {
+    private Attempt attempt(HttpClient client, String id, String body) throws InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(address)
-                .timeout(patience.answer())
+                .timeout(retryPolicy.attemptTimeout())
                 .header("Content-Type", "application/json")
                 .header("User-Agent", "holdfast")
                 .POST(HttpRequest.BodyPublishers.ofString(body, StandardCharsets.UTF_8));
         String timestamp = Long.toString(clock.instant().getEpochSecond());
         request.header("webhook-id", id).header("webhook-timestamp", timestamp);
         secret.ifPresent(key -> request.header("webhook-signature", signature(key, id, timestamp, body)));
-        return asked(client, request);
+        return execute(client, request);
     }
 
-    private Try asked(HttpClient client, HttpRequest.Builder request) throws InterruptedException {
+    private Attempt execute(HttpClient client, HttpRequest.Builder request) throws InterruptedException {
         // The request timeout covers only the headers, and a body can be endless.
         CompletableFuture<HttpResponse<Void>> pending =
                 client.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding());
         try {
-            HttpResponse<Void> response = pending.get(patience.answer().toMillis(), TimeUnit.MILLISECONDS);
+            HttpResponse<Void> response =
+                    pending.get(retryPolicy.attemptTimeout().toMillis(), TimeUnit.MILLISECONDS);
             int status = response.statusCode();
             if (status / 100 == 2) {
-                return new Try(true, true, false, OptionalLong.empty(), "");
+                return new Attempt(true, true, false, OptionalLong.empty(), "");
             }
             // RFC 9110: these statuses are temporary, the others are permanent.
-            boolean again = status == 408 || status == 425 || status == 429 || status / 100 == 5;
+            boolean retryable = status == 408 || status == 425 || status == 429 || status / 100 == 5;
             String why = status / 100 == 3
                     ? "the server responded with a redirect (HTTP %d), which holdfast does not follow; use the target URL"
                             .formatted(status)
                     : "the server responded with HTTP status " + status;
-            return new Try(true, false, again, retryAfter(response), why);
+            return new Attempt(true, false, retryable, retryAfter(response), why);
         } catch (TimeoutException e) {
-            return new Try(false, false, true, OptionalLong.empty(), "timed out waiting for the complete response");
+            return new Attempt(false, false, true, OptionalLong.empty(), "timed out waiting for the complete response");
         } catch (ExecutionException e) {
-            return trouble(e.getCause() == null ? e : e.getCause());
+            return failedAttempt(e.getCause() == null ? e : e.getCause());
         } finally {
             pending.cancel(true);
         }
     }
 
-    private static Try trouble(Throwable problem) {
+    private static Attempt failedAttempt(Throwable problem) {
         if (problem instanceof HttpTimeoutException) {
-            return new Try(false, false, true, OptionalLong.empty(), "the server did not respond in time");
+            return new Attempt(false, false, true, OptionalLong.empty(), "the server did not respond in time");
         }
         if (problem instanceof SSLException untrusted) {
-            return new Try(false, false, false, OptionalLong.empty(), Trust.words(untrusted));
+            return new Attempt(false, false, false, OptionalLong.empty(), TlsTrust.explain(untrusted));
         }
-        return new Try(
+        return new Attempt(
                 false,
                 false,
                 true,

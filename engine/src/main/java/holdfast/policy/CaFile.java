@@ -24,17 +24,17 @@ public record CaFile(String path, List<X509Certificate> authorities) {
     public static final CaFile NONE = new CaFile("", List.of());
 
     /** Debian's entire CA bundle is about 200 KB. */
-    private static final long LONGEST = 8 << 20;
+    private static final long MAX_SIZE = 8 << 20;
 
     public CaFile {
         authorities = List.copyOf(authorities);
     }
 
     /** Thrown if no CA certificates can be read from the file. */
-    static final class Unusable extends Exception {
+    static final class InvalidCaFileException extends Exception {
         private static final long serialVersionUID = 1;
 
-        Unusable(String why) {
+        InvalidCaFileException(String why) {
             super(why);
         }
 
@@ -47,16 +47,16 @@ public record CaFile(String path, List<X509Certificate> authorities) {
      * Reads a CA file.
      *
      * @param path a PEM or DER file
-     * @param beside the file that refers to it, against which a relative path is resolved
+     * @param referringFile the file that refers to it, against which a relative path is resolved
      */
-    static CaFile read(String path, String beside) throws Unusable {
+    static CaFile read(String path, String referringFile) throws InvalidCaFileException {
         if (path.isEmpty()) {
             return NONE;
         }
         try {
-            Path file = Path.of(beside).resolveSibling(path);
-            if (Files.size(file) > LONGEST) {
-                throw new Unusable(file + " is larger than 8 MiB, which is too large for a CA file");
+            Path file = Path.of(referringFile).resolveSibling(path);
+            if (Files.size(file) > MAX_SIZE) {
+                throw new InvalidCaFileException(file + " is larger than 8 MiB, which is too large for a CA file");
             }
             List<X509Certificate> found = CertificateFactory.getInstance("X.509")
                     .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(file)))
@@ -64,20 +64,20 @@ public record CaFile(String path, List<X509Certificate> authorities) {
                     .map(X509Certificate.class::cast)
                     .toList();
             if (found.isEmpty()) {
-                throw new Unusable(file + " contains no certificate");
+                throw new InvalidCaFileException(file + " contains no certificate");
             }
             return new CaFile(path, found);
         } catch (NoSuchFileException | InvalidPathException e) {
-            throw new Unusable("file not found: " + path);
+            throw new InvalidCaFileException("file not found: " + path);
         } catch (IOException e) {
-            throw new Unusable(path + " cannot be read: " + e.getMessage());
+            throw new InvalidCaFileException(path + " cannot be read: " + e.getMessage());
         } catch (CertificateException e) {
-            throw new Unusable(path + " contains an invalid certificate or other data");
+            throw new InvalidCaFileException(path + " contains an invalid certificate or other data");
         }
     }
 
     /** Whether the certificate is, or was signed by, one of the root CAs that are valid at that time. */
-    public boolean vouchesFor(X509Certificate certificate, Instant now) {
+    public boolean trusts(X509Certificate certificate, Instant now) {
         return authorities.stream().anyMatch(authority -> {
             try {
                 authority.checkValidity(Date.from(now));

@@ -2,7 +2,7 @@ package holdfast.policy;
 
 import holdfast.policy.PolicyReader.Setting;
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.text.Clean;
 import holdfast.text.Digests;
 import holdfast.yaml.TextFile;
@@ -39,7 +39,7 @@ public final class Policies {
     private final List<String> notices = new ArrayList<>();
 
     /** Caches policies by their inventory settings, since thousands of hosts share a few. */
-    private final Map<Map<String, Setting>, Policy> made = new ConcurrentHashMap<>();
+    private final Map<Map<String, Setting>, Policy> cache = new ConcurrentHashMap<>();
 
     private Policies(Map<String, Setting> file) {
         this.file = file;
@@ -52,7 +52,7 @@ public final class Policies {
 
     /** A built-in profile, one of {@link PolicyKeys#PROFILES}. */
     public static Policies builtIn(String profile) {
-        return new Policies(Map.of("profile", new Setting(profile, Where.in("built-in"))));
+        return new Policies(Map.of("profile", new Setting(profile, SourceLocation.in("built-in"))));
     }
 
     /**
@@ -97,7 +97,7 @@ public final class Policies {
 
     /** Returns the policy without inventory overrides. */
     public Policy base() {
-        return merge(new Scalar(Where.in("built-in"), "", Kind.NULL), new Problems());
+        return merge(new Scalar(SourceLocation.in("built-in"), "", Kind.NULL), new Problems());
     }
 
     /** Reports the errors in one {@code holdfast:} map, even if another map overrides it. */
@@ -110,7 +110,7 @@ public final class Policies {
         Map<String, Setting> over = PolicyReader.read(holdfast, "holdfast.", problems);
         Map<String, Setting> merged = new LinkedHashMap<>(file);
         merged.putAll(over);
-        Policy policy = made.computeIfAbsent(over, first -> overItsProfile(merged));
+        Policy policy = cache.computeIfAbsent(over, first -> applyToProfile(merged));
         int warn = policy.certificates().warnDays();
         int fail = policy.certificates().failDays();
         if (fail > warn) {
@@ -124,7 +124,7 @@ public final class Policies {
         return policy;
     }
 
-    private Policy overItsProfile(Map<String, Setting> settings) {
+    private Policy applyToProfile(Map<String, Setting> settings) {
         Setting named = settings.get("profile");
         String profile = named == null ? DEFAULT_PROFILE : (String) named.value();
         Map<String, Setting> all = new LinkedHashMap<>(PROFILES.getOrDefault(profile, Map.of()));
@@ -174,7 +174,7 @@ public final class Policies {
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             Problems problems = new Problems();
             Map<String, Setting> settings = new LinkedHashMap<>();
-            settings.put("profile", new Setting(name, Where.in(name)));
+            settings.put("profile", new Setting(name, SourceLocation.in(name)));
             Yaml.read(name + ".yml", text, problems)
                     .ifPresent(value -> settings.putAll(PolicyReader.read(value, "", problems)));
             problems.throwIfAny();

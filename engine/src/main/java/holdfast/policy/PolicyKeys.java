@@ -43,7 +43,7 @@ public final class PolicyKeys {
         }
 
         /** An integer from {@code min} to {@code max}. */
-        record Whole(int min, int max) implements Type {
+        record IntegerRange(int min, int max) implements Type {
             @Override
             public String expected() {
                 return "an integer from " + min + " to " + max;
@@ -67,7 +67,7 @@ public final class PolicyKeys {
         }
 
         /** A certificate file on the controller; empty for none. */
-        record Roots() implements Type {
+        record CaFilePath() implements Type {
             @Override
             public String expected() {
                 return "the path of a certificate file (PEM)";
@@ -172,8 +172,8 @@ public final class PolicyKeys {
         }
 
         /** Returns why {@code text} is not a valid item; empty if it is valid. */
-        Optional<String> wrong(String text) {
-            boolean right = switch (this) {
+        Optional<String> validationError(String text) {
+            boolean valid = switch (this) {
                 case USER -> Names.isLinuxUser(text);
                 case SERVER -> Names.isHost(text);
                 case ADDRESS -> Cidr.address(text).isPresent();
@@ -190,7 +190,7 @@ public final class PolicyKeys {
                 case RECIPIENT -> Recipient.parse(text).isPresent();
                 case NAME, POOL, CLUSTER, FINGERPRINT, GUEST, BACKUP_KEY, SUDO_COMMAND -> text.matches(pattern);
             };
-            if (right) {
+            if (valid) {
                 return Optional.empty();
             }
             if (this == RECIPIENT && text.startsWith("AGE-SECRET-KEY")) {
@@ -198,7 +198,7 @@ public final class PolicyKeys {
                         "this is a private key, which decrypts all backups and must not be in a policy; get the public key with age-keygen -y");
             }
             Optional<Cidr> network = this == NETWORK ? Cidr.enclosing(text) : Optional.empty();
-            return Optional.of(network.map(right2 -> text + " has host bits set: use " + right2)
+            return Optional.of(network.map(enclosing -> text + " has host bits set: use " + enclosing)
                     .orElseGet(() -> "\"" + text + "\" is not " + singular));
         }
     }
@@ -235,8 +235,8 @@ public final class PolicyKeys {
 
     private static final Type ROOT_LOGIN = new Type.Choice(List.of("no", "prohibit-password", "yes"));
     private static final Type FLAG = new Type.Flag();
-    private static final Type DAYS = new Type.Whole(0, 3650);
-    private static final Type MILLISECONDS = new Type.Whole(1, 3_600_000);
+    private static final Type DAYS = new Type.IntegerRange(0, 3650);
+    private static final Type MILLISECONDS = new Type.IntegerRange(1, 3_600_000);
 
     private static Field required(String name, Item item, String doc) {
         return new Field(name, new Type.One(item), true, doc);
@@ -246,7 +246,7 @@ public final class PolicyKeys {
         return new Field(name, new Type.One(item), false, doc);
     }
 
-    private static Field several(String name, Item item, String doc) {
+    private static Field listField(String name, Item item, String doc) {
         return new Field(name, new Type.ListOf(item), false, doc);
     }
 
@@ -259,9 +259,9 @@ public final class PolicyKeys {
             List.of(
                     required("name", Item.LINE, "the name shown in reports"),
                     new Field("members", new Type.ListOf(Item.SUBJECT), true, "the tenant's groups, users and tokens"),
-                    several("pools", Item.POOL, "the tenant's pools, including their members"),
-                    several("storages", Item.NAME, "the storages that the tenant may use"),
-                    several("paths", Item.PATH, "additional ACL paths, including everything below them")));
+                    listField("pools", Item.POOL, "the tenant's pools, including their members"),
+                    listField("storages", Item.NAME, "the storages that the tenant may use"),
+                    listField("paths", Item.PATH, "additional ACL paths, including everything below them")));
 
     private static final Type LISTS = new Type.Maps(
             "an access list",
@@ -287,7 +287,7 @@ public final class PolicyKeys {
                                     "a group",
                                     List.of(
                                             required("name", Item.NAME, "the name"),
-                                            several("members", Item.USER_ID, "the users in the group"))),
+                                            listField("members", Item.USER_ID, "the users in the group"))),
                             false,
                             "all groups"),
                     new Field(
@@ -299,7 +299,8 @@ public final class PolicyKeys {
                                             optional(
                                                     "owner", Item.LINE, "the person or team responsible for the token"),
                                             optional("purpose", Item.LINE, "what the token is used for"),
-                                            several("scope", Item.PATH, "the ACL paths that the token is intended for"),
+                                            listField(
+                                                    "scope", Item.PATH, "the ACL paths that the token is intended for"),
                                             optional("created", Item.DAY, "the date on which the token was created"),
                                             optional(
                                                     "rotated",
@@ -313,7 +314,8 @@ public final class PolicyKeys {
                                             flag(
                                                     "in_use",
                                                     "whether something depends on the token; if true, a fix removes it only with --revoke"),
-                                            several("from", Item.NETWORK, "the networks that the token is used from"))),
+                                            listField(
+                                                    "from", Item.NETWORK, "the networks that the token is used from"))),
                             false,
                             "all API tokens"),
                     new Field(
@@ -322,7 +324,7 @@ public final class PolicyKeys {
                                     "a role",
                                     List.of(
                                             required("name", Item.NAME, "the name"),
-                                            several("privileges", Item.NAME, "the role's privileges"))),
+                                            listField("privileges", Item.NAME, "the role's privileges"))),
                             false,
                             "all custom roles"),
                     new Field(
@@ -362,7 +364,7 @@ public final class PolicyKeys {
                     "Whether SSH password authentication is allowed. This includes keyboard-interactive authentication through PAM."),
             new Key(
                     "sshd.max_auth_tries",
-                    new Type.Whole(1, 100),
+                    new Type.IntegerRange(1, 100),
                     p -> p.sshd().maxAuthTries(),
                     "The maximum number of authentication attempts per connection. Each key that an SSH agent offers counts as one attempt."),
             new Key(
@@ -392,7 +394,7 @@ public final class PolicyKeys {
                     "The maximum clock difference between cluster members, in milliseconds."),
             new Key(
                     "pveproxy.port",
-                    new Type.Whole(1, 65535),
+                    new Type.IntegerRange(1, 65535),
                     p -> p.pveproxy().port(),
                     "The TCP port of the API and web interface."),
             new Key(
@@ -446,7 +448,7 @@ public final class PolicyKeys {
                     "The names and addresses that clients use for the API, in addition to the node's own. The certificate must be valid for all of them."),
             new Key(
                     "certificates.ca_file",
-                    new Type.Roots(),
+                    new Type.CaFilePath(),
                     p -> p.certificates().caFile().path(),
                     "A file on the controller with the root CAs that your browsers and API clients trust, in addition to those that the nodes trust. A relative path is resolved from the file that sets this key."),
             new Key(
@@ -461,7 +463,7 @@ public final class PolicyKeys {
                     "Commands that any account may run with sudo without counting as root, written as sudo -l prints them. A program without arguments accepts every rule for that program."),
             new Key(
                     "logging.max_failed_logins",
-                    new Type.Whole(1, 1_000_000),
+                    new Type.IntegerRange(1, 1_000_000),
                     p -> p.logging().maxFailedLogins(),
                     "The maximum number of failed logins per day for one user or source address. More failures are reported as password guessing."),
             new Key(
@@ -471,12 +473,12 @@ public final class PolicyKeys {
                     "Whether a cluster must be quorate."),
             new Key(
                     "cluster.min_margin",
-                    new Type.Whole(0, 31),
+                    new Type.IntegerRange(0, 31),
                     p -> p.cluster().minMargin(),
                     "The number of votes that a cluster must be able to lose without losing quorum."),
             new Key(
                     "cluster.min_links",
-                    new Type.Whole(1, 8),
+                    new Type.IntegerRange(1, 8),
                     p -> p.cluster().minLinks(),
                     "The minimum number of corosync links per member. Two independent networks are recommended."),
             new Key(
@@ -516,7 +518,7 @@ public final class PolicyKeys {
                     "Realms that must require a second factor for all users. Such a realm accepts TOTP and recovery keys, or Yubico OTP, and rejects WebAuthn."),
             new Key(
                     "access.min_recovery_keys",
-                    new Type.Whole(0, 10),
+                    new Type.IntegerRange(0, 10),
                     p -> p.access().minRecoveryKeys(),
                     "The minimum number of unused recovery keys for an administrator with a second factor."),
             new Key(
@@ -546,7 +548,7 @@ public final class PolicyKeys {
                     "The destination of the daily configuration backup that a fix sets up on each node: a directory on another disk or a mounted storage, or on another machine that root can log in to with a key. An empty string means no destination."),
             new Key(
                     "backup.keep",
-                    new Type.Whole(1, 1000),
+                    new Type.IntegerRange(1, 1000),
                     p -> p.backup().keep(),
                     "The number of configuration backups that each node retains at the destination."),
             new Key(
@@ -556,12 +558,12 @@ public final class PolicyKeys {
                     "The public keys that configuration backups are encrypted to: either all age keys, or all GPG keys from root's keyring. Backups contain passwords and private keys; an empty list leaves them unencrypted."),
             new Key(
                     "backup.max_hours",
-                    new Type.Whole(1, 8760),
+                    new Type.IntegerRange(1, 8760),
                     p -> p.backup().maxHours(),
                     "The maximum age of a node's newest configuration backup, in hours."),
             new Key(
                     "backup.guests_days",
-                    new Type.Whole(1, 3650),
+                    new Type.IntegerRange(1, 3650),
                     p -> p.backup().guestsDays(),
                     "The maximum age of a guest's newest backup, in days."),
             new Key(

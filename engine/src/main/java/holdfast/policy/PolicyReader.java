@@ -5,7 +5,7 @@ import holdfast.access.Principal;
 import holdfast.access.Tenant;
 import holdfast.policy.PolicyKeys.Item;
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.text.BackupTarget;
 import holdfast.text.Cidr;
 import holdfast.text.Clean;
@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 final class PolicyReader {
 
     /** A validated value. */
-    record Setting(Object value, Where where) {}
+    record Setting(Object value, SourceLocation where) {}
 
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d{0,8})");
     private static final Pattern CHECK = Pattern.compile("[a-z0-9.*?-]{1,80}");
@@ -113,14 +113,14 @@ final class PolicyReader {
     }
 
     private void unknown(Entry entry, String section, String name, java.util.Collection<String> names) {
-        String near = Problems.didYouMean(name, names)
+        String suggestion = Problems.didYouMean(name, names)
                 .map(right -> "did you mean " + right + "?")
                 .or(() -> PolicyKeys.all().stream()
                         .filter(key -> key.name().equals(name))
                         .findFirst()
                         .map(key -> "did you mean " + prefix + key.path() + "?"))
                 .orElseGet(() -> "valid keys are " + String.join(", ", names));
-        problems.add(entry.where(), "unknown key " + prefix + section + name + "; " + near);
+        problems.add(entry.where(), "unknown key " + prefix + section + name + "; " + suggestion);
     }
 
     private void setting(PolicyKeys.Key key, Entry entry, Map<String, Setting> settings) {
@@ -135,21 +135,21 @@ final class PolicyReader {
             case PolicyKeys.Type.Choice(List<String> words) ->
                 choice(words, value).map(word -> word);
             case PolicyKeys.Type.Flag() -> flag(value).map(flag -> flag);
-            case PolicyKeys.Type.Whole(int min, int max) ->
-                whole(value, min, max).map(number -> number);
+            case PolicyKeys.Type.IntegerRange(int min, int max) ->
+                integer(value, min, max).map(number -> number);
             case PolicyKeys.Type.One(Item item) ->
                 value instanceof Scalar scalar
                                 && scalar.kind() != Kind.VAULT
-                                && item.wrong(scalar.text()).isEmpty()
+                                && item.validationError(scalar.text()).isEmpty()
                         ? Optional.of(scalar.text())
                         : Optional.empty();
-            case PolicyKeys.Type.Roots() -> {
+            case PolicyKeys.Type.CaFilePath() -> {
                 if (!(value instanceof Scalar scalar) || scalar.kind() == Kind.VAULT || scalar.isNull()) {
                     yield Optional.empty();
                 }
                 try {
                     yield Optional.of(CaFile.read(scalar.text(), value.where().file()));
-                } catch (CaFile.Unusable e) {
+                } catch (CaFile.InvalidCaFileException e) {
                     problems.add(value.where(), prefix + path + ": " + Clean.line(e.why(), 300));
                     yield Optional.of(CaFile.NONE);
                 }
@@ -238,7 +238,7 @@ final class PolicyReader {
                 : Optional.empty();
     }
 
-    private static Optional<Integer> whole(Value value, int min, int max) {
+    private static Optional<Integer> integer(Value value, int min, int max) {
         return value instanceof Scalar scalar && NUMBER.matcher(scalar.text()).matches()
                 ? Optional.of(Integer.parseInt(scalar.text())).filter(number -> number >= min && number <= max)
                 : Optional.empty();
@@ -257,9 +257,9 @@ final class PolicyReader {
                         prefix + path + " must be " + type.expected() + "; this item is " + element.what());
                 continue;
             }
-            Optional<String> wrong = item.wrong(scalar.text());
-            if (wrong.isPresent()) {
-                problems.add(scalar.where(), prefix + path + ": " + Clean.line(wrong.get(), 300));
+            Optional<String> error = item.validationError(scalar.text());
+            if (error.isPresent()) {
+                problems.add(scalar.where(), prefix + path + ": " + Clean.line(error.get(), 300));
             } else if (!items.add(scalar.text())) {
                 problems.add(scalar.where(), prefix + path + ": " + scalar.text() + " is listed twice");
             }
@@ -348,7 +348,7 @@ final class PolicyReader {
         return "";
     }
 
-    private static Where where(Mapping map, String name) {
+    private static SourceLocation where(Mapping map, String name) {
         return map.get(name).map(Value::where).orElse(map.where());
     }
 
@@ -495,9 +495,9 @@ final class PolicyReader {
             return maybe(name).map(LocalDate::parse);
         }
 
-        boolean flag(String name, boolean without) {
+        boolean flag(String name, boolean defaultValue) {
             Object value = map.get(name);
-            return value == null ? without : (Boolean) value;
+            return value == null ? defaultValue : (Boolean) value;
         }
 
         List<String> texts(String name) {

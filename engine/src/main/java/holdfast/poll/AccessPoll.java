@@ -14,7 +14,7 @@ import holdfast.run.Alias;
 import holdfast.run.ClusterKey;
 import holdfast.run.Clusters;
 import holdfast.run.Machine;
-import holdfast.run.NodeAnswers;
+import holdfast.run.NodeData;
 import holdfast.run.NodeReader;
 import holdfast.run.Progress;
 import holdfast.session.Sessions;
@@ -86,7 +86,7 @@ public final class AccessPoll {
      * @param id the SHA-256 of its CA certificate; empty if no member could read it
      * @param standalone whether it is a standalone node
      * @param members the inventory names of the selected members, in inventory order
-     * @param silent the members that did not respond, with the error
+     * @param unreachable the members that did not respond, with the error
      * @param access the access configuration, or why no member could report it
      * @param policy the policy of its first member
      * @param sources each member's probe output, or why there is none
@@ -97,7 +97,7 @@ public final class AccessPoll {
             Optional<String> id,
             boolean standalone,
             List<String> members,
-            Map<String, String> silent,
+            Map<String, String> unreachable,
             Reading<ClusterAccess> access,
             Policy policy,
             Map<String, Reading<Source>> sources,
@@ -106,7 +106,7 @@ public final class AccessPoll {
             members = List.copyOf(members);
             sources = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(sources));
             assignments = List.copyOf(assignments);
-            silent = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(silent));
+            unreachable = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(unreachable));
         }
 
         /**
@@ -127,13 +127,13 @@ public final class AccessPoll {
          * can call any member.
          */
         public Reading<AccessLog> log() {
-            return logs(AccessLog.PROBE).then(logs -> Reading.known(AccessLog.together(logs)));
+            return logs(AccessLog.PROBE).then(logs -> Reading.known(AccessLog.merge(logs)));
         }
 
         /** Returns the logs of all members; unknown if any is missing. */
         public <T> Reading<List<T>> logs(Probe<T> probe) {
             List<T> logs = new ArrayList<>();
-            Set<String> unasked = unasked();
+            Set<String> notQueried = notQueried();
             for (Map.Entry<String, Reading<Source>> member : sources.entrySet()) {
                 switch (member.getValue().then(probe::read)) {
                     case Reading.Known<T>(var log) -> logs.add(log);
@@ -142,23 +142,23 @@ public final class AccessPoll {
                     }
                 }
             }
-            return unasked.isEmpty()
+            return notQueried.isEmpty()
                     ? Reading.known(logs)
-                    : Reading.unknown("the access log of %s was not collected", String.join(", ", unasked));
+                    : Reading.unknown("the access log of %s was not collected", String.join(", ", notQueried));
         }
 
         /** Returns the node names of the members that were not queried or did not respond. */
-        public Set<String> unasked() {
-            Set<String> unasked = new TreeSet<>();
-            Set<String> asked = new HashSet<>();
+        public Set<String> notQueried() {
+            Set<String> notQueried = new TreeSet<>();
+            Set<String> queried = new HashSet<>();
             for (Reading<Source> source : sources.values()) {
                 if (source.then(Membership.PROBE::read) instanceof Reading.Known<Membership>(var membership)) {
-                    unasked.addAll(membership.memberNames());
-                    asked.add(membership.nodeName());
+                    notQueried.addAll(membership.memberNames());
+                    queried.add(membership.nodeName());
                 }
             }
-            unasked.removeAll(asked);
-            return unasked;
+            notQueried.removeAll(queried);
+            return notQueried;
         }
 
         /** Returns the addresses by which the members know each other. */
@@ -178,23 +178,23 @@ public final class AccessPoll {
     }
 
     /** One queried node. Compared by identity, because two entries can be equal. */
-    private static final class Asked {
+    private static final class QueriedNode {
         final Assignment assignment;
-        final Reading<NodeAnswers> answers;
+        final Reading<NodeData> output;
         final Reading<Membership> membership;
         final Reading<ClusterAccess.OfMember> access;
         final Optional<String> authority;
 
-        Asked(NodeReader.NodeReading reading) {
+        QueriedNode(NodeReader.NodeReading reading) {
             this.assignment = reading.assignment();
-            this.answers = reading.answers();
+            this.output = reading.data();
             this.membership = read(Membership.PROBE);
             this.access = read(ClusterAccess.PROBE);
             this.authority = ClusterKey.of(reading.source()).authority();
         }
 
         private <T> Reading<T> read(Probe<T> probe) {
-            return answers.then(done -> probe.read(done.readings()));
+            return output.then(done -> probe.read(done.readings()));
         }
 
         String name() {
@@ -227,50 +227,50 @@ public final class AccessPoll {
      *
      * @throws InterruptedException if the thread is interrupted; open connections are abandoned
      */
-    public Result ask(List<Assignment> assignments) throws InterruptedException {
-        List<Asked> asked = eachOnce(reader.readAll(assignments, assignment -> commands).stream()
-                .map(Asked::new)
+    public Result query(List<Assignment> assignments) throws InterruptedException {
+        List<QueriedNode> queried = eachOnce(reader.readAll(assignments, assignment -> commands).stream()
+                .map(QueriedNode::new)
                 .toList());
-        List<Clusters.Group<Asked>> groups = new ArrayList<>(
-                Clusters.group(asked.stream().filter(Asked::clustered).toList(), Asked::known, node -> node.authority));
-        asked.stream()
+        List<Clusters.Group<QueriedNode>> groups = new ArrayList<>(Clusters.group(
+                queried.stream().filter(QueriedNode::clustered).toList(), QueriedNode::known, node -> node.authority));
+        queried.stream()
                 .filter(node -> node.placed() && !node.clustered())
                 .forEach(node ->
                         groups.add(new Clusters.Group<>(node.known().nodeName(), node.authority, List.of(node))));
-        SilentMembers silent = SilentMembers.of(
-                asked.stream()
+        UnreachableMembers unreachable = UnreachableMembers.of(
+                queried.stream()
                         .filter(node -> !node.placed())
                         .map(node -> node.assignment.target())
                         .toList(),
                 groups.stream().map(AccessPoll::missing).toList());
         Map<String, String> unplaced = new LinkedHashMap<>();
-        asked.stream()
-                .filter(node -> !node.placed() && !silent.placed().containsKey(node.name()))
+        queried.stream()
+                .filter(node -> !node.placed() && !unreachable.placed().containsKey(node.name()))
                 .forEach(node -> unplaced.put(node.name(), node.why()));
         return new Result(
                 groups.stream()
                         .sorted(java.util.Comparator.comparingInt(
-                                group -> asked.indexOf(group.members().get(0))))
+                                group -> queried.indexOf(group.members().get(0))))
                         .map(group -> cluster(
                                 group,
-                                asked.stream()
+                                queried.stream()
                                         .filter(node -> group.members().contains(node)
-                                                || silent.isIn(groups.indexOf(group), node.name()))
+                                                || unreachable.isIn(groups.indexOf(group), node.name()))
                                         .toList()))
                         .toList(),
                 unplaced);
     }
 
     /** Removes aliases, so that each machine counts as one member. */
-    private static List<Asked> eachOnce(List<Asked> asked) {
-        Set<String> repeated = Alias.among(asked.stream()
-                        .filter(Asked::placed)
-                        .flatMap(node -> Machine.of(node.assignment.target(), node.answers).stream())
+    private static List<QueriedNode> eachOnce(List<QueriedNode> queried) {
+        Set<String> repeated = Alias.among(queried.stream()
+                        .filter(QueriedNode::placed)
+                        .flatMap(node -> Machine.of(node.assignment.target(), node.output).stream())
                         .toList())
                 .stream()
                 .map(Alias::name)
                 .collect(Collectors.toSet());
-        return asked.stream().filter(node -> !repeated.contains(node.name())).toList();
+        return queried.stream().filter(node -> !repeated.contains(node.name())).toList();
     }
 
     /**
@@ -278,34 +278,34 @@ public final class AccessPoll {
      *
      * @param all all of its members, including unreachable ones
      */
-    private static OfCluster cluster(Clusters.Group<Asked> group, List<Asked> all) {
-        Map<String, String> silent = new LinkedHashMap<>();
-        Map<String, Reading<ClusterAccess.OfMember>> said = new LinkedHashMap<>();
+    private static OfCluster cluster(Clusters.Group<QueriedNode> group, List<QueriedNode> all) {
+        Map<String, String> unreachable = new LinkedHashMap<>();
+        Map<String, Reading<ClusterAccess.OfMember>> reported = new LinkedHashMap<>();
         Map<String, Reading<Source>> sources = new LinkedHashMap<>();
-        for (Asked node : all) {
-            said.put(node.name(), node.access);
-            sources.put(node.name(), node.answers.then(done -> Reading.<Source>known(done.readings())));
+        for (QueriedNode node : all) {
+            reported.put(node.name(), node.access);
+            sources.put(node.name(), node.output.then(done -> Reading.<Source>known(done.readings())));
             if (node.access instanceof Reading.Unknown<ClusterAccess.OfMember>(var why)) {
-                silent.put(node.name(), why);
+                unreachable.put(node.name(), why);
             }
         }
-        Asked first = group.members().get(0);
+        QueriedNode first = group.members().get(0);
         return new OfCluster(
                 group.name(),
                 group.id(),
                 !first.clustered(),
-                all.stream().map(Asked::name).toList(),
-                silent,
-                ClusterAccess.of(said),
+                all.stream().map(QueriedNode::name).toList(),
+                unreachable,
+                ClusterAccess.of(reported),
                 all.get(0).assignment.policy(),
                 sources,
                 all.stream().map(node -> node.assignment).toList());
     }
 
     /** Returns the members that did not respond, with the addresses that the others know them by. */
-    private static Map<String, Collection<String>> missing(Clusters.Group<Asked> group) {
+    private static Map<String, Collection<String>> missing(Clusters.Group<QueriedNode> group) {
         Map<String, Collection<String>> missing = new LinkedHashMap<>();
-        for (Asked node : group.members()) {
+        for (QueriedNode node : group.members()) {
             Map<String, List<String>> addresses = node.known().peerAddresses();
             for (String member : node.known().memberNames()) {
                 missing.computeIfAbsent(member, name -> new LinkedHashSet<>())

@@ -5,8 +5,8 @@ import holdfast.access.AccessExport;
 import holdfast.access.AccessFiles;
 import holdfast.access.AccessList;
 import holdfast.access.AccessMatrix;
-import holdfast.access.Answer;
 import holdfast.access.ClusterAccess;
+import holdfast.access.PermissionDecision;
 import holdfast.access.Permissions;
 import holdfast.access.Principal;
 import holdfast.access.UserConfig;
@@ -27,11 +27,11 @@ import java.util.stream.Stream;
 /**
  * The access data collected from the clusters, and the queries on it.
  *
- * @param askedAt the controller's time, used to evaluate expiry dates
+ * @param queriedAt the controller's time, used to evaluate expiry dates
  * @param millis the duration
  * @param polled the collected data
  */
-public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) {
+public record AccessRun(Instant queriedAt, long millis, AccessPoll.Result polled) {
 
     /** The cluster names that a policy accepts. */
     private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9][A-Za-z0-9:._-]{0,94}");
@@ -61,7 +61,7 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
      * @param privilege such as {@code VM.PowerMgmt}
      * @param path a normalized path
      */
-    public record Question(Principal subject, String privilege, String path) {}
+    public record AccessQuery(Principal subject, String privilege, String path) {}
 
     /**
      * The result for one cluster.
@@ -70,9 +70,9 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
      * @param reasons the supporting facts
      * @param notes additional information
      */
-    public record Answered(
+    public record AccessResult(
             AccessPoll.OfCluster cluster, Decision decision, String because, List<String> reasons, List<String> notes) {
-        public Answered {
+        public AccessResult {
             reasons = List.copyOf(reasons);
             notes = List.copyOf(notes);
         }
@@ -87,8 +87,9 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
      * @param privilege only roles that grant it
      * @param effective whether to show effective permissions on every guest and storage
      */
-    public record Wanted(List<String> subjects, List<String> paths, Optional<String> privilege, boolean effective) {
-        public Wanted {
+    public record MatrixFilter(
+            List<String> subjects, List<String> paths, Optional<String> privilege, boolean effective) {
+        public MatrixFilter {
             subjects = List.copyOf(subjects);
             paths = List.copyOf(paths);
         }
@@ -134,54 +135,54 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
     }
 
     /** Evaluates a query on every cluster. */
-    public List<Answered> can(Question question) {
-        return polled.clusters().stream().map(cluster -> can(cluster, question)).toList();
+    public List<AccessResult> can(AccessQuery query) {
+        return polled.clusters().stream().map(cluster -> can(cluster, query)).toList();
     }
 
-    private Answered can(AccessPoll.OfCluster cluster, Question question) {
+    private AccessResult can(AccessPoll.OfCluster cluster, AccessQuery query) {
         return switch (cluster.access()) {
             case Reading.Unknown<ClusterAccess>(var why) ->
-                new Answered(cluster, Decision.CANNOT_TELL, why, List.of(), List.of());
+                new AccessResult(cluster, Decision.CANNOT_TELL, why, List.of(), List.of());
             case Reading.Known<ClusterAccess>(var known) -> {
-                Answer answer = Answer.of(
+                PermissionDecision result = PermissionDecision.of(
                         new Permissions(known.files().config()),
-                        question.subject(),
-                        question.privilege(),
-                        question.path(),
-                        askedAt.getEpochSecond());
+                        query.subject(),
+                        query.privilege(),
+                        query.path(),
+                        queriedAt.getEpochSecond());
                 List<String> notes = new ArrayList<>(notes(cluster));
-                absent(known.files(), question.path()).ifPresent(notes::add);
+                absent(known.files(), query.path()).ifPresent(notes::add);
                 yield cluster.divergentMembers().isEmpty()
-                        ? new Answered(
+                        ? new AccessResult(
                                 cluster,
-                                answer.allowed() ? Decision.ALLOWED : Decision.DENIED,
-                                answer.because(),
-                                answer.reasons(),
+                                result.allowed() ? Decision.ALLOWED : Decision.DENIED,
+                                result.because(),
+                                result.reasons(),
                                 notes)
-                        : new Answered(
+                        : new AccessResult(
                                 cluster,
                                 Decision.CANNOT_TELL,
-                                "the result differs between members; on most members: " + answer.because(),
-                                answer.reasons(),
+                                "the result differs between members; on most members: " + result.because(),
+                                result.reasons(),
                                 notes);
             }
         };
     }
 
     /** Returns the overall result: unknown overrides denied, which overrides allowed. */
-    public Decision decision(List<Answered> answers) {
+    public Decision decision(List<AccessResult> results) {
         if (!polled.unplaced().isEmpty()
-                || answers.isEmpty()
-                || answers.stream().anyMatch(answer -> answer.decision() == Decision.CANNOT_TELL)) {
+                || results.isEmpty()
+                || results.stream().anyMatch(result -> result.decision() == Decision.CANNOT_TELL)) {
             return Decision.CANNOT_TELL;
         }
-        return answers.stream().allMatch(answer -> answer.decision() == Decision.ALLOWED)
+        return results.stream().allMatch(result -> result.decision() == Decision.ALLOWED)
                 ? Decision.ALLOWED
                 : Decision.DENIED;
     }
 
     /** Every cluster's rows. */
-    public List<Matrix> matrix(Wanted wanted) {
+    public List<Matrix> matrix(MatrixFilter wanted) {
         return polled.clusters().stream()
                 .map(cluster -> switch (cluster.access()) {
                     case Reading.Unknown<ClusterAccess> unknown ->
@@ -191,7 +192,7 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
                 .toList();
     }
 
-    private Matrix matrix(AccessPoll.OfCluster cluster, AccessFiles files, Wanted wanted) {
+    private Matrix matrix(AccessPoll.OfCluster cluster, AccessFiles files, MatrixFilter wanted) {
         List<String> notes = new ArrayList<>(notes(cluster));
         List<String> paths = wanted.effective() ? AccessMatrix.objects(files) : wanted.paths();
         if (wanted.effective()) {
@@ -204,15 +205,15 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
         }
         wanted.paths().forEach(path -> absent(files, path).ifPresent(notes::add));
         wanted.subjects().stream()
-                .filter(subject -> !isThere(subject, files.config()))
+                .filter(subject -> !exists(subject, files.config()))
                 .forEach(subject -> notes.add("no such user, group or token: " + subject));
         AccessMatrix matrix = wanted.effective() && paths.isEmpty()
                 ? new AccessMatrix(List.of(), false)
                 : AccessMatrix.of(
                         files.config(),
                         new AccessMatrix.Query(subjects(wanted.subjects(), files.config()), paths, wanted.privilege()),
-                        askedAt.getEpochSecond());
-        if (matrix.cut()) {
+                        queriedAt.getEpochSecond());
+        if (matrix.truncated()) {
             notes.add("output is limited to %d rows: filter with --subject, --path or --privilege"
                     .formatted(matrix.rows().size()));
         }
@@ -220,7 +221,7 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
     }
 
     /** Whether a subject exists. A glob need not match anything. */
-    private static boolean isThere(String subject, UserConfig config) {
+    private static boolean exists(String subject, UserConfig config) {
         return subject.startsWith("@")
                 ? config.groups().containsKey(subject.substring(1))
                 : subject.matches(".*[*?].*")
@@ -310,7 +311,7 @@ public record AccessRun(Instant askedAt, long millis, AccessPoll.Result polled) 
     /** Returns the notes about a cluster that apply to every query. */
     public static List<String> notes(AccessPoll.OfCluster cluster) {
         List<String> notes = new ArrayList<>();
-        cluster.silent().forEach((node, why) -> notes.add("%s could not be queried: %s".formatted(node, why)));
+        cluster.unreachable().forEach((node, why) -> notes.add("%s could not be queried: %s".formatted(node, why)));
         if (cluster.access() instanceof Reading.Known<ClusterAccess>(var known)) {
             known.others()
                     .forEach((node, files) -> notes.add("%s has a different %s than %s"

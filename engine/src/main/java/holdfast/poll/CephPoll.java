@@ -8,10 +8,10 @@ import holdfast.probe.Source;
 import holdfast.proxmox.CephDaemons;
 import holdfast.proxmox.CephStatus;
 import holdfast.proxmox.MemberLoad;
-import holdfast.quorum.Answer.Decision;
 import holdfast.quorum.CephCondition;
 import holdfast.quorum.CephLoss;
 import holdfast.quorum.ClusterState;
+import holdfast.quorum.QuorumDecision.Decision;
 import holdfast.session.RootSession;
 import holdfast.session.Sessions;
 import java.util.ArrayList;
@@ -44,44 +44,44 @@ public final class CephPoll {
     }
 
     /** Returns the run with Ceph's results added. */
-    public QuorumRun ask(QuorumRun run) {
+    public QuorumRun query(QuorumRun run) {
         long start = System.nanoTime();
-        List<QuorumRun.Answered> answers = new ArrayList<>();
-        for (QuorumRun.Answered answered : run.clusters()) {
-            answers.add(answered.decision() == Decision.NO_GO ? answered : ask(answered));
+        List<QuorumRun.ClusterQuorum> results = new ArrayList<>();
+        for (QuorumRun.ClusterQuorum result : run.clusters()) {
+            results.add(result.decision() == Decision.NO_GO ? result : query(result));
         }
-        return run.with(answers, run.millis() + (System.nanoTime() - start) / 1_000_000);
+        return run.with(results, run.millis() + (System.nanoTime() - start) / 1_000_000);
     }
 
-    private QuorumRun.Answered ask(QuorumRun.Answered answered) {
-        List<MemberLoad> loads = answered.cluster().loads().keySet().stream()
-                .flatMap(id -> load(answered, id).stream())
+    private QuorumRun.ClusterQuorum query(QuorumRun.ClusterQuorum result) {
+        List<MemberLoad> loads = result.cluster().loads().keySet().stream()
+                .flatMap(id -> load(result, id).stream())
                 .toList();
         if (loads.isEmpty()) {
             // The cluster may run Ceph even if no member reported its load.
-            return answered.lost().isEmpty() || answered.cluster().loads().isEmpty()
-                    ? answered
-                    : answered.with(CephLoss.unknown("the members", "no member reported whether it runs Ceph daemons"));
+            return result.lost().isEmpty() || result.cluster().loads().isEmpty()
+                    ? result
+                    : result.with(CephLoss.unknown("the members", "no member reported whether it runs Ceph daemons"));
         }
         // For a member that did not report its daemons, Ceph's own list is used.
-        boolean losesDaemons = answered.lost().stream()
-                .anyMatch(id -> load(answered, id)
+        boolean losesDaemons = result.lost().stream()
+                .anyMatch(id -> load(result, id)
                         .map(known -> !known.cephDaemons().isEmpty())
                         .orElseGet(() -> loads.stream().anyMatch(MemberLoad::hasCeph)));
         boolean hasMonitors = loads.stream()
                 .anyMatch(load ->
                         load.cephConfigured() && load.cephDaemons().stream().anyMatch(name -> name.startsWith("mon.")));
         if (!losesDaemons && !hasMonitors) {
-            return answered;
+            return result;
         }
-        return asked(answered)
-                .map(member -> ask(member, answered, losesDaemons))
-                .orElseGet(() -> answered.with(
+        return queryNode(result)
+                .map(member -> query(member, result, losesDaemons))
+                .orElseGet(() -> result.with(
                         CephLoss.unknown("a member that runs Ceph", "no member that runs Ceph could be queried")));
     }
 
-    private static Optional<MemberLoad> load(QuorumRun.Answered answered, int id) {
-        return answered.cluster().loads().get(id) instanceof Reading.Known<MemberLoad>(var load)
+    private static Optional<MemberLoad> load(QuorumRun.ClusterQuorum result, int id) {
+        return result.cluster().loads().get(id) instanceof Reading.Known<MemberLoad>(var load)
                 ? Optional.of(load)
                 : Optional.empty();
     }
@@ -90,14 +90,14 @@ public final class CephPoll {
      * Chooses the member to query: a remaining one that runs daemons, then a remaining one with the configuration, then
      * one that is to be lost.
      */
-    private Optional<Assignment> asked(QuorumRun.Answered answered) {
+    private Optional<Assignment> queryNode(QuorumRun.ClusterQuorum result) {
         List<Integer> order = new ArrayList<>();
         for (boolean lost : new boolean[] {false, true}) {
             for (boolean runs : new boolean[] {true, false}) {
-                new TreeSet<>(answered.cluster().loads().keySet())
+                new TreeSet<>(result.cluster().loads().keySet())
                         .stream()
-                                .filter(id -> answered.lost().contains(id) == lost)
-                                .filter(id -> load(answered, id)
+                                .filter(id -> result.lost().contains(id) == lost)
+                                .filter(id -> load(result, id)
                                         .filter(load ->
                                                 runs ? !load.cephRunning().isEmpty() : load.hasCeph())
                                         .isPresent())
@@ -105,17 +105,17 @@ public final class CephPoll {
             }
         }
         return order.stream()
-                .flatMap(id -> answered.cluster().state().asked(id).stream())
+                .flatMap(id -> result.cluster().state().queried(id).stream())
                 .flatMap(view ->
                         nodes.stream().filter(node -> node.target().name().equals(view.node())))
                 .findFirst();
     }
 
-    private QuorumRun.Answered ask(Assignment asked, QuorumRun.Answered answered, boolean losesDaemons) {
-        String node = asked.target().name();
+    private QuorumRun.ClusterQuorum query(Assignment queryNode, QuorumRun.ClusterQuorum result, boolean losesDaemons) {
+        String node = queryNode.target().name();
         Reading<CephStatus> status;
         Optional<CephLoss> loss = Optional.empty();
-        try (RootSession session = sessions.open(asked.target())) {
+        try (RootSession session = sessions.open(queryNode.target())) {
             Source source = session.read(Stream.concat(
                             CephStatus.PROBE.commands(), losesDaemons ? CephDaemons.BY_HOST.commands() : Stream.empty())
                     .toList());
@@ -125,7 +125,7 @@ public final class CephPoll {
                         switch (CephDaemons.BY_HOST.read(source)) {
                             case Reading.Unknown<Map<String, CephDaemons>>(var why) -> CephLoss.unknown(node, why);
                             case Reading.Known<Map<String, CephDaemons>>(var all) ->
-                                loss(session, node, answered, all, known);
+                                loss(session, node, result, all, known);
                         });
             }
         } catch (NodeException e) {
@@ -134,28 +134,28 @@ public final class CephPoll {
         if (losesDaemons && status instanceof Reading.Unknown<CephStatus>(var why)) {
             loss = Optional.of(CephLoss.unknown(node, why));
         }
-        List<Reading<MemberLoad>> loads = answered.cluster().state().names().keySet().stream()
-                .map(id -> answered.cluster().loads().getOrDefault(id, Reading.unknown("the member was not queried")))
+        List<Reading<MemberLoad>> loads = result.cluster().state().names().keySet().stream()
+                .map(id -> result.cluster().loads().getOrDefault(id, Reading.unknown("the member was not queried")))
                 .toList();
-        return loss.map(answered::with).orElse(answered).with(new CephCondition(node, status, loads));
+        return loss.map(result::with).orElse(result).with(new CephCondition(node, status, loads));
     }
 
     /** Ceph needs up to a minute to notice that a daemon is gone, so daemons that are down elsewhere are part of the query. */
     private static CephLoss loss(
             RootSession session,
             String node,
-            QuorumRun.Answered answered,
+            QuorumRun.ClusterQuorum result,
             Map<String, CephDaemons> byHost,
             CephStatus status)
             throws NodeException {
-        ClusterState state = answered.cluster().state();
+        ClusterState state = result.cluster().state();
         CephDaemons none = new CephDaemons(Map.of());
         CephDaemons lost = none;
         CephDaemons down = none;
         for (Map.Entry<Integer, String> member : state.names().entrySet()) {
             CephDaemons listed = byHost.getOrDefault(CephDaemons.host(member.getValue()), none);
-            Optional<MemberLoad> load = load(answered, member.getKey());
-            if (answered.lost().contains(member.getKey())) {
+            Optional<MemberLoad> load = load(result, member.getKey());
+            if (result.lost().contains(member.getKey())) {
                 lost = lost.and(listed);
             } else if (state.inTransition().containsKey(member.getKey())
                     || (load.isEmpty() && state.unseen().contains(member.getValue()))) {
@@ -164,25 +164,25 @@ public final class CephPoll {
                 down = down.and(listed.matching(load.get().cephStopped()::contains));
             }
         }
-        Set<String> running = answered.lost().stream()
-                .flatMap(id -> load(answered, id).stream())
+        Set<String> running = result.lost().stream()
+                .flatMap(id -> load(result, id).stream())
                 .flatMap(load -> load.cephRunning().stream())
                 .collect(Collectors.toSet());
-        return CephLoss.of(node, lost, down, running, words(session, lost.and(down.ofTypesIn(lost))), status);
+        return CephLoss.of(node, lost, down, running, okToStop(session, lost.and(down.ofTypesIn(lost))), status);
     }
 
     /** Queries all daemon types at once, each for all members together. */
-    private static Map<CephDaemons.Type, Reading<CephDaemons.Word>> words(RootSession session, CephDaemons lost)
+    private static Map<CephDaemons.Type, Reading<CephDaemons.OkToStop>> okToStop(RootSession session, CephDaemons lost)
             throws NodeException {
-        Map<CephDaemons.Type, Reading<CephDaemons.Word>> words = new EnumMap<>(CephDaemons.Type.class);
+        Map<CephDaemons.Type, Reading<CephDaemons.OkToStop>> okToStop = new EnumMap<>(CephDaemons.Type.class);
         if (lost.ids().isEmpty()) {
-            return words;
+            return okToStop;
         }
-        Map<CephDaemons.Type, Probe<CephDaemons.Word>> probes = new EnumMap<>(CephDaemons.Type.class);
+        Map<CephDaemons.Type, Probe<CephDaemons.OkToStop>> probes = new EnumMap<>(CephDaemons.Type.class);
         lost.ids().keySet().forEach(type -> probes.put(type, lost.okToStop(type)));
         Source source =
                 session.read(probes.values().stream().flatMap(Probe::commands).toList());
-        probes.forEach((type, probe) -> words.put(type, probe.read(source)));
-        return words;
+        probes.forEach((type, probe) -> okToStop.put(type, probe.read(source)));
+        return okToStop;
     }
 }

@@ -37,13 +37,12 @@ public final class FailedLoginsPoll {
      *
      * @param hours how far back to search
      */
-    public List<OfNode> ask(List<Assignment> nodes, int hours) throws InterruptedException {
+    public List<OfNode> query(List<Assignment> nodes, int hours) throws InterruptedException {
         Probe<FailedLogins> probe = FailedLogins.probe(hours);
         List<ProbeCommand> commands = probe.commands().toList();
         return reader.readAll(nodes, node -> commands).stream()
                 .map(node -> new OfNode(
-                        node.assignment().target().name(),
-                        node.answers().then(answers -> probe.read(answers.readings()))))
+                        node.assignment().target().name(), node.data().then(output -> probe.read(output.readings()))))
                 .toList();
     }
 }

@@ -1,10 +1,10 @@
 package holdfast.poll;
 
 import holdfast.inventory.Assignment;
-import holdfast.netfilter.Answer;
 import holdfast.netfilter.KernelRules;
 import holdfast.netfilter.ListeningSocket;
 import holdfast.netfilter.PacketFilter;
+import holdfast.netfilter.Reachability;
 import holdfast.netfilter.Transport;
 import holdfast.probe.Probe;
 import holdfast.probe.ProbeCommand;
@@ -28,7 +28,7 @@ public final class FirewallPoll {
      * @param caller the source address
      * @param port the destination port
      */
-    public record Question(InetAddress caller, Transport transport, int port) {
+    public record FirewallQuery(InetAddress caller, Transport transport, int port) {
         boolean isIpv6() {
             return caller.getAddress().length == 16;
         }
@@ -58,7 +58,7 @@ public final class FirewallPoll {
      * @param because one sentence
      * @param rule the deciding kernel rule, as its tool lists it
      */
-    public record Answered(String node, Decision decision, String because, Optional<String> rule) {}
+    public record FirewallResult(String node, Decision decision, String because, Optional<String> rule) {}
 
     private final NodeReader reader;
 
@@ -73,62 +73,62 @@ public final class FirewallPoll {
     }
 
     /** Returns a result for each node, in order. */
-    public List<Answered> ask(List<Assignment> nodes, Question question) throws InterruptedException {
+    public List<FirewallResult> query(List<Assignment> nodes, FirewallQuery query) throws InterruptedException {
         List<Reading<PacketFilter>> filters = read(nodes, KernelRules.PROBE);
-        List<Answered> answers = new ArrayList<>();
+        List<FirewallResult> results = new ArrayList<>();
         List<Integer> again = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
-            answers.add(answer(nodes.get(i), filters.get(i), question));
-            if (answers.getLast().decision() == Decision.CANNOT_TELL
+            results.add(result(nodes.get(i), filters.get(i), query));
+            if (results.getLast().decision() == Decision.CANNOT_TELL
                     && filters.get(i) instanceof Reading.Known<PacketFilter>(var filter)
-                    && filter.largeSetShare(question.isIpv6()) > 0) {
+                    && filter.largeSetShare(query.isIpv6()) > 0) {
                 again.add(i);
             }
         }
         if (!again.isEmpty()) {
             // These nodes look the address up in the sets that are too large to transfer.
             List<Reading<PacketFilter>> exact =
-                    read(again.stream().map(nodes::get).toList(), KernelRules.probeFor(question.caller()));
+                    read(again.stream().map(nodes::get).toList(), KernelRules.probeFor(query.caller()));
             for (int i = 0; i < again.size(); i++) {
-                answers.set(again.get(i), answer(nodes.get(again.get(i)), exact.get(i), question));
+                results.set(again.get(i), result(nodes.get(again.get(i)), exact.get(i), query));
             }
         }
-        return List.copyOf(answers);
+        return List.copyOf(results);
     }
 
     private List<Reading<PacketFilter>> read(List<Assignment> nodes, Probe<KernelRules> probe)
             throws InterruptedException {
         List<ProbeCommand> commands = probe.commands().toList();
         return reader.readAll(nodes, node -> commands).stream()
-                .map(node -> node.answers()
-                        .then(answers -> probe.read(answers.readings()))
-                        .then(KernelRules::understood))
+                .map(node -> node.data()
+                        .then(results -> probe.read(results.readings()))
+                        .then(KernelRules::packetFilter))
                 .toList();
     }
 
-    private static Answered answer(Assignment node, Reading<PacketFilter> reading, Question question) {
+    private static FirewallResult result(Assignment node, Reading<PacketFilter> reading, FirewallQuery query) {
         String name = node.target().name();
         return switch (reading) {
             case Reading.Unknown<PacketFilter>(var why) ->
-                new Answered(name, Decision.CANNOT_TELL, why, Optional.empty());
-            case Reading.Known<PacketFilter>(var filter) -> answer(name, filter, question);
+                new FirewallResult(name, Decision.CANNOT_TELL, why, Optional.empty());
+            case Reading.Known<PacketFilter>(var filter) -> result(name, filter, query);
         };
     }
 
     /** A port may lead to several sockets or to another host. The most open result counts. */
-    public static Answered answer(String node, PacketFilter filter, Question question) {
-        InetAddress caller = question.caller();
-        String port = question.transport().word() + " " + question.port();
-        Answer forwarded = filter.forwarded(question.transport(), question.port(), question.isIpv6());
-        List<Answered> answers = new ArrayList<>();
+    public static FirewallResult result(String node, PacketFilter filter, FirewallQuery query) {
+        InetAddress caller = query.caller();
+        String port = query.transport().word() + " " + query.port();
+        Reachability forwarded = filter.forwarded(query.transport(), query.port(), query.isIpv6());
+        List<FirewallResult> results = new ArrayList<>();
         filter.allSockets().stream()
-                .filter(socket -> socket.transport() == question.transport())
-                .sorted(Comparator.comparing(socket -> socket.port() != question.port()))
-                .forEach(socket -> filter.callersOfPort(socket, question.isIpv6(), question.port())
-                        .flatMap(answer -> atSocket(node, socket, answer, question))
-                        .ifPresent(answers::add));
+                .filter(socket -> socket.transport() == query.transport())
+                .sorted(Comparator.comparing(socket -> socket.port() != query.port()))
+                .forEach(socket -> filter.callersOfPort(socket, query.isIpv6(), query.port())
+                        .flatMap(result -> atSocket(node, socket, result, query))
+                        .ifPresent(results::add));
         if (forwarded.possible().contains(caller)) {
-            answers.add(new Answered(
+            results.add(new FirewallResult(
                     node,
                     Decision.CANNOT_TELL,
                     "%s %s forwarded to another host, which was not examined"
@@ -137,60 +137,61 @@ public final class FirewallPoll {
         }
         filter.unrecognized().stream()
                 .limit(1)
-                .forEach(line -> answers.add(
-                        new Answered(node, Decision.CANNOT_TELL, "unrecognized input: " + line, Optional.empty())));
+                .forEach(line -> results.add(new FirewallResult(
+                        node, Decision.CANNOT_TELL, "unrecognized input: " + line, Optional.empty())));
         return Stream.of(Decision.YES, Decision.CANNOT_TELL, Decision.NO)
-                .flatMap(decision -> answers.stream().filter(answer -> answer.decision() == decision))
+                .flatMap(decision -> results.stream().filter(result -> result.decision() == decision))
                 .findFirst()
                 .orElseGet(() -> forwarded.translation(caller).isPresent()
-                        ? new Answered(
+                        ? new FirewallResult(
                                 node,
                                 Decision.NO,
                                 "%s is redirected by a NAT rule, and the connection does not reach a service"
                                         .formatted(port),
                                 forwarded.rule(caller))
-                        : new Answered(
+                        : new FirewallResult(
                                 node, Decision.NO, "nothing is listening on %s".formatted(port), Optional.empty()));
     }
 
     /** Empty if the port has nothing to do with this socket. */
-    private static Optional<Answered> atSocket(String node, ListeningSocket socket, Answer answer, Question question) {
-        InetAddress caller = question.caller();
+    private static Optional<FirewallResult> atSocket(
+            String node, ListeningSocket socket, Reachability result, FirewallQuery query) {
+        InetAddress caller = query.caller();
         String address = caller.getHostAddress();
-        boolean direct = socket.port() == question.port();
+        boolean direct = socket.port() == query.port();
         String service = socket.transport().word() + " " + socket.port()
                 + (socket.program().isEmpty() ? "" : " (" + socket.program() + ")")
-                + (direct ? "" : " through port " + question.port());
-        if (answer.in().contains(caller)) {
-            Optional<String> rule = direct ? answer.rule(caller) : answer.translation(caller);
-            return Optional.of(new Answered(
+                + (direct ? "" : " through port " + query.port());
+        if (result.in().contains(caller)) {
+            Optional<String> rule = direct ? result.rule(caller) : result.translation(caller);
+            return Optional.of(new FirewallResult(
                     node,
                     Decision.YES,
                     address + " can reach " + service,
                     Optional.of(rule.orElse("no rule blocks the connection"))));
         }
-        if (answer.doubt().contains(caller)) {
-            return Optional.of(new Answered(
+        if (result.uncertain().contains(caller)) {
+            return Optional.of(new FirewallResult(
                     node,
                     Decision.CANNOT_TELL,
                     "whether %s can reach %s depends on an unrecognized rule".formatted(address, service),
-                    answer.cause(caller)));
+                    result.cause(caller)));
         }
-        boolean arrives = direct ? !socket.isLocal() : answer.isDroppedAfterTranslation(caller);
-        return Optional.of(new Answered(
+        boolean arrives = direct ? !socket.isLocal() : result.isDroppedAfterTranslation(caller);
+        return Optional.of(new FirewallResult(
                         node,
                         Decision.NO,
                         address + " cannot reach " + service,
-                        Optional.of(answer.rule(caller)
+                        Optional.of(result.rule(caller)
                                 .orElse("routing: replies to this address would not leave the node"))))
                 .filter(no -> arrives);
     }
 
     /** Returns the overall result: no if any node blocks the connection. */
-    public static Decision together(List<Answered> answers) {
-        return answers.stream().anyMatch(answer -> answer.decision() == Decision.NO)
+    public static Decision overall(List<FirewallResult> results) {
+        return results.stream().anyMatch(result -> result.decision() == Decision.NO)
                 ? Decision.NO
-                : answers.stream().anyMatch(answer -> answer.decision() == Decision.CANNOT_TELL)
+                : results.stream().anyMatch(result -> result.decision() == Decision.CANNOT_TELL)
                         ? Decision.CANNOT_TELL
                         : Decision.YES;
     }

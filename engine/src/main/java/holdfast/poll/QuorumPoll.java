@@ -10,7 +10,7 @@ import holdfast.proxmox.Membership;
 import holdfast.proxmox.RunningCorosync;
 import holdfast.quorum.ClusterState;
 import holdfast.quorum.ClusterState.MemberView;
-import holdfast.quorum.ClusterState.Silence;
+import holdfast.quorum.ClusterState.QueryFailure;
 import holdfast.quorum.MemberState;
 import holdfast.result.NodeResult;
 import holdfast.run.Alias;
@@ -62,11 +62,11 @@ public final class QuorumPoll {
     /**
      * A rejected login.
      *
-     * @param answer the result of the query
+     * @param result the result of the query
      * @param pause the current retry delay
      * @param until when to retry; never if a password was rejected
      */
-    private record Refusal(Asked answer, Duration pause, Instant until) {}
+    private record Refusal(QueriedNode result, Duration pause, Instant until) {}
 
     /**
      * Creates a poll.
@@ -129,26 +129,26 @@ public final class QuorumPoll {
      */
     public record Unplaced(String node, String why) {}
 
-    private record Asked(
+    private record QueriedNode(
             Assignment assignment,
             Reading<MemberState> state,
             Reading<MemberLoad> load,
             Optional<Machine> machine,
-            Silence silence) {
+            QueryFailure failure) {
 
-        static Asked of(NodeReader.NodeReading reading) {
-            return new Asked(
+        static QueriedNode of(NodeReader.NodeReading reading) {
+            return new QueriedNode(
                     reading.assignment(),
-                    reading.answers().then(done -> MemberState.PROBE.read(done.readings())),
-                    reading.answers().then(done -> MemberLoad.PROBE.read(done.readings())),
-                    Machine.of(reading.assignment().target(), reading.answers()),
+                    reading.data().then(done -> MemberState.PROBE.read(done.readings())),
+                    reading.data().then(done -> MemberLoad.PROBE.read(done.readings())),
+                    Machine.of(reading.assignment().target(), reading.data()),
                     reading.loginHung()
-                            ? Silence.LOGIN_HANGS
-                            : reading.trouble()
-                                    .map(NodeResult.Trouble::phase)
+                            ? QueryFailure.LOGIN_HANGS
+                            : reading.failure()
+                                    .map(NodeResult.NodeError::phase)
                                     .filter(phase -> phase.compareTo(Phase.AUTHENTICATE) >= 0)
-                                    .map(phase -> Silence.CLOSED)
-                                    .orElse(Silence.UNREACHED));
+                                    .map(phase -> QueryFailure.LOGIN_FAILED)
+                                    .orElse(QueryFailure.UNREACHABLE));
         }
 
         MemberView view() {
@@ -157,7 +157,7 @@ public final class QuorumPoll {
 
         /** Returns the view of an unreachable node, under the name that the other members use. */
         MemberView view(String member) {
-            return new MemberView(name(), Optional.of(member), state, silence, List.of());
+            return new MemberView(name(), Optional.of(member), state, failure, List.of());
         }
 
         String name() {
@@ -193,29 +193,30 @@ public final class QuorumPoll {
      * The grouping of nodes into clusters, according to the responding nodes.
      *
      * @param groups the clusters
-     * @param answered each cluster's responding members, in the same order
-     * @param silent the unreachable nodes
+     * @param responding each cluster's responding members, in the same order
+     * @param unreachable the unreachable nodes
      */
-    private record Placing(List<Clusters.Group<Asked>> groups, List<ClusterState> answered, SilentMembers silent) {
+    private record Placing(
+            List<Clusters.Group<QueriedNode>> groups, List<ClusterState> responding, UnreachableMembers unreachable) {
 
-        static Placing of(List<Asked> asked) {
-            List<Clusters.Group<Asked>> groups = Clusters.group(
-                    asked.stream()
+        static Placing of(List<QueriedNode> queried) {
+            List<Clusters.Group<QueriedNode>> groups = Clusters.group(
+                    queried.stream()
                             .filter(node -> node.state() instanceof Reading.Known<MemberState> && !node.standalone())
                             .toList(),
-                    Asked::membership,
-                    Asked::authority);
-            List<ClusterState> answered = groups.stream()
+                    QueriedNode::membership,
+                    QueriedNode::authority);
+            List<ClusterState> responding = groups.stream()
                     .map(group -> new ClusterState(
-                            group.members().stream().map(Asked::view).toList()))
+                            group.members().stream().map(QueriedNode::view).toList()))
                     .toList();
-            SilentMembers silent = SilentMembers.of(
-                    asked.stream()
+            UnreachableMembers unreachable = UnreachableMembers.of(
+                    queried.stream()
                             .filter(node -> node.state() instanceof Reading.Unknown<MemberState>)
                             .map(node -> node.assignment().target())
                             .toList(),
-                    answered.stream().map(QuorumPoll::missing).toList());
-            return new Placing(groups, answered, silent);
+                    responding.stream().map(QuorumPoll::missing).toList());
+            return new Placing(groups, responding, unreachable);
         }
     }
 
@@ -225,8 +226,8 @@ public final class QuorumPoll {
      *
      * @throws InterruptedException if the thread is interrupted; open connections are abandoned
      */
-    public Result ask(List<Assignment> assignments) throws InterruptedException {
-        List<Asked> all = answers(assignments);
+    public Result query(List<Assignment> assignments) throws InterruptedException {
+        List<QueriedNode> all = results(assignments);
         Map<String, List<String>> aliases = new HashMap<>();
         Set<String> repeated = new HashSet<>();
         Alias.among(all.stream()
@@ -238,37 +239,37 @@ public final class QuorumPoll {
                     aliases.computeIfAbsent(alias.of(), name -> new ArrayList<>())
                             .add(alias.name());
                 });
-        List<Asked> asked =
+        List<QueriedNode> queried =
                 all.stream().filter(node -> !repeated.contains(node.name())).toList();
-        Placing placing = Placing.of(asked);
-        SilentMembers silent = placing.silent();
+        Placing placing = Placing.of(queried);
+        UnreachableMembers unreachable = placing.unreachable();
         List<Unplaced> unplaced = new ArrayList<>();
-        for (Asked node : asked) {
+        for (QueriedNode node : queried) {
             if (node.state() instanceof Reading.Unknown<MemberState>(var why)
-                    && !silent.placed().containsKey(node.name())) {
-                SilentMembers.Seat seat = silent.disputed().get(node.name());
+                    && !unreachable.placed().containsKey(node.name())) {
+                UnreachableMembers.MemberMatch match = unreachable.disputed().get(node.name());
                 unplaced.add(new Unplaced(
                         node.name(),
-                        seat == null
+                        match == null
                                 ? why
-                                : "%s; another unreachable host could also be %s".formatted(why, seat.member())));
+                                : "%s; another unreachable host could also be %s".formatted(why, match.member())));
             }
         }
         List<Polled> clusters = new ArrayList<>();
         for (int i = 0; i < placing.groups().size(); i++) {
-            Clusters.Group<Asked> group = placing.groups().get(i);
+            Clusters.Group<QueriedNode> group = placing.groups().get(i);
             int index = i;
             // In inventory order, including unreachable members.
-            List<MemberView> views = asked.stream()
-                    .filter(node -> group.members().contains(node) || silent.isIn(index, node.name()))
-                    .map(node -> Optional.ofNullable(silent.placed().get(node.name()))
-                            .map(seat -> node.view(seat.member()))
-                            .orElseGet(() -> node.view().alsoCalled(aliases.getOrDefault(node.name(), List.of()))))
+            List<MemberView> views = queried.stream()
+                    .filter(node -> group.members().contains(node) || unreachable.isIn(index, node.name()))
+                    .map(node -> Optional.ofNullable(unreachable.placed().get(node.name()))
+                            .map(match -> node.view(match.member()))
+                            .orElseGet(() -> node.view().withAliases(aliases.getOrDefault(node.name(), List.of()))))
                     .toList();
             ClusterState state = new ClusterState(views);
             Map<Integer, Reading<MemberLoad>> carried = new HashMap<>();
-            asked.stream()
-                    .filter(node -> group.members().contains(node) || silent.isIn(index, node.name()))
+            queried.stream()
+                    .filter(node -> group.members().contains(node) || unreachable.isIn(index, node.name()))
                     .forEach(node -> state.idOf(node.name()).ifPresent(id -> carried.put(id, node.load())));
             clusters.add(new Polled(
                     group.name(),
@@ -279,50 +280,54 @@ public final class QuorumPoll {
         }
         return new Result(
                 clusters,
-                all.stream().filter(Asked::standalone).map(Asked::name).toList(),
+                all.stream()
+                        .filter(QueriedNode::standalone)
+                        .map(QueriedNode::name)
+                        .toList(),
                 unplaced);
     }
 
-    private List<Asked> answers(List<Assignment> assignments) throws InterruptedException {
+    private List<QueriedNode> results(List<Assignment> assignments) throws InterruptedException {
         Instant now = sessions.time().instant();
-        Map<String, Asked> answers = new HashMap<>();
+        Map<String, QueriedNode> results = new HashMap<>();
         refusals.forEach((node, refusal) -> {
             if (now.isBefore(refusal.until())) {
-                answers.put(node, refusal.answer());
+                results.put(node, refusal.result());
             }
         });
         List<Assignment> due = assignments.stream()
-                .filter(assignment -> !answers.containsKey(assignment.target().name()))
+                .filter(assignment -> !results.containsKey(assignment.target().name()))
                 .toList();
         Stragglers stragglers = new Stragglers(sessions.connector());
         Queue<NodeReader.NodeReading> done = new ConcurrentLinkedQueue<>();
-        Thread impatience = Thread.ofPlatform().daemon().name("impatience").start(() -> hurry(due, done, stragglers));
+        Thread watchdog =
+                Thread.ofPlatform().daemon().name("impatience").start(() -> abandonSlowNodes(due, done, stragglers));
         try {
             NodeReader reader = new NodeReader(sessions.through(stragglers), forks, progress);
             for (NodeReader.NodeReading reading : reader.readAll(due, assignment -> commands, reading -> {
                 done.add(reading);
                 return reading;
             })) {
-                answers.put(
+                results.put(
                         reading.assignment().target().name(),
-                        answer(
+                        result(
                                 reading,
                                 refusals.remove(reading.assignment().target().name()),
                                 now));
             }
         } finally {
-            impatience.interrupt();
+            watchdog.interrupt();
         }
         return assignments.stream()
-                .map(assignment -> answers.get(assignment.target().name()))
+                .map(assignment -> results.get(assignment.target().name()))
                 .filter(Objects::nonNull)
                 .toList();
     }
 
-    private Asked answer(NodeReader.NodeReading reading, @Nullable Refusal before, Instant now) {
-        Asked answer = Asked.of(reading);
-        Optional<Phase> refusedIn = reading.trouble()
-                .map(NodeResult.Trouble::phase)
+    private QueriedNode result(NodeReader.NodeReading reading, @Nullable Refusal before, Instant now) {
+        QueriedNode result = QueriedNode.of(reading);
+        Optional<Phase> refusedIn = reading.failure()
+                .map(NodeResult.NodeError::phase)
                 .filter(phase -> phase == Phase.AUTHENTICATE || phase == Phase.BECOME);
         if (refusedIn.isPresent()) {
             // A booting node also rejects keys, so retry those. A wrong password can lock the account.
@@ -332,21 +337,22 @@ public final class QuorumPoll {
                             : sessions.sudoPassword().isPresent());
             Duration pause = before == null ? FIRST_PAUSE : before.pause().multipliedBy(2);
             pause = pause.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause;
-            refusals.put(answer.name(), new Refusal(answer, pause, password ? Instant.MAX : now.plus(pause)));
+            refusals.put(result.name(), new Refusal(result, pause, password ? Instant.MAX : now.plus(pause)));
         }
-        return answer;
+        return result;
     }
 
     /**
      * Abandons pending connections once enough other members have responded. They get twice the typical response time,
      * so that a busy controller does not report nodes as unreachable.
      */
-    private static void hurry(List<Assignment> due, Collection<NodeReader.NodeReading> done, Stragglers stragglers) {
+    private static void abandonSlowNodes(
+            List<Assignment> due, Collection<NodeReader.NodeReading> done, Stragglers stragglers) {
         try {
             Thread.sleep(SHORTEST_WAIT);
             while (true) {
-                List<NodeReader.NodeReading> spoken = List.copyOf(done);
-                long[] needed = spoken.stream()
+                List<NodeReader.NodeReading> responses = List.copyOf(done);
+                long[] needed = responses.stream()
                         .filter(reading -> reading.state() == NodeResult.State.OK)
                         .mapToLong(NodeReader.NodeReading::millis)
                         .sorted()
@@ -354,8 +360,8 @@ public final class QuorumPoll {
                 long usual = needed.length == 0 ? 0 : needed[(needed.length - 1) / 2];
                 List<String> late = stragglers.late(Duration.ofMillis(Math.max(SHORTEST_WAIT.toMillis(), 2 * usual))
                         .toNanos());
-                if (!late.isEmpty() && !spoken.isEmpty()) {
-                    dispensable(due, spoken).stream().filter(late::contains).forEach(stragglers::giveUp);
+                if (!late.isEmpty() && !responses.isEmpty()) {
+                    dispensable(due, responses).stream().filter(late::contains).forEach(stragglers::giveUp);
                 }
                 Thread.sleep(200);
             }
@@ -365,22 +371,22 @@ public final class QuorumPoll {
     }
 
     /** Returns the pending nodes of clusters in which enough members have responded. */
-    private static List<String> dispensable(List<Assignment> due, List<NodeReader.NodeReading> spoken) {
-        Map<String, Asked> answers = new HashMap<>();
-        spoken.forEach(reading -> answers.put(reading.assignment().target().name(), Asked.of(reading)));
+    private static List<String> dispensable(List<Assignment> due, List<NodeReader.NodeReading> responses) {
+        Map<String, QueriedNode> results = new HashMap<>();
+        responses.forEach(reading -> results.put(reading.assignment().target().name(), QueriedNode.of(reading)));
         Placing placing = Placing.of(due.stream()
-                .map(assignment -> answers.getOrDefault(
+                .map(assignment -> results.getOrDefault(
                         assignment.target().name(),
-                        new Asked(
+                        new QueriedNode(
                                 assignment,
                                 Reading.unknown("no response yet"),
                                 Reading.unknown("no response yet"),
                                 Optional.empty(),
-                                Silence.UNREACHED)))
+                                QueryFailure.UNREACHABLE)))
                 .toList());
-        return placing.silent().placed().entrySet().stream()
-                .filter(seated -> !answers.containsKey(seated.getKey())
-                        && placing.answered().get(seated.getValue().cluster()).heard())
+        return placing.unreachable().placed().entrySet().stream()
+                .filter(seated -> !results.containsKey(seated.getKey())
+                        && placing.responding().get(seated.getValue().cluster()).responded())
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -389,7 +395,7 @@ public final class QuorumPoll {
     private static Map<String, Collection<String>> missing(ClusterState cluster) {
         Map<String, Collection<String>> missing = new LinkedHashMap<>();
         cluster.names().forEach((id, member) -> {
-            if (cluster.asked(id).isEmpty()) {
+            if (cluster.queried(id).isEmpty()) {
                 missing.put(member, cluster.addresses().getOrDefault(member.toLowerCase(Locale.ROOT), Set.of()));
             }
         });

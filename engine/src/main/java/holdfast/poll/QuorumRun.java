@@ -3,15 +3,15 @@ package holdfast.poll;
 import holdfast.probe.Reading;
 import holdfast.proxmox.HighAvailability;
 import holdfast.proxmox.MemberLoad;
-import holdfast.quorum.Answer;
-import holdfast.quorum.Answer.Decision;
 import holdfast.quorum.CephCondition;
 import holdfast.quorum.CephLoss;
 import holdfast.quorum.ClusterState;
 import holdfast.quorum.Headroom;
-import holdfast.quorum.Order;
-import holdfast.quorum.Question;
+import holdfast.quorum.MaintenanceOrder;
 import holdfast.quorum.QuorumAssessment;
+import holdfast.quorum.QuorumDecision;
+import holdfast.quorum.QuorumDecision.Decision;
+import holdfast.quorum.QuorumQuery;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ import java.util.TreeSet;
 /**
  * The results of one quorum query for all clusters.
  *
- * @param askedAt the controller's time
+ * @param queriedAt the controller's time
  * @param millis the duration
  * @param request the query
  * @param clusters the clusters concerned, in the order of their first members
@@ -35,10 +35,10 @@ import java.util.TreeSet;
  * @param unknown errors that concern no single cluster: unknown or ambiguous member names
  */
 public record QuorumRun(
-        Instant askedAt,
+        Instant queriedAt,
         long millis,
         Request request,
-        List<Answered> clusters,
+        List<ClusterQuorum> clusters,
         List<String> standalone,
         List<QuorumPoll.Unplaced> unplaced,
         boolean complete,
@@ -66,31 +66,31 @@ public record QuorumRun(
      * @param headroom whether their guests fit elsewhere; empty for a status query
      * @param ceph whether Ceph can tolerate the loss; empty if they run no Ceph daemons or the result is already NO-GO
      */
-    public record Answered(
+    public record ClusterQuorum(
             QuorumPoll.Polled cluster,
-            Answer answer,
+            QuorumDecision answer,
             Set<Integer> lost,
-            Optional<Reading<Order>> order,
+            Optional<Reading<MaintenanceOrder>> order,
             Optional<Headroom> headroom,
             Optional<CephLoss> ceph) {
-        public Answered {
+        public ClusterQuorum {
             lost = Set.copyOf(lost);
         }
 
         /** Returns a copy with Ceph's result. */
-        Answered with(CephLoss word) {
-            return new Answered(
+        ClusterQuorum with(CephLoss loss) {
+            return new ClusterQuorum(
                     cluster,
-                    answer.and(word.decision(), word.reasons(), word.next()).noting(word.notes()),
+                    answer.and(loss.decision(), loss.reasons(), loss.next()).noting(loss.notes()),
                     lost,
                     order,
                     headroom,
-                    Optional.of(word));
+                    Optional.of(loss));
         }
 
         /** Returns a copy with Ceph's overall state. */
-        Answered with(CephCondition condition) {
-            return new Answered(cluster, condition.addTo(answer), lost, order, headroom, ceph);
+        ClusterQuorum with(CephCondition condition) {
+            return new ClusterQuorum(cluster, condition.addTo(answer), lost, order, headroom, ceph);
         }
 
         /** Returns the decision, including that of the maintenance order. */
@@ -99,8 +99,8 @@ public record QuorumRun(
                 return answer.decision();
             }
             return switch (order.get()) {
-                case Reading.Known<Order>(var known) -> known.possible() ? Decision.GO : Decision.NO_GO;
-                case Reading.Unknown<Order> unknown -> Decision.CANNOT_TELL;
+                case Reading.Known<MaintenanceOrder>(var known) -> known.possible() ? Decision.GO : Decision.NO_GO;
+                case Reading.Unknown<MaintenanceOrder> unknown -> Decision.CANNOT_TELL;
             };
         }
     }
@@ -132,12 +132,12 @@ public record QuorumRun(
     }
 
     /** Returns a copy with updated results and duration. */
-    QuorumRun with(List<Answered> answered, long taken) {
-        return new QuorumRun(askedAt, taken, request, answered, standalone, unplaced, complete, unknown);
+    QuorumRun with(List<ClusterQuorum> results, long taken) {
+        return new QuorumRun(queriedAt, taken, request, results, standalone, unplaced, complete, unknown);
     }
 
     /** Evaluates the request against the members' responses. */
-    public static QuorumRun of(Instant askedAt, long millis, Request request, QuorumPoll.Result polled) {
+    public static QuorumRun of(Instant queriedAt, long millis, Request request, QuorumPoll.Result polled) {
         Map<QuorumPoll.Polled, Set<Integer>> lost = new LinkedHashMap<>();
         List<String> unknown = new ArrayList<>();
         List<String> standalone = new ArrayList<>();
@@ -147,11 +147,11 @@ public record QuorumRun(
                 standalone.add(name);
                 continue;
             }
-            Optional<QuorumPoll.Unplaced> silent = polled.unplaced().stream()
+            Optional<QuorumPoll.Unplaced> unreachable = polled.unplaced().stream()
                     .filter(node -> node.node().equals(name))
                     .findFirst();
-            if (silent.isPresent()) {
-                unplaced.add(silent.get());
+            if (unreachable.isPresent()) {
+                unplaced.add(unreachable.get());
                 continue;
             }
             List<QuorumPoll.Polled> fitting = fitting(name, polled.clusters());
@@ -184,17 +184,17 @@ public record QuorumRun(
                                                 .toList())));
             }
         }
-        List<Answered> answers = new ArrayList<>();
+        List<ClusterQuorum> results = new ArrayList<>();
         for (QuorumPoll.Polled cluster : polled.clusters()) {
             if (request.without().isEmpty() || lost.containsKey(cluster)) {
-                answers.add(answer(cluster, lost.getOrDefault(cluster, Set.of()), request));
+                results.add(decision(cluster, lost.getOrDefault(cluster, Set.of()), request));
             }
         }
         return new QuorumRun(
-                askedAt,
+                queriedAt,
                 millis,
                 request,
-                answers,
+                results,
                 request.without().isEmpty() ? polled.standalone() : standalone,
                 request.without().isEmpty() || lost.keySet().stream().anyMatch(QuorumRun::lacksOne)
                         ? polled.unplaced()
@@ -207,7 +207,7 @@ public record QuorumRun(
     private static boolean lacksOne(QuorumPoll.Polled cluster) {
         return cluster.state().responding().stream()
                 .flatMap(responder -> responder.sees().stream())
-                .anyMatch(id -> cluster.state().asked(id).isEmpty());
+                .anyMatch(id -> cluster.state().queried(id).isEmpty());
     }
 
     /** Whether the node was removed from its cluster but still runs, and so has no vote to lose. */
@@ -230,19 +230,19 @@ public record QuorumRun(
 
     private static boolean has(ClusterState cluster, String name) {
         OptionalInt id = cluster.idOf(name);
-        return id.isPresent() && cluster.asked().stream().anyMatch(view -> view.isCalled(name));
+        return id.isPresent() && cluster.queried().stream().anyMatch(view -> view.isCalled(name));
     }
 
-    private static Answered answer(QuorumPoll.Polled cluster, Set<Integer> lost, Request request) {
-        Answer votes = QuorumAssessment.on(
+    private static ClusterQuorum decision(QuorumPoll.Polled cluster, Set<Integer> lost, Request request) {
+        QuorumDecision votes = QuorumAssessment.on(
                 cluster.state(),
-                new Question(
+                new QuorumQuery(
                         lost,
                         request.allPresent(),
                         cluster.policy().cluster().minMargin(),
                         cluster.policy().time().maxSkewMs()));
         Optional<Headroom> headroom = lost.isEmpty() ? Optional.empty() : Optional.of(headroom(cluster, lost));
-        Answer answer = headroom.map(guests -> request.guests()
+        QuorumDecision decision = headroom.map(guests -> request.guests()
                         ? votes.and(
                                 guests.decision(),
                                 guests.decision() == Decision.GO
@@ -252,11 +252,11 @@ public record QuorumRun(
                                 guests.next())
                         : guests.decision() == Decision.GO ? votes : votes.noting(guests.reasons()))
                 .orElse(votes);
-        return new Answered(
+        return new ClusterQuorum(
                 cluster,
-                request.plan() ? answer.noting(beforeEach(cluster)) : answer,
+                request.plan() ? decision.noting(beforeEach(cluster)) : decision,
                 lost,
-                request.plan() ? Optional.of(Order.of(cluster.state())) : Optional.empty(),
+                request.plan() ? Optional.of(MaintenanceOrder.of(cluster.state())) : Optional.empty(),
                 headroom,
                 Optional.empty());
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Memo<K, V> {
 
     /** Output that many nodes share recurs often enough to stay cached. */
-    private static final int KEPT = 8;
+    private static final int CAPACITY = 8;
 
     private SoftReference<SequencedMap<K, V>> latest = new SoftReference<>(null);
 
@@ -37,11 +37,11 @@ public final class Memo<K, V> {
     private synchronized void keep(K key, V value) {
         SequencedMap<K, V> known = latest.get();
         if (known == null) {
-            known = new LinkedHashMap<>(2 * KEPT, 0.75f, true);
+            known = new LinkedHashMap<>(2 * CAPACITY, 0.75f, true);
             latest = new SoftReference<>(known);
         }
         known.put(key, value);
-        if (known.size() > KEPT) {
+        if (known.size() > CAPACITY) {
             known.pollFirstEntry();
         }
     }

@@ -36,7 +36,7 @@ public record Output(int exit, String stdout, String stderr, boolean truncated) 
     }
 
     /** Returns a one-line error message. */
-    public String complaint() {
+    public String errorMessage() {
         return stderr.lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())

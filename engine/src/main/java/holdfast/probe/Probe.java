@@ -1,6 +1,6 @@
 package holdfast.probe;
 
-import holdfast.memory.Memory;
+import holdfast.memory.ApiUsageHistory;
 import holdfast.text.Reasons;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,10 +49,10 @@ public sealed interface Probe<T> {
     record Command<T>(ProbeCommand command, Function<Output, Reading<T>> parse) implements Probe<T> {
         @Override
         public Reading<T> read(Source source) {
-            return source.once(this, () -> understood(source));
+            return source.once(this, () -> parsed(source));
         }
 
-        private Reading<T> understood(Source source) {
+        private Reading<T> parsed(Source source) {
             return source.output(command).then(output -> {
                 if (output.truncated()) {
                     return Reading.unknown("the output of %s exceeded the size limit", command.name());
@@ -75,10 +75,10 @@ public sealed interface Probe<T> {
     record Both<A, B, T>(Probe<A> first, Probe<B> second, BiFunction<A, B, T> combine) implements Probe<T> {
         @Override
         public Reading<T> read(Source source) {
-            return source.once(this, () -> understood(source));
+            return source.once(this, () -> parsed(source));
         }
 
-        private Reading<T> understood(Source source) {
+        private Reading<T> parsed(Source source) {
             return first.read(source)
                     .then(a -> second.read(source).then(b -> {
                         try {
@@ -178,9 +178,9 @@ public sealed interface Probe<T> {
     }
 
     /** What earlier scans recorded about the node's cluster. */
-    record Remembered() implements Probe<Memory> {
+    record Remembered() implements Probe<ApiUsageHistory> {
         @Override
-        public Reading<Memory> read(Source source) {
+        public Reading<ApiUsageHistory> read(Source source) {
             return Reading.known(source.memory());
         }
 
@@ -198,7 +198,7 @@ public sealed interface Probe<T> {
             public Reading<T> apply(Output output) {
                 return output.ok()
                         ? Reading.known(parse.apply(output))
-                        : Reading.unknown("%s: %s", name, output.complaint());
+                        : Reading.unknown("%s: %s", name, output.errorMessage());
             }
         }
         return any(name, command, limit, new IfOk<>(name, parse));
@@ -210,11 +210,12 @@ public sealed interface Probe<T> {
     }
 
     /** Returns a probe that can reuse its previous output from the same machine. */
-    static <T> Probe<T> recalling(Probe<T> probe, Recall recall) {
-        if (!(probe instanceof Command<T>(var asked, var parse))) {
+    static <T> Probe<T> recalling(Probe<T> probe, CacheMode recall) {
+        if (!(probe instanceof Command<T>(var original, var parse))) {
             throw new IllegalArgumentException("only a command probe can be cached");
         }
-        return new Command<>(new ProbeCommand(asked.name(), asked.command(), asked.limit(), recall, ""), parse);
+        return new Command<>(
+                new ProbeCommand(original.name(), original.command(), original.limit(), recall, ""), parse);
     }
 
     static <A, B, T> Probe<T> both(Probe<A> first, Probe<B> second, BiFunction<A, B, T> combine) {

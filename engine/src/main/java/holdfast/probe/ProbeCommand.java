@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param recall how its previous output can be reused
  * @param before the value of the variable {@code before}; may be empty
  */
-public record ProbeCommand(String name, String command, Duration limit, Recall recall, String before) {
+public record ProbeCommand(String name, String command, Duration limit, CacheMode recall, String before) {
 
     public ProbeCommand {
         if (!name.matches("[a-z0-9][a-z0-9.-]*")) {
@@ -24,11 +24,11 @@ public record ProbeCommand(String name, String command, Duration limit, Recall r
 
     /** Creates a command that runs on every collection. */
     public ProbeCommand(String name, String command, Duration limit) {
-        this(name, command, limit, Recall.NOTHING, "");
+        this(name, command, limit, CacheMode.NOTHING, "");
     }
 
     /** Returns the command to send, with a value for {@code before}. */
     public ProbeCommand given(String words) {
-        return new ProbeCommand(name, command, limit, Recall.NOTHING, words);
+        return new ProbeCommand(name, command, limit, CacheMode.NOTHING, words);
     }
 }

@@ -1,6 +1,6 @@
 package holdfast.probe;
 
-import holdfast.memory.Memory;
+import holdfast.memory.ApiUsageHistory;
 import java.time.Instant;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -26,17 +26,17 @@ public interface Source {
     }
 
     /** Returns what earlier scans recorded about the node's cluster; empty if no history was read. */
-    default Memory memory() {
-        return Memory.NONE;
+    default ApiUsageHistory memory() {
+        return ApiUsageHistory.NONE;
     }
 
     /**
      * Parses a probe's value, only once if the source can cache it: many checks share a probe.
      *
      * @param probe the cache key, compared by identity
-     * @param understand computes the value
+     * @param parse computes the value
      */
-    default <T> Reading<T> once(Probe<T> probe, Supplier<Reading<T>> understand) {
-        return understand.get();
+    default <T> Reading<T> once(Probe<T> probe, Supplier<Reading<T>> parse) {
+        return parse.get();
     }
 }

@@ -3,7 +3,7 @@ package holdfast.problem;
 import holdfast.text.Clean;
 
 /** An error in user input: its location and a message that says what is wrong and what is expected. */
-public record Problem(Where where, String message) {
+public record Problem(SourceLocation where, String message) {
 
     /** Returns {@code file:line:column: message}, safe to print. */
     @Override

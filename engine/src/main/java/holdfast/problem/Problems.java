@@ -15,7 +15,7 @@ public final class Problems {
 
     private final Set<Problem> found = new LinkedHashSet<>();
 
-    public void add(Where where, String message) {
+    public void add(SourceLocation where, String message) {
         if (found.size() < LIMIT) {
             found.add(new Problem(where, message));
         }

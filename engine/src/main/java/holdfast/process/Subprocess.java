@@ -39,11 +39,11 @@ public final class Subprocess implements AutoCloseable {
      *
      * @throws TimeoutException if the program does not finish in time
      */
-    public static Result run(ProcessBuilder program, Duration limit, int mostOutput, int mostErrors)
+    public static Result run(ProcessBuilder program, Duration limit, int maxOutput, int maxErrors)
             throws IOException, InterruptedException, TimeoutException {
         try (Subprocess running = start(program)) {
-            Capture output = running.new Capture(running.stdout(), mostOutput, true);
-            Capture errors = running.new Capture(running.process.getErrorStream(), mostErrors, true);
+            Capture output = running.new Capture(running.stdout(), maxOutput, true);
+            Capture errors = running.new Capture(running.process.getErrorStream(), maxErrors, true);
             return new Result(running.waitFor(limit), output.bytes(), errors.bytes());
         }
     }
@@ -98,21 +98,21 @@ public final class Subprocess implements AutoCloseable {
         /**
          * Starts reading.
          *
-         * @param kills whether more output than {@code most} kills the program; otherwise the oldest output is
+         * @param kills whether more output than {@code maxBytes} kills the program; otherwise the oldest output is
          *     discarded
          */
-        private Capture(InputStream in, int most, boolean kills) {
+        private Capture(InputStream in, int maxBytes, boolean kills) {
             Thread.ofVirtual().start(() -> {
                 byte[] buffer = new byte[8192];
                 try (in) {
                     for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                        if (kills && count > most - bytes.size()) {
-                            bytes.write(buffer, 0, most + 1 - bytes.size());
+                        if (kills && count > maxBytes - bytes.size()) {
+                            bytes.write(buffer, 0, maxBytes + 1 - bytes.size());
                             // Process.destroyForcibly would close the other pipe.
                             process.toHandle().destroyForcibly();
                             break;
                         }
-                        append(buffer, count, most);
+                        append(buffer, count, maxBytes);
                     }
                     ended.complete(true);
                 } catch (IOException e) {
@@ -121,12 +121,12 @@ public final class Subprocess implements AutoCloseable {
             });
         }
 
-        private synchronized void append(byte[] buffer, int count, int most) {
+        private synchronized void append(byte[] buffer, int count, int maxBytes) {
             bytes.write(buffer, 0, count);
-            if (bytes.size() > 2L * most) {
+            if (bytes.size() > 2L * maxBytes) {
                 byte[] all = bytes.toByteArray();
                 bytes.reset();
-                bytes.write(all, all.length - most, most);
+                bytes.write(all, all.length - maxBytes, maxBytes);
             }
         }
 

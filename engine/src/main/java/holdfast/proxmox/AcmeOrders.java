@@ -40,7 +40,7 @@ public record AcmeOrders(ServiceUnit timer, String next, Optional<Order> last, L
             Certificates.NAME,
             Certificates.COMMAND,
             Certificates.LIMIT,
-            output -> output.ok() ? of(Sections.parse(output.stdout())) : Reading.unknown("%s", output.complaint()));
+            output -> output.ok() ? of(Sections.parse(output.stdout())) : Reading.unknown("%s", output.errorMessage()));
 
     private static Reading<Optional<AcmeOrders>> of(Sections sections) {
         Optional<Sections.Section> acme = sections.section("acme");

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * The service on the API port, tested from the node itself over SSH, so that no firewall has to be opened.
  *
  * @param listeners the sockets on the port
- * @param asked the address that the request was sent to; empty if nothing listens
+ * @param requestAddress the address that the request was sent to; empty if nothing listens
  * @param connected whether the TCP connection succeeded
  * @param chain the served certificates, leaf first; empty if the TLS handshake failed
  * @param issuerMissing whether an issuer certificate is neither served nor trusted by the node
@@ -25,12 +25,12 @@ import java.util.regex.Pattern;
  * @param staticKey the session that a client without forward secrecy gets, whose recorded traffic can later be
  *     decrypted with the server's key; empty if it is rejected
  * @param status the HTTP status line of {@code GET /api2/json/access/domains}; empty if there was none
- * @param complaint the client's error message
+ * @param error the client's error message
  * @param settings the lines of {@code /etc/default/pveproxy} that control access, listen address and ciphers
  */
 public record ApiEndpoint(
         List<Listener> listeners,
-        Optional<String> asked,
+        Optional<String> requestAddress,
         boolean connected,
         List<Certificates.Certificate> chain,
         boolean issuerMissing,
@@ -38,7 +38,7 @@ public record ApiEndpoint(
         Reading<Optional<String>> outdated,
         Reading<Optional<String>> staticKey,
         Optional<String> status,
-        String complaint,
+        String error,
         List<String> settings) {
 
     /** The kernel cuts process names at 15 bytes: "pveproxy" and "pveproxy worker". */
@@ -51,7 +51,7 @@ public record ApiEndpoint(
     public static final Change.Reload RELOAD = new Change.Reload(
                     "! systemctl is-active -q pveproxy.service || systemctl reload pveproxy.service",
                     "reload pveproxy to apply its certificate and settings")
-            .byHand("systemctl reload pveproxy");
+            .manual("systemctl reload pveproxy");
 
     /** How long a reload takes: pveproxy replaces its workers one by one. */
     public static final Duration SETTLE = Duration.ofSeconds(20);
@@ -82,7 +82,7 @@ public record ApiEndpoint(
 
     private static final String CHOOSE = ScriptFile.beside(ApiEndpoint.class, "api-address.sh");
     private static final String SETTINGS = ScriptFile.beside(ApiEndpoint.class, "api-settings.sh");
-    private static final String ANSWER = ScriptFile.beside(ApiEndpoint.class, "api-request.sh");
+    private static final String REQUEST = ScriptFile.beside(ApiEndpoint.class, "api-request.sh");
 
     /**
      * Returns shell text that sets {@code listeners} to the sockets on the port and {@code ask} to the address to
@@ -134,7 +134,7 @@ public record ApiEndpoint(
         return Probe.command(
                 "proxmox.api-endpoint",
                 Sections.SHELL + "PORT=" + port + "\n" + LISTENERS.replace("@PORT@", Integer.toString(port)) + SETTINGS
-                        + CHOOSE + "section asked echo \"$address\"\n" + ANSWER,
+                        + CHOOSE + "section asked echo \"$address\"\n" + REQUEST,
                 Duration.ofSeconds(20),
                 output -> parse(Sections.parse(output.stdout())));
     }

@@ -33,7 +33,7 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
     /** Ceph does not respond without monitor quorum; ok-to-stop for OSDs also needs a manager. */
     private static final Duration LIMIT = Duration.ofSeconds(15);
 
-    private static final String PATIENCE = " --connect-timeout 5";
+    private static final String CONNECT_TIMEOUT = " --connect-timeout 5";
 
     /** IDs that {@code ceph} cannot interpret as anything but a name. */
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,200}");
@@ -62,9 +62,9 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
      * Ceph's response for a set of daemons.
      *
      * @param possible whether they can be stopped
-     * @param said Ceph's message
+     * @param message Ceph's message
      */
-    public record Word(boolean possible, String said) {}
+    public record OkToStop(boolean possible, String message) {}
 
     public CephDaemons {
         ids = ids.entrySet().stream()
@@ -73,8 +73,8 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
     }
 
     /** All daemons by the host that they run on, in lower case and without a domain, as Ceph lists them itself. */
-    public static final Probe<Map<String, CephDaemons>> BY_HOST =
-            Probe.command("ceph.nodes", "ceph node ls -f json" + PATIENCE, LIMIT, output -> byHost(output.stdout()));
+    public static final Probe<Map<String, CephDaemons>> BY_HOST = Probe.command(
+            "ceph.nodes", "ceph node ls -f json" + CONNECT_TIMEOUT, LIMIT, output -> byHost(output.stdout()));
 
     static Map<String, CephDaemons> byHost(String json) {
         Map<String, Map<Type, Set<String>>> hosts = new HashMap<>();
@@ -156,8 +156,8 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
     }
 
     /** Queries whether all daemons of one type can be stopped at once. */
-    public Probe<Word> okToStop(Type type) {
-        List<String> asked = names(type)
+    public Probe<OkToStop> okToStop(Type type) {
+        List<String> queried = names(type)
                 .map(name -> name.substring(type.word().length() + 1))
                 .toList();
         return Probe.any(
@@ -165,57 +165,58 @@ public record CephDaemons(Map<Type, Set<String>> ids) {
                 "ceph %s ok-to-stop %s -f json%s"
                         .formatted(
                                 type.word(),
-                                asked.stream().map(Shell::quote).collect(Collectors.joining(" ")),
-                                PATIENCE),
+                                queried.stream().map(Shell::quote).collect(Collectors.joining(" ")),
+                                CONNECT_TIMEOUT),
                 LIMIT,
-                output -> word(type, asked, output));
+                output -> word(type, queried, output));
     }
 
     /**
      * Requires an explicit yes: {@code mon ok-to-stop} also exits with 0 for an unknown monitor. For a no, {@code ceph}
      * prints only the message.
      */
-    static Reading<Word> word(Type type, List<String> asked, Output output) {
-        List<String> said = Stream.concat(
+    static Reading<OkToStop> word(Type type, List<String> queried, Output output) {
+        List<String> message = Stream.concat(
                         output.stderr().lines(), output.stdout().lines())
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())
                 .toList();
         if (output.exit() == BUSY) {
-            return Reading.known(new Word(
+            return Reading.known(new OkToStop(
                     false,
-                    said.stream()
+                    message.stream()
                             .filter(line -> line.startsWith("Error EBUSY: "))
                             .map(line -> line.substring("Error EBUSY: ".length()))
                             .findFirst()
                             .orElse("Ceph reports that the daemons are required")));
         }
         if (!output.ok()) {
-            return Reading.unknown("%s", output.complaint());
+            return Reading.unknown("%s", output.errorMessage());
         }
         if (type == Type.OSD) {
-            return disks(asked, output.stdout());
+            return disks(queried, output.stdout());
         }
-        return said.stream()
+        return message.stream()
                 .filter(line -> line.startsWith(type.yes))
                 .findFirst()
-                .map(line -> Reading.known(new Word(true, line)))
-                .orElseGet(() -> Reading.unknown("%s", said.isEmpty() ? "ceph returned no output" : said.get(0)));
+                .map(line -> Reading.known(new OkToStop(true, line)))
+                .orElseGet(() -> Reading.unknown("%s", message.isEmpty() ? "ceph returned no output" : message.get(0)));
     }
 
-    private static Reading<Word> disks(List<String> asked, String json) {
+    private static Reading<OkToStop> disks(List<String> queried, String json) {
         Value.Mapping report = PmxcfsJson.object("ceph osd ok-to-stop", json);
         List<String> about = report.get("osds").orElse(null) instanceof Value.Sequence osds
                 ? osds.items().stream().map(CephDaemons::id).toList()
                 : List.of();
-        Optional<String> left = asked.stream().filter(id -> !about.contains(id)).findFirst();
+        Optional<String> left =
+                queried.stream().filter(id -> !about.contains(id)).findFirst();
         if (left.isPresent()) {
             return Reading.unknown("the response does not include osd.%s", left.get());
         }
         return switch (PmxcfsJson.text(report, "ok_to_stop")) {
-            case "true" -> Reading.known(new Word(true, "ok to stop"));
+            case "true" -> Reading.known(new OkToStop(true, "ok to stop"));
             case "false" ->
-                Reading.known(new Word(
+                Reading.known(new OkToStop(
                         false,
                         "%s PGs are or would become offline".formatted(PmxcfsJson.text(report, "num_not_ok_pgs"))));
             default -> Reading.unknown("the response has no valid ok_to_stop value");

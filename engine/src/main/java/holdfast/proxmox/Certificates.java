@@ -65,7 +65,7 @@ public record Certificates(
             LIMIT,
             output -> output.ok()
                     ? Reading.known(of(Sections.parse(output.stdout())))
-                    : Reading.unknown("%s", output.complaint()));
+                    : Reading.unknown("%s", output.errorMessage()));
 
     static Certificates of(Sections sections) {
         Reading<Optional<String>> custom = sections.file("pveproxy-ssl.pem");

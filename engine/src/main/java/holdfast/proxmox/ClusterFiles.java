@@ -36,22 +36,22 @@ public record ClusterFiles(
             Duration.ofSeconds(4),
             output -> output.ok()
                     ? Reading.known(of(Sections.parse(output.stdout()).finished()))
-                    : Reading.unknown("/etc/pve: %s", output.complaint()));
+                    : Reading.unknown("/etc/pve: %s", output.errorMessage()));
 
     static ClusterFiles of(Sections sections) {
         return new ClusterFiles(
                 sections.file("corosync.conf"),
-                sections.text("vmlist").then(text -> understood(() -> Guest.list(text))),
+                sections.text("vmlist").then(text -> parsed(() -> Guest.list(text))),
                 sections.file("manager")
                         .then(manager -> sections.text("agents")
-                                .then(agents -> understood(() -> HighAvailability.of(manager, agents)))),
+                                .then(agents -> parsed(() -> HighAvailability.of(manager, agents)))),
                 sections.text("authority")
                         .then(text -> Certificates.first("pve-root-ca.pem", text))
                         .then(certificate -> Reading.known(certificate.fingerprint())),
-                sections.text("now").then(text -> understood(() -> Long.valueOf(text))));
+                sections.text("now").then(text -> parsed(() -> Long.valueOf(text))));
     }
 
-    private static <T> Reading<T> understood(java.util.function.Supplier<T> parser) {
+    private static <T> Reading<T> parsed(java.util.function.Supplier<T> parser) {
         try {
             return Reading.known(parser.get());
         } catch (IllegalArgumentException e) {

@@ -127,10 +127,10 @@ public record CorosyncConf(
      * @throws IllegalArgumentException for unbalanced braces, sections nested too deeply, or an invalid number
      */
     public static CorosyncConf parse(String text) {
-        return PARSED.get(text, () -> parseAnew(text));
+        return PARSED.get(text, () -> parseUncached(text));
     }
 
-    private static CorosyncConf parseAnew(String text) {
+    private static CorosyncConf parseUncached(String text) {
         Deque<String> path = new ArrayDeque<>();
         Map<String, String> flat = new HashMap<>();
         List<Map<String, String>> nodes = new ArrayList<>();

@@ -18,16 +18,16 @@ import java.util.stream.Collectors;
  * @param replicas the targets of a guest's enabled replication jobs, by the guest's number
  * @param mappings the members that have a mapped device or directory, by its name
  * @param managed the guests that HA recovers, such as {@code vm:100}; not ignored or disabled ones
- * @param bounds HA's rules that a resource may run on some members only
- * @param bonds HA's rules that resources run together or apart
+ * @param nodeAffinities HA's rules that a resource may run on some members only
+ * @param resourceAffinities HA's rules that resources run together or apart
  */
 public record GuestPlacement(
         Map<String, Storage> storages,
         Map<String, Set<String>> replicas,
         Map<String, Set<String>> mappings,
         Set<String> managed,
-        List<Bound> bounds,
-        List<Bond> bonds) {
+        List<NodeAffinity> nodeAffinities,
+        List<ResourceAffinity> resourceAffinities) {
 
     /** The expected lines of HA's configuration, as {@code member-load.pl} prints it. */
     public static final Map<String, String> LINES = Map.of(
@@ -65,8 +65,8 @@ public record GuestPlacement(
      *
      * @param except whether it allows all members except these
      */
-    public record Bound(Set<String> resources, Set<String> nodes, boolean except) {
-        public Bound {
+    public record NodeAffinity(Set<String> resources, Set<String> nodes, boolean except) {
+        public NodeAffinity {
             resources = Set.copyOf(resources);
             nodes = Set.copyOf(nodes);
         }
@@ -81,8 +81,8 @@ public record GuestPlacement(
      *
      * @param together whether the resources must run on the same member or on different ones
      */
-    public record Bond(Set<String> resources, boolean together) {
-        public Bond {
+    public record ResourceAffinity(Set<String> resources, boolean together) {
+        public ResourceAffinity {
             resources = Set.copyOf(resources);
         }
     }
@@ -92,8 +92,8 @@ public record GuestPlacement(
         replicas = Map.copyOf(replicas);
         mappings = Map.copyOf(mappings);
         managed = Set.copyOf(managed);
-        bounds = List.copyOf(bounds);
-        bonds = List.copyOf(bonds);
+        nodeAffinities = List.copyOf(nodeAffinities);
+        resourceAffinities = List.copyOf(resourceAffinities);
     }
 
     /** Whether a member can read the disks that a guest has in a storage. */
@@ -125,7 +125,7 @@ public record GuestPlacement(
 
     /** Whether HA may start the resource on the node, ignoring resource affinity. */
     public boolean allows(String node, String resource) {
-        return bounds.stream().allMatch(bound -> bound.allows(resource, node));
+        return nodeAffinities.stream().allMatch(bound -> bound.allows(resource, node));
     }
 
     /**
@@ -163,10 +163,10 @@ public record GuestPlacement(
                 .filter(line -> line.length == 2)
                 .forEach(line ->
                         mapped.computeIfAbsent(line[0], name -> new HashSet<>()).add(line[1]));
-        List<Bound> bounds = new ArrayList<>();
-        List<Bond> bonds = new ArrayList<>();
+        List<NodeAffinity> nodeAffinities = new ArrayList<>();
+        List<ResourceAffinity> resourceAffinities = new ArrayList<>();
         List<SectionConfig.Section> managed = SectionConfig.parse(resources);
-        groups(managed, SectionConfig.parse(groups), bounds);
+        groups(managed, SectionConfig.parse(groups), nodeAffinities);
         for (SectionConfig.Section rule : SectionConfig.parse(rules)) {
             Set<String> named = Set.copyOf(new HashSet<>(rule.list("resources")));
             Optional<String> affinity = rule.option("affinity").map(word -> word.toLowerCase(Locale.ROOT));
@@ -174,10 +174,11 @@ public record GuestPlacement(
                 continue;
             }
             if (rule.type().equals("node-affinity") && rule.flag("strict")) {
-                bounds.add(new Bound(
+                nodeAffinities.add(new NodeAffinity(
                         named, nodes(rule), affinity.filter("negative"::equals).isPresent()));
             } else if (rule.type().equals("resource-affinity")) {
-                bonds.add(new Bond(named, affinity.filter("positive"::equals).isPresent()));
+                resourceAffinities.add(new ResourceAffinity(
+                        named, affinity.filter("positive"::equals).isPresent()));
             }
         }
         return new GuestPlacement(
@@ -188,15 +189,17 @@ public record GuestPlacement(
                         .filter(resource -> !resource.option("state").orElse("").matches("ignored|disabled"))
                         .map(GuestPlacement::id)
                         .collect(Collectors.toSet()),
-                bounds,
-                bonds);
+                nodeAffinities,
+                resourceAffinities);
     }
 
     private static void groups(
-            List<SectionConfig.Section> resources, List<SectionConfig.Section> groups, List<Bound> bounds) {
+            List<SectionConfig.Section> resources,
+            List<SectionConfig.Section> groups,
+            List<NodeAffinity> nodeAffinities) {
         for (SectionConfig.Section group : groups) {
             if (group.flag("restricted")) {
-                bounds.add(new Bound(
+                nodeAffinities.add(new NodeAffinity(
                         resources.stream()
                                 .filter(resource -> resource.option("group")
                                         .filter(group.name()::equals)

@@ -60,7 +60,7 @@ public record MemberLoad(
                 Sections sections = Sections.parse(output.stdout());
                 return sections.section("watchdog").isPresent()
                         ? Reading.known(of(sections, output))
-                        : Reading.unknown("could not read the member's workload: %s", output.complaint());
+                        : Reading.unknown("could not read the member's workload: %s", output.errorMessage());
             });
 
     public MemberLoad {
@@ -83,7 +83,7 @@ public record MemberLoad(
         Set<String> running = lines(sections, "ceph-running");
         Set<String> daemons = new HashSet<>(running);
         daemons.addAll(lines(sections, "ceph"));
-        boolean whole = output.ok() && sections.section("finished").isPresent();
+        boolean complete = output.ok() && sections.section("finished").isPresent();
         return new MemberLoad(
                 running,
                 daemons,
@@ -92,10 +92,10 @@ public record MemberLoad(
                 new Watchdog(
                         lines(sections, "watchdog").contains("open"),
                         lines(sections, "watchdog").contains("armed")),
-                whole
+                complete
                         ? sections.file("synced").then(synced -> Reading.known(guests(sections, synced.orElse(""))))
-                        : Reading.unknown("/etc/pve: %s", output.complaint()),
-                whole ? Reading.known(placement(sections)) : Reading.unknown("/etc/pve: %s", output.complaint()),
+                        : Reading.unknown("/etc/pve: %s", output.errorMessage()),
+                complete ? Reading.known(placement(sections)) : Reading.unknown("/etc/pve: %s", output.errorMessage()),
                 sections.section("ceph-configured").isPresent());
     }
 

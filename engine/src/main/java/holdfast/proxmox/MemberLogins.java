@@ -1,8 +1,8 @@
 package holdfast.proxmox;
 
+import holdfast.probe.CacheMode;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
-import holdfast.probe.Recall;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
 import java.time.Duration;
@@ -49,8 +49,8 @@ public record MemberLogins(
                             ClusterFiles.COMMON + ScriptFile.beside(MemberLogins.class, "member-logins.pl"), PEER_SSH),
                     Duration.ofSeconds(25),
                     output -> of(Sections.parse(output.stdout()).finished())),
-            new Recall.Daily(
-                    answer -> Sections.parse(answer).all().values().stream().allMatch(Sections.Section::ok)));
+            new CacheMode.Daily(
+                    output -> Sections.parse(output).all().values().stream().allMatch(Sections.Section::ok)));
 
     public MemberLogins {
         logins = List.copyOf(logins);
@@ -77,8 +77,8 @@ public record MemberLogins(
     }
 
     /** Returns the last line, after any banners and warnings. ssh prints nothing when it is killed by the timeout. */
-    private static String reason(String said) {
-        return said.lines()
+    private static String reason(String output) {
+        return output.lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())
                 .reduce((first, last) -> last)

@@ -166,7 +166,7 @@ public record Membership(
          */
         public static Members parse(String text) {
             Matcher name = NODE_NAME.matcher(text);
-            if (!name.find() || !isWhole(text)) {
+            if (!name.find() || !isComplete(text)) {
                 throw new IllegalArgumentException("/etc/pve/.members has an unexpected format");
             }
             Matcher cluster = CLUSTER.matcher(text);
@@ -198,7 +198,7 @@ public record Membership(
         }
 
         /** Names contain no braces, so the brace that closes the first one must end the text. */
-        private static boolean isWhole(String text) {
+        private static boolean isComplete(String text) {
             String body = text.strip();
             int depth = 0;
             for (int i = 0; i < body.length(); i++) {

@@ -87,7 +87,7 @@ public record Quorum(
     static Reading<Quorum> read(Output output) {
         // 0: quorate, 2: not quorate, anything else: an error (corosync, tools/corosync-quorumtool.c).
         if (output.exit() != 0 && output.exit() != 2) {
-            return Reading.unknown("corosync is not responding: %s", output.complaint());
+            return Reading.unknown("corosync is not responding: %s", output.errorMessage());
         }
         Quorum quorum = parse(output.stdout());
         if (quorum.quorate() != (output.exit() == 0)) {

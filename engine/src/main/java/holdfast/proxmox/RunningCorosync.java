@@ -68,14 +68,14 @@ public record RunningCorosync(Reading<Settings> settings, Reading<Links> links, 
 
     static RunningCorosync of(Sections sections) {
         return new RunningCorosync(
-                understood(sections.text("map"), Settings::parse),
-                understood(sections.text("links"), Links::parse),
+                parsed(sections.text("map"), Settings::parse),
+                parsed(sections.text("links"), Links::parse),
                 sections.section("device").isEmpty()
                         ? Reading.unknown("corosync-qdevice is not installed")
                         : QuorumDevice.of(sections));
     }
 
-    private static <T> Reading<T> understood(Reading<String> text, java.util.function.Function<String, T> parser) {
+    private static <T> Reading<T> parsed(Reading<String> text, java.util.function.Function<String, T> parser) {
         return text.then(known -> {
             try {
                 return Reading.known(parser.apply(known));

@@ -103,7 +103,7 @@ public record ServiceState(
         return sub.equals("auto-restart") || (restarts >= 2 && runningSeconds.orElse(0.0) < 300);
     }
 
-    public String words() {
+    public String describe() {
         return "%s is %s (%s)%s%s"
                 .formatted(
                         id,

@@ -29,7 +29,7 @@ public enum SystemState {
                     .orElseGet(() -> Reading.unknown(
                             "systemctl is-system-running: %s",
                             output.stdout().isBlank()
-                                    ? output.complaint()
+                                    ? output.errorMessage()
                                     : output.stdout().strip())));
 
     /** The state of the other online members by name, read over root's SSH login. Members that cannot be read are omitted. */

@@ -22,14 +22,14 @@ record Absence(String name, Kind kind) {
         /** The member responded, and corosync is not running on it. */
         STOPPED,
         /** The member responded, and its corosync sees no member of this partition. */
-        CUT_OFF,
+        ISOLATED,
         /** The member responded, but its corosync could not be queried. */
-        MUTE,
+        COROSYNC_UNRESPONSIVE,
         /** The member is up, but the login failed. */
-        CLOSED,
+        LOGIN_FAILED,
         /** The member did not respond: it is down or disconnected. */
-        SILENT,
-        NOT_ASKED
+        UNREACHABLE,
+        NOT_QUERIED
     }
 
     /** Returns the members outside a member's partition, except those that are to be taken down anyway. */
@@ -38,7 +38,7 @@ record Absence(String name, Kind kind) {
         cluster.names().forEach((id, name) -> {
             if (!from.sees().contains(id) && !without.contains(id)) {
                 absences.add(
-                        new Absence(name, cluster.asked(id).map(Absence::kind).orElse(Kind.NOT_ASKED)));
+                        new Absence(name, cluster.queried(id).map(Absence::kind).orElse(Kind.NOT_QUERIED)));
             }
         });
         return absences;
@@ -47,11 +47,11 @@ record Absence(String name, Kind kind) {
     private static Kind kind(ClusterState.MemberView view) {
         return switch (view.state()) {
             case Reading.Unknown<MemberState> unknown ->
-                view.silence() == ClusterState.Silence.UNREACHED ? Kind.SILENT : Kind.CLOSED;
+                view.failure() == ClusterState.QueryFailure.UNREACHABLE ? Kind.UNREACHABLE : Kind.LOGIN_FAILED;
             case Reading.Known<MemberState>(var state) ->
                 state.count() instanceof Reading.Known<Quorum>
-                        ? Kind.CUT_OFF
-                        : Quorum.stopped(state.count()) ? Kind.STOPPED : Kind.MUTE;
+                        ? Kind.ISOLATED
+                        : Quorum.stopped(state.count()) ? Kind.STOPPED : Kind.COROSYNC_UNRESPONSIVE;
         };
     }
 
@@ -64,26 +64,27 @@ record Absence(String name, Kind kind) {
     }
 
     /** Describes the absent members, as the end of a sentence; empty if none are missing. */
-    static Optional<String> words(List<Absence> absences) {
-        List<String> words = new ArrayList<>();
+    static Optional<String> describe(List<Absence> absences) {
+        List<String> describe = new ArrayList<>();
         byKind(absences).forEach((kind, members) -> {
             String names = String.join(", ", members);
             boolean one = members.size() == 1;
-            words.add(
+            describe.add(
                     switch (kind) {
                         case STOPPED -> "corosync is stopped on " + names;
-                        case CUT_OFF ->
+                        case ISOLATED ->
                             names
                                     + (one
                                             ? " is up but isolated: its guests may still be running"
                                             : " are up but isolated: their guests may still be running");
-                        case MUTE -> names + (one ? " is up" : " are up") + ", but corosync is not responding there";
-                        case CLOSED -> names + (one ? " is up" : " are up") + ", but could not be queried";
-                        case SILENT -> names + (one ? " is" : " are") + " offline and did not respond";
-                        case NOT_ASKED -> names + (one ? " is" : " are") + " missing";
+                        case COROSYNC_UNRESPONSIVE ->
+                            names + (one ? " is up" : " are up") + ", but corosync is not responding there";
+                        case LOGIN_FAILED -> names + (one ? " is up" : " are up") + ", but could not be queried";
+                        case UNREACHABLE -> names + (one ? " is" : " are") + " offline and did not respond";
+                        case NOT_QUERIED -> names + (one ? " is" : " are") + " missing";
                     });
         });
-        return words.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", words));
+        return describe.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", describe));
     }
 
     /**
@@ -98,18 +99,18 @@ record Absence(String name, Kind kind) {
             remedies.add(
                     switch (kind) {
                         case STOPPED -> "on %s: systemctl start corosync".formatted(names);
-                        case CUT_OFF ->
+                        case ISOLATED ->
                             "repair the cluster network; to see which links are down, run on %s: corosync-cfgtool -s"
                                     .formatted(names);
-                        case MUTE -> "on %s: systemctl status corosync".formatted(names);
-                        case CLOSED ->
+                        case COROSYNC_UNRESPONSIVE -> "on %s: systemctl status corosync".formatted(names);
+                        case LOGIN_FAILED ->
                             "see the error shown for each member; on the console of %s: systemctl status corosync pve-cluster"
                                     .formatted(names);
-                        case SILENT, NOT_ASKED ->
+                        case UNREACHABLE, NOT_QUERIED ->
                             "if this is a reboot, wait for %s (--wait 15m); otherwise check power, network and console"
                                     .formatted(names);
                     });
-            if (kind == Kind.SILENT || kind == Kind.NOT_ASKED) {
+            if (kind == Kind.UNREACHABLE || kind == Kind.NOT_QUERIED) {
                 remedies.add(
                         quorate
                                 ? "if a member is permanently gone, remove it by running this on another member: pvecm delnode "

@@ -3,7 +3,7 @@ package holdfast.quorum;
 import holdfast.probe.Reading;
 import holdfast.proxmox.CephStatus;
 import holdfast.proxmox.MemberLoad;
-import holdfast.quorum.Answer.Decision;
+import holdfast.quorum.QuorumDecision.Decision;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -11,29 +11,29 @@ import java.util.stream.Stream;
 /**
  * Whether Ceph works now, whichever members are about to be taken down.
  *
- * @param asked the member on which Ceph was queried
+ * @param queriedOn the member on which Ceph was queried
  * @param status the response, or why there was none
  * @param loads what every member runs
  */
-public record CephCondition(String asked, Reading<CephStatus> status, Collection<Reading<MemberLoad>> loads) {
+public record CephCondition(String queriedOn, Reading<CephStatus> status, Collection<Reading<MemberLoad>> loads) {
 
     public CephCondition {
         loads = List.copyOf(loads);
     }
 
     /** Warnings are notes. No response is a NO-GO if the stopped monitors explain it, and otherwise unknown. */
-    public Answer addTo(Answer answer) {
+    public QuorumDecision addTo(QuorumDecision decision) {
         return switch (status) {
             case Reading.Known<CephStatus>(var known) ->
                 known.healthy()
-                        ? answer
-                        : answer.noting(List.of("Ceph reports %s: %s"
+                        ? decision
+                        : decision.noting(List.of("Ceph reports %s: %s"
                                 .formatted(known.health(), QuorumAssessment.listed(known.warnings()))));
-            case Reading.Unknown<CephStatus>(var why) -> noResponse(answer, why);
+            case Reading.Unknown<CephStatus>(var why) -> noResponse(decision, why);
         };
     }
 
-    private Answer noResponse(Answer answer, String why) {
+    private QuorumDecision noResponse(QuorumDecision decision, String why) {
         List<MemberLoad> known = loads.stream()
                 .<MemberLoad>mapMulti((load, sink) -> {
                     if (load instanceof Reading.Known<MemberLoad>(var value)) {
@@ -45,15 +45,15 @@ public record CephCondition(String asked, Reading<CephStatus> status, Collection
         List<String> running = monitors(known.stream().flatMap(load -> load.cephRunning().stream()));
         // A member that could not be read may run a monitor.
         if (!stopped.isEmpty() && stopped.size() >= running.size() + loads.size() - known.size()) {
-            return answer.and(
+            return decision.and(
                     Decision.NO_GO,
                     List.of("Ceph's monitors have no quorum; not running: " + QuorumAssessment.listed(stopped)),
                     List.of("on the nodes of these monitors: systemctl start ceph-mon.target"));
         }
-        return answer.and(
+        return decision.and(
                 Decision.CANNOT_TELL,
                 List.of("Ceph's status could not be read, so its monitors may have no quorum: " + why),
-                List.of("on %s: ceph -s".formatted(asked)));
+                List.of("on %s: ceph -s".formatted(queriedOn)));
     }
 
     private static List<String> monitors(Stream<String> daemons) {

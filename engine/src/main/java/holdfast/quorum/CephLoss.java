@@ -3,7 +3,7 @@ package holdfast.quorum;
 import holdfast.probe.Reading;
 import holdfast.proxmox.CephDaemons;
 import holdfast.proxmox.CephStatus;
-import holdfast.quorum.Answer.Decision;
+import holdfast.quorum.QuorumDecision.Decision;
 import holdfast.text.Plural;
 import holdfast.text.Shell;
 import java.util.ArrayList;
@@ -33,50 +33,50 @@ public record CephLoss(
     }
 
     /** Returns the result for a Ceph cluster that could not be queried. */
-    public static CephLoss unknown(String asked, String why) {
+    public static CephLoss unknown(String queriedOn, String why) {
         return new CephLoss(
                 Decision.CANNOT_TELL,
                 List.of(),
                 List.of("could not determine whether Ceph can tolerate losing these nodes: " + why),
-                List.of("on %s: ceph -s".formatted(asked)),
+                List.of("on %s: ceph -s".formatted(queriedOn)),
                 List.of());
     }
 
     /**
      * Evaluates Ceph's responses.
      *
-     * @param asked the member on which Ceph was queried
+     * @param queriedOn the member on which Ceph was queried
      * @param listed the daemons that would be lost, as Ceph lists them
      * @param down the stopped or unreliable daemons of other members, which were included in the query
      * @param running the daemons found running on the members that would be lost
-     * @param words Ceph's response for each daemon type
+     * @param responses Ceph's response for each daemon type
      * @param status Ceph's health and pools
      */
     public static CephLoss of(
-            String asked,
+            String queriedOn,
             CephDaemons listed,
             CephDaemons down,
             Set<String> running,
-            Map<CephDaemons.Type, Reading<CephDaemons.Word>> words,
+            Map<CephDaemons.Type, Reading<CephDaemons.OkToStop>> responses,
             CephStatus status) {
         List<String> against = new ArrayList<>();
         List<String> unknown = new ArrayList<>();
         List<String> notes = new ArrayList<>();
         Set<String> next = new LinkedHashSet<>();
         for (CephDaemons.Type type : CephDaemons.Type.values()) {
-            Reading<CephDaemons.Word> word = words.get(type);
-            if (word == null) {
+            Reading<CephDaemons.OkToStop> response = responses.get(type);
+            if (response == null) {
                 continue;
             }
             String names = QuorumAssessment.listed(new CephDaemons(
                             Map.of(type, listed.ids().getOrDefault(type, Set.of())))
                     .names());
-            switch (word) {
-                case Reading.Unknown<CephDaemons.Word>(var why) -> {
+            switch (response) {
+                case Reading.Unknown<CephDaemons.OkToStop>(var why) -> {
                     unknown.add("could not determine whether Ceph can tolerate losing %s: %s".formatted(names, why));
-                    next.add("on %s: ceph -s".formatted(asked));
+                    next.add("on %s: ceph -s".formatted(queriedOn));
                 }
-                case Reading.Known<CephDaemons.Word>(var known) -> {
+                case Reading.Known<CephDaemons.OkToStop>(var known) -> {
                     List<CephStatus.Pool> pools = type == CephDaemons.Type.OSD ? status.pools() : List.of();
                     if (known.possible()) {
                         pools.stream()
@@ -87,7 +87,7 @@ public record CephLoss(
                                                         pool.name(), names + (names.contains(",") ? " are" : " is"))));
                         continue;
                     }
-                    against.add("Ceph cannot tolerate losing %s: %s".formatted(names, known.said()));
+                    against.add("Ceph cannot tolerate losing %s: %s".formatted(names, known.message()));
                     List<String> others = down.matching(name -> name.startsWith(type.word() + "."))
                             .names();
                     if (!others.isEmpty()) {
@@ -103,26 +103,26 @@ public record CephLoss(
                                 .formatted(pool.name(), pool.size(), pool.minSize()));
                         next.add(
                                 "if the pool is replicated and has enough space, add a replica by running this on %s: pveceph pool set %s --size %d"
-                                        .formatted(asked, Shell.quote(pool.name()), pool.minSize() + 1));
+                                        .formatted(queriedOn, Shell.quote(pool.name()), pool.minSize() + 1));
                     }
                     if (!status.healthy() || (others.isEmpty() && tight.isEmpty())) {
-                        next.add("check Ceph's health on %s: ceph health detail".formatted(asked));
+                        next.add("check Ceph's health on %s: ceph health detail".formatted(queriedOn));
                     }
                 }
             }
         }
         // If Ceph knows a host under another name, its daemons were not included in the query.
-        Set<String> strangers = new TreeSet<>(running);
-        strangers.removeAll(Set.copyOf(listed.names()));
-        if (!strangers.isEmpty()) {
+        Set<String> unlisted = new TreeSet<>(running);
+        unlisted.removeAll(Set.copyOf(listed.names()));
+        if (!unlisted.isEmpty()) {
             unknown.add(
                     "%s %s on the nodes to take down, but Ceph does not list %s there, so the check did not cover %s"
                             .formatted(
-                                    QuorumAssessment.listed(List.copyOf(strangers)),
-                                    Plural.of(strangers.size(), "runs", "run"),
-                                    Plural.of(strangers.size(), "it", "them"),
-                                    Plural.of(strangers.size(), "it", "them")));
-            next.add("on %s: ceph node ls".formatted(asked));
+                                    QuorumAssessment.listed(List.copyOf(unlisted)),
+                                    Plural.of(unlisted.size(), "runs", "run"),
+                                    Plural.of(unlisted.size(), "it", "them"),
+                                    Plural.of(unlisted.size(), "it", "them")));
+            next.add("on %s: ceph node ls".formatted(queriedOn));
         }
         if (against.isEmpty() && unknown.isEmpty()) {
             return new CephLoss(

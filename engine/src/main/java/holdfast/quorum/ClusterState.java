@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 /** A cluster as seen by all of its queried members. Frequently used values are computed once. */
 public final class ClusterState {
 
-    private final List<MemberView> asked;
+    private final List<MemberView> queried;
     private final List<Former> former;
     private final List<RespondingMember> responding;
     private final Map<Integer, String> names;
@@ -41,11 +41,15 @@ public final class ClusterState {
      * @param node its inventory name
      * @param name its name in the cluster; empty if neither its response nor its address identifies it
      * @param state its response, or why there is none
-     * @param silence how the query failed
+     * @param failure how the query failed
      * @param aliases other inventory names of the same machine
      */
     public record MemberView(
-            String node, Optional<String> name, Reading<MemberState> state, Silence silence, List<String> aliases) {
+            String node,
+            Optional<String> name,
+            Reading<MemberState> state,
+            QueryFailure failure,
+            List<String> aliases) {
 
         public MemberView {
             aliases = List.copyOf(aliases);
@@ -59,13 +63,13 @@ public final class ClusterState {
                             ? Optional.of(known.name())
                             : Optional.empty(),
                     state,
-                    Silence.UNREACHED,
+                    QueryFailure.UNREACHABLE,
                     List.of());
         }
 
         /** Returns a copy with these aliases. */
-        public MemberView alsoCalled(List<String> others) {
-            return new MemberView(node, name, state, silence, others);
+        public MemberView withAliases(List<String> others) {
+            return new MemberView(node, name, state, failure, others);
         }
 
         /** Whether this is the member's inventory name or an alias. */
@@ -75,11 +79,11 @@ public final class ClusterState {
     }
 
     /** How the query of a member failed. */
-    public enum Silence {
+    public enum QueryFailure {
         /** The host did not respond. */
-        UNREACHED,
+        UNREACHABLE,
         /** The host is up, but rejected the login or returned nothing. */
-        CLOSED,
+        LOGIN_FAILED,
         /**
          * sshd accepted the connection, but the login hung. On Proxmox VE this happens to root when {@code /etc/pve},
          * which contains root's authorized_keys, hangs.
@@ -98,7 +102,7 @@ public final class ClusterState {
     public record Former(String node, String name, long version) {
 
         /** Describes the problem and what to do about it. */
-        public String words() {
+        public String describe() {
             return "%s is not a member of this cluster: the cluster's corosync.conf (version %d) does not list it. The node was removed but is still running: shut it down, reinstall it, or remove it from the inventory"
                     .formatted(node, version);
         }
@@ -166,7 +170,7 @@ public final class ClusterState {
     }
 
     /** A member that reported no quorum state, and why. */
-    public record Silent(String node, String why) {}
+    public record UnresponsiveMember(String node, String why) {}
 
     /** Members that see the same membership. */
     public record Partition(String ringId, Set<Integer> ids, List<RespondingMember> members) {
@@ -215,22 +219,22 @@ public final class ClusterState {
     /**
      * Creates the cluster state.
      *
-     * @param asked the queried members in inventory order, including unreachable ones
+     * @param queried the queried members in inventory order, including unreachable ones
      */
-    public ClusterState(List<MemberView> asked) {
-        this.former = List.copyOf(FormerMembers.among(asked));
-        this.asked = asked.stream()
+    public ClusterState(List<MemberView> queried) {
+        this.former = List.copyOf(FormerMembers.among(queried));
+        this.queried = queried.stream()
                 .filter(view -> former.stream().noneMatch(gone -> gone.node().equals(view.node())))
                 .toList();
-        this.responding = List.copyOf(responding(this.asked));
+        this.responding = List.copyOf(responding(this.queried));
         List<MemberState> states = states().toList();
         this.names = Collections.unmodifiableMap(names(states));
         this.addresses = Collections.unmodifiableMap(addresses(states));
     }
 
     /** Returns the queried members in inventory order, including unreachable ones. */
-    public List<MemberView> asked() {
-        return asked;
+    public List<MemberView> queried() {
+        return queried;
     }
 
     /** Returns the nodes that were removed from the cluster but still run; their responses are ignored. */
@@ -243,9 +247,9 @@ public final class ClusterState {
         return responding;
     }
 
-    static List<RespondingMember> responding(List<MemberView> asked) {
+    static List<RespondingMember> responding(List<MemberView> queried) {
         List<RespondingMember> responding = new ArrayList<>();
-        for (MemberView view : asked) {
+        for (MemberView view : queried) {
             if (view.state() instanceof Reading.Known<MemberState>(var state)
                     && state.count() instanceof Reading.Known<Quorum>(var count)) {
                 responding.add(new RespondingMember(view.node(), state, count));
@@ -255,19 +259,20 @@ public final class ClusterState {
     }
 
     /** Returns the queried members that reported no vote count. */
-    public List<Silent> silent() {
-        List<Silent> silent = new ArrayList<>();
-        for (MemberView view : asked) {
+    public List<UnresponsiveMember> unresponsive() {
+        List<UnresponsiveMember> unresponsive = new ArrayList<>();
+        for (MemberView view : queried) {
             switch (view.state()) {
-                case Reading.Unknown<MemberState>(var why) -> silent.add(new Silent(view.node(), why));
+                case Reading.Unknown<MemberState>(var why) ->
+                    unresponsive.add(new UnresponsiveMember(view.node(), why));
                 case Reading.Known<MemberState>(var state) -> {
                     if (state.count() instanceof Reading.Unknown<Quorum>(var why)) {
-                        silent.add(new Silent(view.node(), why));
+                        unresponsive.add(new UnresponsiveMember(view.node(), why));
                     }
                 }
             }
         }
-        return silent;
+        return unresponsive;
     }
 
     /** Returns the member that represents the cluster, preferring quorate members and then larger partitions. */
@@ -326,7 +331,7 @@ public final class ClusterState {
     }
 
     /** Describes what the members of a partition see. */
-    public String words(Partition partition) {
+    public String describe(Partition partition) {
         return "%s %s %s (ring %s)"
                 .formatted(
                         partition.members().stream().map(RespondingMember::node).collect(Collectors.joining(", ")),
@@ -392,9 +397,9 @@ public final class ClusterState {
     }
 
     /** Returns the member with this ID, if it was queried. */
-    public Optional<MemberView> asked(int id) {
+    public Optional<MemberView> queried(int id) {
         String name = names().getOrDefault(id, "");
-        return asked.stream()
+        return queried.stream()
                 .filter(view -> view.name().orElse(view.node()).equalsIgnoreCase(name))
                 .findFirst();
     }
@@ -404,7 +409,7 @@ public final class ClusterState {
      * inventory name takes precedence.
      */
     public OptionalInt idOf(String name) {
-        String own = asked.stream()
+        String own = queried.stream()
                 .filter(view -> view.isCalled(name))
                 .flatMap(view -> view.name().stream())
                 .findFirst()
@@ -437,7 +442,7 @@ public final class ClusterState {
     /** Returns the corosync.conf of each responding member. */
     public List<ConfigView> configs() {
         List<ConfigView> views = new ArrayList<>();
-        for (MemberView view : asked) {
+        for (MemberView view : queried) {
             if (view.state() instanceof Reading.Known<MemberState>(var state)) {
                 views.add(new ConfigView(
                         view.node(),
@@ -569,14 +574,14 @@ public final class ClusterState {
      * Whether every member that corosync counts as present has responded, so that there is no need to wait for the
      * others.
      */
-    public boolean heard() {
-        Set<Integer> spoken = new TreeSet<>();
+    public boolean responded() {
+        Set<Integer> respondingIds = new TreeSet<>();
         Set<Integer> seen = new TreeSet<>();
         for (RespondingMember responder : responding) {
-            idOf(responder.node()).ifPresent(spoken::add);
+            idOf(responder.node()).ifPresent(respondingIds::add);
             seen.addAll(responder.sees());
         }
-        return !spoken.isEmpty() && spoken.containsAll(seen);
+        return !respondingIds.isEmpty() && respondingIds.containsAll(seen);
     }
 
     /** Returns the configured members that no responding member sees: they are down or in a separate partition. */
@@ -593,7 +598,7 @@ public final class ClusterState {
     public Map<Integer, SystemState> inTransition() {
         Map<Integer, SystemState> states = new TreeMap<>();
         for (int id : referenceMember().map(RespondingMember::sees).orElse(Set.of())) {
-            asked(id)
+            queried(id)
                     .flatMap(view -> value(view.state().then(MemberState::system)))
                     .filter(state -> state != SystemState.RUNNING)
                     .ifPresent(state -> states.put(id, state));
@@ -614,12 +619,12 @@ public final class ClusterState {
     public List<DeadLink> deadLinks() {
         Map<Integer, String> names = names();
         List<DeadLink> dead = new ArrayList<>();
-        Set<Integer> heard = new TreeSet<>();
-        responding.forEach(responder -> idOf(responder.node()).ifPresent(heard::add));
+        Set<Integer> responded = new TreeSet<>();
+        responding.forEach(responder -> idOf(responder.node()).ifPresent(responded::add));
         for (RespondingMember responder : responding()) {
             if (responder.state().corosync().then(RunningCorosync::links) instanceof Reading.Known<Links>(var links)) {
                 Set<Integer> seen = new TreeSet<>(responder.sees());
-                seen.addAll(heard);
+                seen.addAll(responded);
                 for (Links.Link link : links.links()) {
                     link.peers().keySet().stream()
                             .filter(id -> !link.reaches(id) && seen.contains(id))
@@ -660,7 +665,7 @@ public final class ClusterState {
     }
 
     private java.util.stream.Stream<MemberState> states() {
-        return asked.stream()
+        return queried.stream()
                 .flatMap(view -> view.state() instanceof Reading.Known<MemberState>(var state)
                         ? java.util.stream.Stream.of(state)
                         : java.util.stream.Stream.empty());

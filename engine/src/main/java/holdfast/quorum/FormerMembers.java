@@ -23,12 +23,12 @@ final class FormerMembers {
     private FormerMembers() {}
 
     /** Returns the queried nodes that the cluster's configuration does not list. */
-    static List<Former> among(List<MemberView> asked) {
-        Optional<RespondingMember> quorate = ClusterState.referenceMember(ClusterState.responding(asked))
+    static List<Former> among(List<MemberView> queried) {
+        Optional<RespondingMember> quorate = ClusterState.referenceMember(ClusterState.responding(queried))
                 .filter(responder -> responder.count().quorate());
-        Optional<CorosyncConf> valid = quorate.flatMap(RespondingMember::conf).or(() -> shared(asked));
+        Optional<CorosyncConf> valid = quorate.flatMap(RespondingMember::conf).or(() -> shared(queried));
         List<Former> former = new ArrayList<>();
-        for (MemberView view : asked) {
+        for (MemberView view : queried) {
             if (valid.isPresent()
                     && view.state() instanceof Reading.Known<MemberState>(var state)
                     && !listed(valid.get(), state)
@@ -37,17 +37,17 @@ final class FormerMembers {
                 former.add(new Former(view.node(), state.name(), valid.get().configVersion()));
             }
         }
-        long answered = asked.stream()
+        long responded = queried.stream()
                 .filter(view -> view.state() instanceof Reading.Known<MemberState>)
                 .count();
         // At least one node must be a member: a node that is queried alone is trusted.
-        return former.size() == answered ? List.of() : former;
+        return former.size() == responded ? List.of() : former;
     }
 
     /** Without quorum no member is authoritative, so the most common configuration is used; the newest on a tie. */
-    private static Optional<CorosyncConf> shared(List<MemberView> asked) {
+    private static Optional<CorosyncConf> shared(List<MemberView> queried) {
         Map<CorosyncConf, Integer> holders = new HashMap<>();
-        for (MemberView view : asked) {
+        for (MemberView view : queried) {
             if (view.state() instanceof Reading.Known<MemberState>(var state)) {
                 state.membership().corosync().ifPresent(conf -> holders.merge(conf, 1, Integer::sum));
             }

@@ -4,7 +4,7 @@ import holdfast.probe.Reading;
 import holdfast.proxmox.GuestConfig;
 import holdfast.proxmox.GuestPlacement;
 import holdfast.proxmox.MemberLoad;
-import holdfast.quorum.Answer.Decision;
+import holdfast.quorum.QuorumDecision.Decision;
 import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -93,8 +93,8 @@ public record Headroom(
         if (guests.isEmpty()) {
             return new Headroom(Decision.GO, List.of(), 0, 0, Map.of(), List.of(), List.of());
         }
-        Map<String, Room> rooms = new TreeMap<>();
-        List<String> silent = new ArrayList<>();
+        Map<String, Capacity> rooms = new TreeMap<>();
+        List<String> unknownCapacity = new ArrayList<>();
         Optional<GuestPlacement> placement = Optional.empty();
         for (Map.Entry<String, Reading<MemberLoad>> member : new TreeMap<>(others).entrySet()) {
             if (excluded.containsKey(member.getKey())) {
@@ -107,13 +107,13 @@ public record Headroom(
                 placement = placement.or(() -> Optional.of(rules));
                 rooms.put(
                         member.getKey(),
-                        new Room(
+                        new Capacity(
                                 load,
                                 free,
                                 new HashSet<>(
                                         running.stream().map(GuestConfig::id).toList())));
             } else {
-                silent.add(member.getKey());
+                unknownCapacity.add(member.getKey());
             }
         }
         List<String> exclusions = new TreeMap<>(excluded)
@@ -121,7 +121,7 @@ public record Headroom(
                         .map(member ->
                                 "%s cannot accept guests: it is %s".formatted(member.getKey(), member.getValue()))
                         .toList();
-        if (placement.isEmpty() && silent.isEmpty() && !exclusions.isEmpty()) {
+        if (placement.isEmpty() && unknownCapacity.isEmpty() && !exclusions.isEmpty()) {
             Map<String, String> stranded = new TreeMap<>();
             guests.forEach(guest -> stranded.put(guest.id(), "an available member"));
             return new Headroom(Decision.NO_GO, List.copyOf(stranded.keySet()), 0, 0, stranded, exclusions, List.of());
@@ -135,11 +135,11 @@ public record Headroom(
         }
         Headroom found = new Packing(placement.get(), rooms).place(from, guests, exclusions);
         // A member with unknown capacity may have the room that the others lack.
-        return found.decision() == Decision.NO_GO && !silent.isEmpty()
+        return found.decision() == Decision.NO_GO && !unknownCapacity.isEmpty()
                 ? unknown(
                         from,
                         "%s did not report free capacity; on the remaining members: %s"
-                                .formatted(String.join(", ", silent), String.join("; ", found.reasons())))
+                                .formatted(String.join(", ", unknownCapacity), String.join("; ", found.reasons())))
                 : found;
     }
 
@@ -155,19 +155,19 @@ public record Headroom(
     }
 
     /** A member's remaining capacity while guests are placed on it. */
-    private static final class Room {
+    private static final class Capacity {
         private final MemberLoad load;
         private final Set<String> guests;
         private long free;
 
-        Room(MemberLoad load, long free, Set<String> guests) {
+        Capacity(MemberLoad load, long free, Set<String> guests) {
             this.load = load;
             this.free = free;
             this.guests = guests;
         }
     }
 
-    private record Packing(GuestPlacement placement, Map<String, Room> rooms) {
+    private record Packing(GuestPlacement placement, Map<String, Capacity> rooms) {
 
         Headroom place(String from, List<GuestConfig> guests, List<String> exclusions) {
             long available =
@@ -184,7 +184,7 @@ public record Headroom(
                             .thenComparing(GuestConfig::id))
                     .toList()) {
                 Set<String> lacking = new LinkedHashSet<>();
-                List<Room> possible = new ArrayList<>();
+                List<Capacity> possible = new ArrayList<>();
                 rooms.forEach((node, room) -> {
                     Optional<String> obstacle = obstacle(guest, node, room);
                     obstacle.ifPresentOrElse(lacking::add, () -> possible.add(room));
@@ -262,7 +262,7 @@ public record Headroom(
         }
 
         /** Returns a requirement of the guest, other than memory, that the member does not meet. */
-        private Optional<String> obstacle(GuestConfig guest, String node, Room room) {
+        private Optional<String> obstacle(GuestConfig guest, String node, Capacity room) {
             Map<String, Boolean> wants = new LinkedHashMap<>();
             new java.util.TreeSet<>(guest.storages())
                     .forEach(storage -> wants.put(
@@ -276,7 +276,9 @@ public record Headroom(
             new java.util.TreeSet<>(guest.devices()).forEach(device -> wants.put("the device " + device, false));
             new java.util.TreeSet<>(guest.mappings())
                     .forEach(mapping -> wants.put("the mapping " + mapping, placement.hasMapping(node, mapping)));
-            wants.put("a placement that the HA rules allow", placement.allows(node, guest.id()) && bound(guest, room));
+            wants.put(
+                    "a placement that the HA rules allow",
+                    placement.allows(node, guest.id()) && meetsAffinity(guest, room));
             return wants.entrySet().stream()
                     .filter(want -> !want.getValue())
                     .map(Map.Entry::getKey)
@@ -284,8 +286,8 @@ public record Headroom(
         }
 
         /** Whether the HA resource affinity rules allow the guest to run with the member's guests. */
-        private boolean bound(GuestConfig guest, Room room) {
-            return placement.bonds().stream()
+        private boolean meetsAffinity(GuestConfig guest, Capacity room) {
+            return placement.resourceAffinities().stream()
                     .filter(bond -> bond.resources().contains(guest.id()))
                     .allMatch(bond -> bond.together()
                             ? rooms.values().stream()

@@ -72,7 +72,7 @@ public record MemberState(
      * Returns why {@code /etc/pve} is not writable although corosync has quorum; empty if pmxcfs reports it as
      * writable. pmxcfs lags corosync by a few seconds.
      */
-    public Optional<String> filesTrouble() {
+    public Optional<String> filesProblem() {
         return switch (membership.members()) {
             case Reading.Unknown<Membership.Members>(var why) ->
                 Optional.of("/etc/pve is not responding (%s)".formatted(why));

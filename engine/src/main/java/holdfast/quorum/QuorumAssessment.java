@@ -6,7 +6,7 @@ import holdfast.proxmox.CorosyncConf;
 import holdfast.proxmox.HighAvailability;
 import holdfast.proxmox.RunningCorosync;
 import holdfast.proxmox.SystemState;
-import holdfast.quorum.Answer.Decision;
+import holdfast.quorum.QuorumDecision.Decision;
 import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -20,29 +20,29 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Computes an {@link Answer}. Any blocking fact gives a NO-GO, however few members responded. A GO requires responses
+ * Computes an {@link QuorumDecision}. Any blocking fact gives a NO-GO, however few members responded. A GO requires responses
  * from enough members to form a quorum. Anything else is unknown.
  */
 public final class QuorumAssessment {
 
     private final ClusterState cluster;
-    private final Question question;
-    private final AnswerFacts facts;
+    private final QuorumQuery query;
+    private final DecisionDetails facts;
     private final List<String> against = new ArrayList<>();
     private final List<String> unknown = new ArrayList<>();
     private final Set<String> next = new LinkedHashSet<>();
     private final Set<String> notes = new LinkedHashSet<>();
-    private boolean missingTold;
+    private boolean missingReported;
 
-    private QuorumAssessment(ClusterState cluster, Question question) {
+    private QuorumAssessment(ClusterState cluster, QuorumQuery query) {
         this.cluster = cluster;
-        this.question = question;
-        this.facts = new AnswerFacts(cluster, question.without());
+        this.query = query;
+        this.facts = new DecisionDetails(cluster, query.without());
     }
 
     /** Decides whether the queried operation is safe on this cluster now. */
-    public static Answer on(ClusterState cluster, Question question) {
-        return new QuorumAssessment(cluster, question).answer();
+    public static QuorumDecision on(ClusterState cluster, QuorumQuery query) {
+        return new QuorumAssessment(cluster, query).decide();
     }
 
     /**
@@ -72,11 +72,11 @@ public final class QuorumAssessment {
         }
         QuorumAssessment alone = new QuorumAssessment(
                 new ClusterState(List.of(new ClusterState.MemberView(member.name(), Reading.known(member)))),
-                new Question(Set.of(), false, 0, 0));
+                new QuorumQuery(Set.of(), false, 0, 0));
         // A single member's report does not show what happened to the others.
-        alone.missingTold = true;
+        alone.missingReported = true;
         alone.notQuorate();
-        alone.loweredByHand();
+        alone.loweredManually();
         alone.files();
         alone.configurations();
         return alone.against.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", alone.against));
@@ -88,9 +88,9 @@ public final class QuorumAssessment {
      * the rules of {@link #against} apply.
      */
     public static Optional<String> againstReloading(MemberState member, Map<String, SystemState> peers) {
-        Optional<String> shut = againstWriting(member).or(() -> shuttingDown(member));
-        if (shut.isPresent()) {
-            return shut;
+        Optional<String> blocked = againstWriting(member).or(() -> shuttingDown(member));
+        if (blocked.isPresent()) {
+            return blocked;
         }
         boolean complete = member.votes() instanceof Reading.Known<Votes>(var votes)
                 && votes.total() >= votes.configured()
@@ -134,31 +134,31 @@ public final class QuorumAssessment {
         return "%s is %s and counts as absent".formatted(member, state.description());
     }
 
-    private Answer answer() {
+    private QuorumDecision decide() {
         Optional<ClusterState.RespondingMember> reference = cluster.referenceMember();
         Optional<Votes> votes =
                 cluster.votes() instanceof Reading.Known<Votes>(var known) ? Optional.of(known) : Optional.empty();
         Optional<Forecast> forecast = Optional.empty();
         List<String> arithmetic = new ArrayList<>();
         if (reference.isEmpty()) {
-            nobodyCounts();
+            noVoteCount();
         } else {
             notQuorate();
             partitions();
-            loweredByHand();
+            loweredManually();
             files();
             configurations();
             enough(reference.get(), votes);
-            silent(reference.get());
-            if (question.without().isEmpty()) {
+            unresponsive(reference.get());
+            if (query.without().isEmpty()) {
                 margin(reference.get(), votes, arithmetic);
             } else {
                 forecast = forecast(votes, arithmetic);
             }
             absent(votes);
             transitions(forecast);
-            cluster.former().forEach(former -> notes.add(former.words()));
-            cluster.asked()
+            cluster.former().forEach(former -> notes.add(former.describe()));
+            cluster.queried()
                     .forEach(view -> view.aliases()
                             .forEach(alias -> notes.add("%s is the same machine as %s and was counted once"
                                     .formatted(alias, view.node()))));
@@ -180,7 +180,7 @@ public final class QuorumAssessment {
         if (decision == Decision.GO) {
             next.clear();
         }
-        return new Answer(
+        return new QuorumDecision(
                 decision,
                 reasons,
                 List.copyOf(next),
@@ -200,17 +200,17 @@ public final class QuorumAssessment {
     }
 
     private boolean leaves(ClusterState.RespondingMember responder) {
-        return cluster.idOf(responder.node()).stream().anyMatch(question.without()::contains);
+        return cluster.idOf(responder.node()).stream().anyMatch(query.without()::contains);
     }
 
     // ------------------------------------------------------------------ reasons for a NO-GO
 
     /** There is no quorum if corosync is stopped on so many members that the rest cannot form one. */
-    private void nobodyCounts() {
+    private void noVoteCount() {
         List<String> stopped = new ArrayList<>();
         Set<Integer> ids = new TreeSet<>();
         Optional<CorosyncConf> conf = Optional.empty();
-        for (ClusterState.MemberView view : cluster.asked()) {
+        for (ClusterState.MemberView view : cluster.queried()) {
             if (view.state() instanceof Reading.Known<MemberState>(var state)
                     && holdfast.proxmox.Quorum.stopped(state.count())) {
                 stopped.add(view.node());
@@ -228,11 +228,11 @@ public final class QuorumAssessment {
             against.add("no quorum: corosync is stopped on %s".formatted(String.join(", ", stopped)));
         } else {
             unknown.add("no member reported a corosync vote count"
-                    + (cluster.silent().isEmpty()
+                    + (cluster.unresponsive().isEmpty()
                             ? ""
                             : ": "
-                                    + cluster.silent().stream()
-                                            .map(silent -> silent.node() + ": " + silent.why())
+                                    + cluster.unresponsive().stream()
+                                            .map(unresponsive -> unresponsive.node() + ": " + unresponsive.why())
                                             .collect(Collectors.joining("; "))));
         }
         if (!stopped.isEmpty()) {
@@ -269,16 +269,16 @@ public final class QuorumAssessment {
     /** Describes the members whose votes are missing. Appended only to the first message about votes. */
     private String missing() {
         List<Absence> absences = cluster.referenceMember()
-                .map(responder -> Absence.of(cluster, responder, question.without()))
+                .map(responder -> Absence.of(cluster, responder, query.without()))
                 .orElse(List.of());
         boolean quorate =
                 cluster.responding().stream().anyMatch(member -> member.count().quorate());
         next.addAll(Absence.remedies(absences, quorate));
-        if (missingTold) {
+        if (missingReported) {
             return "";
         }
-        missingTold = true;
-        return Absence.words(absences).map(words -> "; " + words).orElse("");
+        missingReported = true;
+        return Absence.describe(absences).map(words -> "; " + words).orElse("");
     }
 
     private static boolean waits(ClusterState.RespondingMember responder) {
@@ -293,11 +293,11 @@ public final class QuorumAssessment {
                 .toList();
         if (partitions.size() > 1) {
             against.add("the cluster is partitioned: "
-                    + partitions.stream().map(cluster::words).collect(Collectors.joining("; ")));
+                    + partitions.stream().map(cluster::describe).collect(Collectors.joining("; ")));
         }
     }
 
-    private void loweredByHand() {
+    private void loweredManually() {
         List<ClusterState.RespondingMember> lowered = cluster.lowered().stream()
                 .filter(responder -> !leaves(responder))
                 .toList();
@@ -325,8 +325,8 @@ public final class QuorumAssessment {
     private void files() {
         for (ClusterState.RespondingMember responder : cluster.responding()) {
             if (responder.count().quorate()) {
-                responder.state().filesTrouble().ifPresent(trouble -> {
-                    String sentence = responder.node() + ": " + trouble;
+                responder.state().filesProblem().ifPresent(problem -> {
+                    String sentence = responder.node() + ": " + problem;
                     if (leaves(responder)) {
                         notes.add(sentence);
                     } else {
@@ -344,7 +344,7 @@ public final class QuorumAssessment {
     }
 
     private void configurations() {
-        List<String> divergences = cluster.divergences(question.without());
+        List<String> divergences = cluster.divergences(query.without());
         against.addAll(divergences);
         if (!divergences.isEmpty()) {
             next.add("retry in a few seconds: a corosync.conf change may still be propagating");
@@ -370,29 +370,29 @@ public final class QuorumAssessment {
         if (!reference.count().quorate()) {
             return;
         }
-        Set<Integer> answered = new TreeSet<>();
+        Set<Integer> responded = new TreeSet<>();
         cluster.responding().stream()
                 .filter(responder -> responder.count().quorate()
                         && responder.count().ringId().equals(reference.count().ringId()))
-                .forEach(responder -> cluster.idOf(responder.node()).ifPresent(answered::add));
+                .forEach(responder -> cluster.idOf(responder.node()).ifPresent(responded::add));
         int own = votes.get().present().stream()
-                .filter(voter -> answered.contains(voter.id()))
+                .filter(voter -> responded.contains(voter.id()))
                 .mapToInt(Votes.Voter::votes)
                 .sum();
         int device = votes.get().total()
                 - votes.get().present().stream().mapToInt(Votes.Voter::votes).sum();
         List<Votes.Voter> staying = votes.get().present().stream()
-                .filter(voter -> !question.without().contains(voter.id()))
+                .filter(voter -> !query.without().contains(voter.id()))
                 .toList();
         // If all remaining members responded, the members to be lost do not matter.
-        if (!question.without().isEmpty()
+        if (!query.without().isEmpty()
                 && !staying.isEmpty()
-                && staying.stream().allMatch(voter -> answered.contains(voter.id()))) {
+                && staying.stream().allMatch(voter -> responded.contains(voter.id()))) {
             return;
         }
         if (own + device < reference.count().needed() || 2 * own <= votes.get().total() - device) {
             unknown.add("only %s responded, with %d of %d votes: too few to determine the cluster state"
-                    .formatted(namesOf(answered), own, votes.get().configured()));
+                    .formatted(namesOf(responded), own, votes.get().configured()));
         }
     }
 
@@ -400,17 +400,17 @@ public final class QuorumAssessment {
      * A member that corosync counts but that cannot be queried is not assumed healthy: a hung pmxcfs on it blocks every
      * write to {@code /etc/pve} after the next membership change, and corosync does not detect this.
      */
-    private void silent(ClusterState.RespondingMember reference) {
+    private void unresponsive(ClusterState.RespondingMember reference) {
         for (int id : reference.sees()) {
             Optional<ClusterState.MemberView> view =
-                    question.without().contains(id) ? Optional.empty() : cluster.asked(id);
+                    query.without().contains(id) ? Optional.empty() : cluster.queried(id);
             if (view.isEmpty()) {
                 continue;
             }
             String node = view.get().node();
             switch (view.get().state()) {
                 case Reading.Unknown<MemberState>(var ignored) -> {
-                    if (view.get().silence() == ClusterState.Silence.LOGIN_HANGS) {
+                    if (view.get().failure() == ClusterState.QueryFailure.LOGIN_HANGS) {
                         unknown.add(
                                 "the login to %s hangs, which for root can mean that /etc/pve is hung; after losing a member, no node could then write to /etc/pve"
                                         .formatted(node));
@@ -421,7 +421,7 @@ public final class QuorumAssessment {
                         unknown.add(
                                 "%s did not respond, although corosync counts it as present: the state of its /etc/pve is unknown"
                                         .formatted(node));
-                        if (view.get().silence() == ClusterState.Silence.CLOSED) {
+                        if (view.get().failure() == ClusterState.QueryFailure.LOGIN_FAILED) {
                             // pam_nologin, which sshd reports as a refused key.
                             next.add(
                                     "if %s is shutting down or booting, only root can log in; wait for it with --wait 15m"
@@ -432,10 +432,10 @@ public final class QuorumAssessment {
                 }
                 case Reading.Known<MemberState>(var state) -> {
                     if (state.count() instanceof Reading.Unknown<holdfast.proxmox.Quorum>(var why)) {
-                        state.filesTrouble()
+                        state.filesProblem()
                                 .ifPresentOrElse(
-                                        trouble -> {
-                                            against.add(node + ": " + trouble);
+                                        problem -> {
+                                            against.add(node + ": " + problem);
                                             next.add(restartFiles(node));
                                         },
                                         () -> unknown.add("%s did not report a vote count: %s".formatted(node, why)));
@@ -446,7 +446,7 @@ public final class QuorumAssessment {
     }
 
     private void margin(ClusterState.RespondingMember reference, Optional<Votes> votes, List<String> arithmetic) {
-        Answer.Count count = facts.count(reference, votes);
+        QuorumDecision.Count count = facts.count(reference, votes);
         if (!count.quorate()) {
             return;
         }
@@ -455,37 +455,37 @@ public final class QuorumAssessment {
             arithmetic.add("%s; this is the only member, so no other node depends on its vote".formatted(sum));
             return;
         }
-        if (count.margin() < question.minMargin()) {
+        if (count.margin() < query.minMargin()) {
             against.add("%s%s: %s, but the policy requires a margin of %d (cluster.min_margin)%s"
                     .formatted(
                             sum,
-                            careful(reference, count.margin()),
-                            mayLose(count.margin()),
-                            question.minMargin(),
+                            conservativeCount(reference, count.margin()),
+                            spareVotes(count.margin()),
+                            query.minMargin(),
                             missing()));
-            room(votes);
+            suggestSpareVotes(votes);
             return;
         }
-        if (question.minMargin() > 0 && votes.isPresent()) {
-            List<Votes.Pillar> pillars = votes.get().pillars();
+        if (query.minMargin() > 0 && votes.isPresent()) {
+            List<Votes.CriticalVoter> pillars = votes.get().criticalVoters();
             if (!pillars.isEmpty()) {
                 against.add("%s, but losing %s alone would break quorum: %s"
                                 .formatted(
                                         sum,
                                         pillars.stream()
-                                                .map(Votes.Pillar::label)
+                                                .map(Votes.CriticalVoter::label)
                                                 .collect(Collectors.joining(" or ")),
                                         pillars.get(0).because())
                         + missing());
-                room(votes);
+                suggestSpareVotes(votes);
                 return;
             }
         }
-        arithmetic.add("%s, %s".formatted(sum, mayLose(count.margin())));
+        arithmetic.add("%s, %s".formatted(sum, spareVotes(count.margin())));
     }
 
     /** If one member counts fewer votes than the others, its count applies. */
-    private String careful(ClusterState.RespondingMember reference, int margin) {
+    private String conservativeCount(ClusterState.RespondingMember reference, int margin) {
         return cluster.responding().stream()
                 .filter(responder -> !leaves(responder)
                         && responder.count().quorate()
@@ -501,17 +501,17 @@ public final class QuorumAssessment {
     }
 
     /** Suggests how to gain spare votes, other than from the missing members. */
-    private void room(Optional<Votes> votes) {
+    private void suggestSpareVotes(Optional<Votes> votes) {
         votes.ifPresent(known -> {
-            List<String> deaf = known.device().isEmpty()
+            List<String> notCounting = known.device().isEmpty()
                     ? List.of()
                     : known.present().stream()
                             .filter(voter ->
-                                    !voter.deviceVote() && !question.without().contains(voter.id()))
+                                    !voter.deviceVote() && !query.without().contains(voter.id()))
                             .map(Votes.Voter::name)
                             .toList();
-            if (!deaf.isEmpty()) {
-                next.add("on %s: systemctl restart corosync-qdevice".formatted(String.join(", ", deaf)));
+            if (!notCounting.isEmpty()) {
+                next.add("on %s: systemctl restart corosync-qdevice".formatted(String.join(", ", notCounting)));
                 next.add("if the problem persists, on the QDevice host: systemctl status corosync-qnetd");
             }
             // A cluster with two votes can never spare one.
@@ -520,15 +520,15 @@ public final class QuorumAssessment {
                         "quorum requires all %d configured votes; add a third member or a QDevice: pvecm qdevice setup ADDRESS"
                                 .formatted(known.configured()));
             }
-            if (question.without().size() > 1
-                    && question.without().stream()
+            if (query.without().size() > 1
+                    && query.without().stream()
                             .allMatch(id -> known.without(Set.of(id)).quorate())) {
                 next.add("take the members down one at a time, waiting for each to rejoin (--plan suggests an order)");
             }
         });
     }
 
-    private static String mayLose(int margin) {
+    private static String spareVotes(int margin) {
         return margin <= 0 ? "no votes to spare" : Plural.count(margin, "vote") + " to spare";
     }
 
@@ -536,7 +536,7 @@ public final class QuorumAssessment {
         if (votes.isEmpty()) {
             return Optional.empty();
         }
-        Set<Integer> lost = new TreeSet<>(question.without());
+        Set<Integer> lost = new TreeSet<>(query.without());
         lost.addAll(cluster.inTransition().keySet());
         Forecast forecast = votes.get().forOthers(lost);
         String sentence = "without %s: %s".formatted(namesOf(lost), forecast.because());
@@ -547,18 +547,18 @@ public final class QuorumAssessment {
             }
         } else if (votes.get().quorate()) {
             against.add(sentence + missing());
-            room(votes);
+            suggestSpareVotes(votes);
         }
         return Optional.of(forecast);
     }
 
     /** A member that is shutting down or booting has a vote, but must not be relied on when another one is taken down. */
     private void transitions(Optional<Forecast> forecast) {
-        boolean decides = question.allPresent() || !question.without().isEmpty();
-        boolean forbids = question.allPresent()
-                || forecast.filter(left -> !left.quorate()).isPresent();
+        boolean decides = query.allPresent() || !query.without().isEmpty();
+        boolean forbids =
+                query.allPresent() || forecast.filter(left -> !left.quorate()).isPresent();
         Map<Integer, SystemState> others = new TreeMap<>(cluster.inTransition());
-        others.keySet().removeAll(question.without());
+        others.keySet().removeAll(query.without());
         others.forEach((id, state) -> {
             String name = namesOf(Set.of(id));
             if (forbids) {
@@ -583,7 +583,7 @@ public final class QuorumAssessment {
     private void absent(Optional<Votes> votes) {
         votes.ifPresent(known -> {
             List<String> absent = known.absent().stream()
-                    .filter(voter -> !question.without().contains(voter.id()))
+                    .filter(voter -> !query.without().contains(voter.id()))
                     .map(Votes.Voter::name)
                     .toList();
             if (!absent.isEmpty()) {
@@ -595,23 +595,23 @@ public final class QuorumAssessment {
                                         .map(responder -> responder.count().total())
                                         .orElse(0),
                                 known.configured());
-                if (question.allPresent()) {
+                if (query.allPresent()) {
                     against.add(sentence + ", but --all-present requires all votes" + missing());
-                } else if (!missingTold) {
+                } else if (!missingReported) {
                     notes.add(sentence + missing());
                 }
             }
         });
         Map<Integer, String> names = cluster.names();
-        Set<String> unasked = new LinkedHashSet<>();
+        Set<String> notQueried = new LinkedHashSet<>();
         names.forEach((id, name) -> {
-            if (cluster.asked(id).isEmpty()) {
-                unasked.add(name);
+            if (cluster.queried(id).isEmpty()) {
+                notQueried.add(name);
             }
         });
-        if (!unasked.isEmpty()) {
+        if (!notQueried.isEmpty()) {
             notes.add("not queried: %s (not in the inventory, or excluded by --limit)"
-                    .formatted(String.join(", ", unasked)));
+                    .formatted(String.join(", ", notQueried)));
         }
     }
 
@@ -638,7 +638,7 @@ public final class QuorumAssessment {
         double highest = Double.NEGATIVE_INFINITY;
         String slow = "";
         String fast = "";
-        for (ClusterState.MemberView view : cluster.asked()) {
+        for (ClusterState.MemberView view : cluster.queried()) {
             if (view.state() instanceof Reading.Known<MemberState>(var state)
                     && state.clock() instanceof Reading.Known<ClockOffset>(var clock)) {
                 // Subtract the measurement uncertainty, to report only a definite skew.
@@ -652,19 +652,19 @@ public final class QuorumAssessment {
                 }
             }
         }
-        if (highest - lowest > question.maxSkewMillis() && !slow.equals(fast)) {
+        if (highest - lowest > query.maxSkewMillis() && !slow.equals(fast)) {
             notes.add("the clocks of %s and %s are %.1f s apart".formatted(slow, fast, (highest - lowest) / 1000));
         }
     }
 
     private void device(Optional<Votes> votes) {
         votes.flatMap(facts::deviceView).ifPresent(device -> {
-            if (!device.deaf().isEmpty()) {
+            if (!device.notCounting().isEmpty()) {
                 notes.add("the QDevice's %s %s not counted by %s"
                         .formatted(
                                 Plural.of(device.votes(), "vote", "votes"),
                                 Plural.of(device.votes(), "is", "are"),
-                                String.join(", ", device.deaf())));
+                                String.join(", ", device.notCounting())));
             }
         });
     }
@@ -693,7 +693,7 @@ public final class QuorumAssessment {
                 // Without quorum every armed watchdog fires, including on the remaining members.
                 if (forecast.isPresent() && !forecast.get().quorate() && votes.isPresent()) {
                     List<String> armed = votes.get().present().stream()
-                            .filter(voter -> !question.without().contains(voter.id()))
+                            .filter(voter -> !query.without().contains(voter.id()))
                             .map(Votes.Voter::name)
                             .filter(ha::fences)
                             .toList();

@@ -170,7 +170,7 @@ public record Votes(
      * @param votes its votes
      * @param because the vote count after its loss
      */
-    public record Pillar(String name, int votes, String because) {
+    public record CriticalVoter(String name, int votes, String because) {
         /** Its name and votes. */
         public String label() {
             return "%s (%s)".formatted(name, Plural.count(votes, "vote"));
@@ -178,25 +178,25 @@ public record Votes(
     }
 
     /** Returns the voters, including the QDevice, whose loss alone would break quorum; empty without quorum. */
-    public List<Pillar> pillars() {
-        List<Pillar> pillars = new ArrayList<>();
+    public List<CriticalVoter> criticalVoters() {
+        List<CriticalVoter> criticalVoters = new ArrayList<>();
         if (!quorate) {
-            return pillars;
+            return criticalVoters;
         }
         for (Voter voter : present()) {
             Forecast forecast = without(Set.of(voter.id()));
             if (!forecast.quorate()) {
-                pillars.add(new Pillar(voter.name(), voter.votes(), forecast.because()));
+                criticalVoters.add(new CriticalVoter(voter.name(), voter.votes(), forecast.because()));
             }
         }
         int own = own(present());
         if (total() > own && own < needed) {
-            pillars.add(new Pillar(
+            criticalVoters.add(new CriticalVoter(
                     "the QDevice",
                     deviceVotes(),
                     "%s would remain, %s needed".formatted(votesOf(own, expected), are(needed))));
         }
-        return pillars;
+        return criticalVoters;
     }
 
     /**
@@ -229,7 +229,7 @@ public record Votes(
         if (atOnce.quorate()) {
             return recounted(before, left, atOnce);
         }
-        if (!slowly(before, left)) {
+        if (!survivesSequentially(before, left)) {
             return atOnce;
         }
         return new Forecast(
@@ -323,12 +323,13 @@ public record Votes(
         if (device.isEmpty() || deviceVotes() == 0) {
             return "";
         }
-        List<Voter> deaf = left.stream().filter(voter -> !voter.deviceVote()).toList();
-        if (!deaf.isEmpty()) {
+        List<Voter> notCounting =
+                left.stream().filter(voter -> !voter.deviceVote()).toList();
+        if (!notCounting.isEmpty()) {
             return "; %s %s the QDevice's vote"
                     .formatted(
-                            deaf.stream().map(Voter::name).collect(Collectors.joining(", ")),
-                            Plural.of(deaf.size(), "does not count", "do not count"));
+                            notCounting.stream().map(Voter::name).collect(Collectors.joining(", ")),
+                            Plural.of(notCounting.size(), "does not count", "do not count"));
         }
         return switch (device.get().algorithm()) {
             case FFSPLIT ->
@@ -341,7 +342,7 @@ public record Votes(
     }
 
     /** Whether quorum survives losing the members one at a time, in any order, with time to settle in between. */
-    private boolean slowly(List<Voter> before, List<Voter> left) {
+    private boolean survivesSequentially(List<Voter> before, List<Voter> left) {
         // LMS is off where a member has more than one vote, and it excludes a QDevice (votequorum.c).
         if (!rules.lastManStanding()
                 || device.isPresent()
@@ -354,9 +355,9 @@ public record Votes(
         // All members have equal votes, so the order only affects the tie-breaker. The worst cases are losing the
         // tie-breaker node first or last, or the lowest ID first.
         going.sort(Comparator.comparingInt(Voter::id));
-        boolean lowestFirst = slowlyInOrder(before, going);
+        boolean lowestFirst = survivesInOrder(before, going);
         going.sort(Comparator.comparingInt(this::rank));
-        return lowestFirst && slowlyInOrder(before, going) && slowlyInOrder(before, going.reversed());
+        return lowestFirst && survivesInOrder(before, going) && survivesInOrder(before, going.reversed());
     }
 
     /** Ranks a node by its priority as tie-breaker, lowest first. */
@@ -370,7 +371,7 @@ public record Votes(
         };
     }
 
-    private boolean slowlyInOrder(List<Voter> before, List<Voter> going) {
+    private boolean survivesInOrder(List<Voter> before, List<Voter> going) {
         List<Voter> now = before;
         int expecting = expected;
         int enough = needed;

@@ -25,7 +25,7 @@ public final class AccessPage {
     public static String of(AccessRun run, List<AccessRun.Matrix> clusters, String version) {
         Html page = new Html("Access matrix", List.of("page.css", "access.css"), "access.js");
         page.raw("<h1>Access matrix</h1>\n<p>Collected at ")
-                .text(run.askedAt().truncatedTo(ChronoUnit.SECONDS).toString())
+                .text(run.queriedAt().truncatedTo(ChronoUnit.SECONDS).toString())
                 .raw(" by holdfast ")
                 .text(version)
                 .raw(".</p>\n");
@@ -94,29 +94,29 @@ public final class AccessPage {
      *
      * @param id the generated element id of the role's privilege list
      */
-    private static void row(Html page, AccessMatrix.Row row, SortedSet<String> whole, String id) {
-        boolean off = row.state() != AccessMatrix.State.ACTIVE;
-        boolean all = row.privileges().equals(whole);
-        String marks = (off ? "off " : "") + (row.administrative() ? "admin" : "");
+    private static void row(Html page, AccessMatrix.Row row, SortedSet<String> rolePrivileges, String id) {
+        boolean inactive = row.state() != AccessMatrix.State.ACTIVE;
+        boolean all = row.privileges().equals(rolePrivileges);
+        String marks = (inactive ? "off " : "") + (row.administrative() ? "admin" : "");
         page.raw("<tr")
                 .raw(marks.isEmpty() ? "" : " class=\"" + marks.strip() + "\"")
                 .raw(all ? " data-role=\"" + id + "\"" : "")
                 .raw("><td class=\"id\" data-label=\"Subject\"><span>")
                 .text(row.subject().toString())
-                .raw(off ? " <span class=\"state\">(" : "")
+                .raw(inactive ? " <span class=\"state\">(" : "")
                 .text(row.state().label())
-                .raw(off ? ")</span>" : "")
+                .raw(inactive ? ")</span>" : "")
                 .raw("</span></td><td class=\"path\" data-label=\"Path\">")
                 .text(row.path())
                 .raw("</td><td class=\"role\" data-label=\"Role\">")
                 .text(row.role())
                 .raw("</td><td data-label=\"Source\">")
-                .text(row.how())
+                .text(row.origin())
                 .raw("</td><td data-label=\"Privileges\"><span>")
                 .text(
                         row.privileges().isEmpty()
                                 ? "none"
-                                : all ? "all " + whole.size() : String.join(" ", row.privileges()))
+                                : all ? "all " + rolePrivileges.size() : String.join(" ", row.privileges()))
                 .raw("</span></td></tr>\n");
     }
 }

@@ -37,35 +37,35 @@ public final class AccessReport {
     private AccessReport() {}
 
     /** Renders the results of one permission query, pretty-printed with a trailing newline. */
-    public static String can(AccessRun run, AccessRun.Question question, List<AccessRun.Answered> answers) {
+    public static String can(AccessRun run, AccessRun.AccessQuery query, List<AccessRun.AccessResult> results) {
         ObjectNode root = root(run, "can");
-        ObjectNode asked = root.putObject("question");
-        asked.put("subject", Clean.line(question.subject().toString(), 300));
-        asked.put("privilege", question.privilege());
-        asked.put("path", question.path());
-        root.put("decision", word(run.decision(answers)));
+        ObjectNode queryJson = root.putObject("question");
+        queryJson.put("subject", Clean.line(query.subject().toString(), 300));
+        queryJson.put("privilege", query.privilege());
+        queryJson.put("path", query.path());
+        root.put("decision", word(run.decision(results)));
         ArrayNode clusters = root.putArray("clusters");
-        answers.forEach(answer -> {
-            ObjectNode json = cluster(clusters, answer.cluster(), answer.notes());
-            json.put("decision", word(answer.decision()));
-            json.put("because", Clean.line(answer.because(), 1000));
-            strings(json.putArray("reasons"), answer.reasons());
+        results.forEach(result -> {
+            ObjectNode json = cluster(clusters, result.cluster(), result.notes());
+            json.put("decision", word(result.decision()));
+            json.put("because", Clean.line(result.because(), 1000));
+            strings(json.putArray("reasons"), result.reasons());
         });
         return rendered(root);
     }
 
     /** Renders an access matrix as JSON. */
-    public static String matrix(AccessRun run, AccessRun.Wanted wanted, List<AccessRun.Matrix> found) {
+    public static String matrix(AccessRun run, AccessRun.MatrixFilter wanted, List<AccessRun.Matrix> found) {
         ObjectNode root = root(run, "matrix");
-        ObjectNode asked = root.putObject("question");
-        strings(asked.putArray("subjects"), wanted.subjects());
-        strings(asked.putArray("paths"), wanted.paths());
-        asked.put("privilege", wanted.privilege().orElse(null));
-        asked.put("effective", wanted.effective());
+        ObjectNode queryJson = root.putObject("question");
+        strings(queryJson.putArray("subjects"), wanted.subjects());
+        strings(queryJson.putArray("paths"), wanted.paths());
+        queryJson.put("privilege", wanted.privilege().orElse(null));
+        queryJson.put("effective", wanted.effective());
         ArrayNode clusters = root.putArray("clusters");
         found.forEach(one -> {
             ObjectNode json = cluster(clusters, one.cluster(), one.notes());
-            json.put("cut", one.matrix().cut());
+            json.put("cut", one.matrix().truncated());
             ArrayNode rows = json.putArray("rows");
             // Rows with the same privileges share one array.
             Map<SortedSet<String>, ArrayNode> privileges = new HashMap<>();
@@ -94,7 +94,7 @@ public final class AccessReport {
         row.lines().forEach(lines::add);
         strings(json.putArray("groups"), row.groups());
         json.put("pool", row.pool().orElse(null));
-        json.put("how", Clean.line(row.how(), 1000));
+        json.put("how", Clean.line(row.origin(), 1000));
         json.put("administrative", row.administrative());
     }
 
@@ -134,7 +134,7 @@ public final class AccessReport {
                         row.lines().stream().map(String::valueOf).collect(Collectors.joining(" ")),
                         String.join(" ", row.groups()),
                         row.pool().orElse(""),
-                        row.how(),
+                        row.origin(),
                         String.valueOf(row.administrative()),
                         String.join(" ", row.privileges())))));
         return csv.toString();
@@ -198,7 +198,7 @@ public final class AccessReport {
                 # Access configuration exported by holdfast access export at %s.
                 # Edit it to the desired state, then compare: holdfast access diff -i INVENTORY --policy THIS-FILE
                 # Not included: comments, users' names and email addresses, pool members, realms, second factors.
-                """.formatted(run.askedAt().truncatedTo(ChronoUnit.SECONDS)) + YamlWriter.write(policy);
+                """.formatted(run.queriedAt().truncatedTo(ChronoUnit.SECONDS)) + YamlWriter.write(policy);
     }
 
     private static String word(AccessRun.Decision decision) {
@@ -209,12 +209,12 @@ public final class AccessReport {
         ObjectNode root = MAPPER.createObjectNode();
         root.put("schema", SCHEMA);
         root.put("command", command);
-        root.put("askedAt", run.askedAt().truncatedTo(ChronoUnit.MILLIS).toString());
+        root.put("askedAt", run.queriedAt().truncatedTo(ChronoUnit.MILLIS).toString());
         root.put("durationMs", run.millis());
         root.put("complete", run.complete());
-        ArrayNode silent = root.putArray("unplaced");
+        ArrayNode unreachable = root.putArray("unplaced");
         run.polled().unplaced().forEach((node, why) -> {
-            ObjectNode json = silent.addObject();
+            ObjectNode json = unreachable.addObject();
             json.put("node", node);
             json.put("error", Clean.line(why, 1000));
         });

@@ -13,7 +13,7 @@ final class Csv {
     /** The characters that start a spreadsheet formula, in ASCII and full-width forms. */
     private static final String FORMULA = "=+-@\uff1d\uff0b\uff0d\uff20";
 
-    private static final int LONGEST = 4000;
+    private static final int MAX_CELL_LENGTH = 4000;
 
     private final StringBuilder text = new StringBuilder();
 
@@ -25,7 +25,7 @@ final class Csv {
     }
 
     private static String cell(String value) {
-        String clean = Clean.line(value, LONGEST);
+        String clean = Clean.line(value, MAX_CELL_LENGTH);
         String bare = clean.strip();
         boolean formula = !bare.isEmpty() && FORMULA.indexOf(bare.charAt(0)) >= 0;
         return '"' + (formula ? "'" : "") + clean.replace("\"", "\"\"") + '"';

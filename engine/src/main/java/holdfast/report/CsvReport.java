@@ -41,12 +41,12 @@ final class CsvReport {
             "fingerprint");
 
     /** Separates multiple lines within a cell. */
-    private static final String BETWEEN = " | ";
+    private static final String LINE_SEPARATOR = " | ";
 
     private CsvReport() {}
 
-    static String render(Reported reported) {
-        Changes changes = new Changes(reported.drift());
+    static String render(ReportModel reported) {
+        DriftIndex changes = new DriftIndex(reported.drift());
         Csv csv = new Csv().line(COLUMNS);
         for (Scope subject : Scope.of(reported.run())) {
             for (Finding finding : subject.findings()) {
@@ -54,7 +54,7 @@ final class CsvReport {
             }
             if (subject.findings().isEmpty()) {
                 // Without this row, an unreachable node would be missing from the report.
-                subject.trouble().ifPresent(trouble -> csv.line(unread(reported.run(), subject, trouble)));
+                subject.error().ifPresent(error -> csv.line(errorRow(reported.run(), subject, error)));
             }
         }
         return csv.toString();
@@ -67,8 +67,8 @@ final class CsvReport {
                 Rfc3339.of(run.startedAt()),
                 subject.scope(),
                 subject.name(),
-                subject.home(),
-                subject.group().flatMap(cluster -> cluster.id()).orElse(""),
+                subject.clusterName(),
+                subject.clusterResult().flatMap(cluster -> cluster.id()).orElse(""),
                 subject.node().map(NodeResult::address).orElse(""),
                 subject.node().map(node -> node.state().label()).orElse(""),
                 finding.check(),
@@ -78,8 +78,8 @@ final class CsvReport {
                 finding.message(),
                 finding.expected(),
                 finding.actual(),
-                String.join(BETWEEN, finding.evidence()),
-                String.join(BETWEEN, finding.advice()),
+                String.join(LINE_SEPARATOR, finding.evidence()),
+                String.join(LINE_SEPARATOR, finding.advice()),
                 Boolean.toString(finding.fixable()),
                 waiver.map(Waiver::owner).orElse(""),
                 waiver.map(Waiver::reason).orElse(""),
@@ -89,13 +89,13 @@ final class CsvReport {
                 finding.fingerprint());
     }
 
-    private static List<String> unread(Run run, Scope subject, NodeResult.Trouble trouble) {
+    private static List<String> errorRow(Run run, Scope subject, NodeResult.NodeError error) {
         return List.of(
                 run.id(),
                 Rfc3339.of(run.startedAt()),
                 subject.scope(),
                 subject.name(),
-                subject.home(),
+                subject.clusterName(),
                 "",
                 subject.node().map(NodeResult::address).orElse(""),
                 subject.node().map(node -> node.state().label()).orElse(""),
@@ -103,7 +103,7 @@ final class CsvReport {
                 "",
                 "",
                 Finding.Status.UNKNOWN.label(),
-                "%s: %s".formatted(trouble.phase().label(), trouble.message()),
+                "%s: %s".formatted(error.phase().label(), error.message()),
                 "",
                 "",
                 "",

@@ -48,7 +48,7 @@ public final class FailedLoginsReport {
         ArrayNode failures = node.putArray("failures");
         logins.failures().forEach(failure -> {
             ObjectNode row = failures.addObject();
-            row.put("by", failure.door().name().toLowerCase(Locale.ROOT));
+            row.put("by", failure.method().name().toLowerCase(Locale.ROOT));
             row.put("address", known(failure.address()));
             row.put("user", known(failure.user()));
             row.put("count", failure.count());
@@ -66,6 +66,6 @@ public final class FailedLoginsReport {
     }
 
     private static @Nullable String known(String text) {
-        return text.equals(FailedLogins.NOBODY) ? null : Clean.line(text, 200);
+        return text.equals(FailedLogins.UNKNOWN) ? null : Clean.line(text, 200);
     }
 }

@@ -13,37 +13,37 @@ import org.jspecify.annotations.Nullable;
 final class FindingList {
 
     /** The maximum number of characters shown of a file or diff. */
-    static final int FILE = 20_000;
+    static final int MAX_FILE_LENGTH = 20_000;
 
     /** The page size above which evidence is omitted, so that a mobile browser can still open the page. */
-    private static final int ENOUGH = 12_000_000;
+    private static final int PAGE_SIZE_LIMIT = 12_000_000;
 
     /** The maximum message length once the page exceeds that size. */
-    private static final int BRIEF = 200;
+    private static final int SHORT_MESSAGE_LENGTH = 200;
 
     private static final int EVIDENCE = 40;
 
     /** The number of nodes listed for a passed check. */
-    private static final int FEW = 6;
+    private static final int MAX_PASSED_NODES = 6;
 
     /** The number of cases shown per group before the rest are collapsed. */
-    private static final int SHOWN = 3;
+    private static final int EXPANDED_CASES = 3;
 
     private final Html page;
-    private final Cases cases;
-    private final Map<String, CheckPage> known;
-    private final String reach;
+    private final FindingGroups cases;
+    private final Map<String, CheckPage> checkPages;
+    private final String hostOptions;
 
     /**
      * Creates the section writer.
      *
-     * @param reach the shell-quoted options that select the same nodes
+     * @param hostOptions the shell-quoted options that select the same nodes
      */
-    FindingList(Html page, Cases cases, Map<String, CheckPage> known, String reach) {
-        this.reach = reach;
+    FindingList(Html page, FindingGroups cases, Map<String, CheckPage> checkPages, String hostOptions) {
+        this.hostOptions = hostOptions;
         this.page = page;
         this.cases = cases;
-        this.known = known;
+        this.checkPages = checkPages;
     }
 
     void write() {
@@ -55,7 +55,7 @@ final class FindingList {
         }
         List<Integer> passing = new ArrayList<>();
         for (int i = 0; i < cases.checks().size(); i++) {
-            if (cases.checks().get(i).groups().stream().allMatch(FindingList::isQuiet)) {
+            if (cases.checks().get(i).groups().stream().allMatch(FindingList::isPassedOrSkipped)) {
                 passing.add(i);
             } else {
                 check(cases.checks().get(i), i);
@@ -78,16 +78,16 @@ final class FindingList {
         page.raw("<thead><tr><th scope=\"col\">Check</th><th scope=\"col\">Result</th><th scope=\"col\">Nodes</th>"
                 + "</tr></thead>\n");
         for (int number : numbers) {
-            Cases.OfCheck check = cases.checks().get(number);
+            FindingGroups.CheckFindings check = cases.checks().get(number);
             page.raw("<tbody class=\"check\" id=\"c" + number + "\" tabindex=\"-1\" data-area=\"")
                     .text(HeatMap.area(check.id()))
                     .raw("\">");
             for (int i = 0; i < check.groups().size(); i++) {
-                Cases.Group group = check.groups().get(i);
+                FindingGroups.Group group = check.groups().get(i);
                 Finding finding = group.finding();
                 String mark = HtmlReport.mark(finding.status(), finding.severity());
-                Cases.Case one = group.cases().get(0);
-                page.raw("<tr class=\"group case\" id=\"f" + one.number() + "\" tabindex=\"-1\" data-status=\""
+                FindingGroups.Case findingCase = group.cases().get(0);
+                page.raw("<tr class=\"group case\" id=\"f" + findingCase.number() + "\" tabindex=\"-1\" data-status=\""
                         + finding.status().label() + "\" data-severity=\""
                         + finding.severity().label() + "\">");
                 if (i == 0) {
@@ -102,7 +102,7 @@ final class FindingList {
                                 + HeatMap.symbol(finding.status()) + "</span> <span class=\"message\">")
                         .text(finding.message(), limit(1000))
                         .raw("</span></td><td class=\"where\">");
-                HtmlReport.names(page, one.places(), FEW);
+                HtmlReport.names(page, findingCase.places(), MAX_PASSED_NODES);
                 page.raw("</td></tr>\n");
             }
             page.raw("</tbody>\n");
@@ -110,9 +110,9 @@ final class FindingList {
         page.raw("</table></div>\n</details>\n");
     }
 
-    private void check(Cases.OfCheck check, int number) {
-        CheckPage about = known.get(check.id());
-        Cases.Group worst = check.groups().get(0);
+    private void check(FindingGroups.CheckFindings check, int number) {
+        CheckPage about = checkPages.get(check.id());
+        FindingGroups.Group worst = check.groups().get(0);
         page.raw("<article class=\"check\" id=\"c" + number + "\" tabindex=\"-1\" data-area=\"")
                 .text(HeatMap.area(check.id()))
                 .raw("\">\n<h3 class=\"heading\">");
@@ -136,9 +136,9 @@ final class FindingList {
         if (worst.finding().failing() && !worst.finding().undetermined() && about != null) {
             page.raw("<p class=\"soft\">Requirement: ").text(check.title(), 300).raw("</p>\n");
         }
-        List<Cases.Group> quiet = new ArrayList<>();
-        for (Cases.Group group : check.groups()) {
-            if (isQuiet(group)) {
+        List<FindingGroups.Group> quiet = new ArrayList<>();
+        for (FindingGroups.Group group : check.groups()) {
+            if (isPassedOrSkipped(group)) {
                 quiet.add(group);
             } else {
                 group(group);
@@ -158,7 +158,7 @@ final class FindingList {
     }
 
     /** Returns the heading of a check that did not pass everywhere. It must never read as if the check passed. */
-    private static String heading(Cases.OfCheck check, @Nullable CheckPage about) {
+    private static String heading(FindingGroups.CheckFindings check, @Nullable CheckPage about) {
         Finding worst = check.groups().get(0).finding();
         boolean waived = worst.status() == Finding.Status.WAIVED;
         if (worst.undetermined()) {
@@ -168,12 +168,12 @@ final class FindingList {
                 + (about == null ? "Requirement not met: " + check.title() : about.problem());
     }
 
-    private static boolean isQuiet(Cases.Group group) {
+    private static boolean isPassedOrSkipped(FindingGroups.Group group) {
         return group.finding().status() == Finding.Status.PASS
                 || group.finding().status() == Finding.Status.SKIP;
     }
 
-    private static String quiet(Cases.OfCheck check) {
+    private static String quiet(FindingGroups.CheckFindings check) {
         int pass = check.count(Finding.Status.PASS);
         int skip = check.count(Finding.Status.SKIP);
         return pass == 0
@@ -197,7 +197,7 @@ final class FindingList {
 
     // ------------------------------------------------------------------ groups of findings
 
-    private void group(Cases.Group group) {
+    private void group(FindingGroups.Group group) {
         Finding finding = group.finding();
         String mark = HtmlReport.mark(finding.status(), finding.severity());
         page.raw("<div class=\"group " + mark + "\" data-status=\""
@@ -209,18 +209,19 @@ final class FindingList {
                 .raw("</span></h4>\n");
         finding.waiver().ifPresent(waiver -> waiver(finding, waiver));
         for (int i = 0; i < group.cases().size(); i++) {
-            if (i == SHOWN) {
+            if (i == EXPANDED_CASES) {
                 page.raw("<details class=\"fold more\" open><summary>")
                         .text(Html.format(
                                 "%,d more with the same finding but different values",
                                 group.cases().subList(i, group.cases().size()).stream()
-                                        .mapToInt(one -> one.places().size())
+                                        .mapToInt(findingCase ->
+                                                findingCase.places().size())
                                         .sum()))
                         .raw("</summary>\n");
             }
-            one(group.cases().get(i), finding, i == 0);
+            findingCase(group.cases().get(i), finding, i == 0);
         }
-        if (group.cases().size() > SHOWN) {
+        if (group.cases().size() > EXPANDED_CASES) {
             page.raw("</details>\n");
         }
         page.raw("</div>\n");
@@ -249,43 +250,43 @@ final class FindingList {
      *
      * @param first whether this is the group's first case; later cases show only what differs from it
      */
-    private void one(Cases.Case one, Finding model, boolean first) {
-        Finding finding = one.finding();
-        page.raw("<div class=\"case\" id=\"f" + one.number() + "\" tabindex=\"-1\">\n<p class=\"where\">");
-        HtmlReport.names(page, one.places());
+    private void findingCase(FindingGroups.Case findingCase, Finding reference, boolean first) {
+        Finding finding = findingCase.finding();
+        page.raw("<div class=\"case\" id=\"f" + findingCase.number() + "\" tabindex=\"-1\">\n<p class=\"where\">");
+        HtmlReport.names(page, findingCase.places());
         page.raw("</p>\n");
-        if (one.various()) {
+        if (findingCase.approximate()) {
             page.raw(
                     "<p class=\"soft\">The values differ in each case. See the JSON report for details.</p>\n</div>\n");
             return;
         }
-        if (!first && !finding.message().equals(model.message())) {
+        if (!first && !finding.message().equals(reference.message())) {
             page.raw("<p>").text(finding.message(), limit(1000)).raw("</p>\n");
         }
-        boolean full = page.length() < ENOUGH;
+        boolean full = page.length() < PAGE_SIZE_LIMIT;
         if (finding.failing() && !full) {
             page.raw(
                     "<p class=\"soft\">Details omitted to limit the file size. See the JSON report for the evidence and the fix.</p>\n");
         }
         if (full) {
-            details(finding, model, first);
+            details(finding, reference, first);
         }
         page.raw("</div>\n");
     }
 
-    private void details(Finding finding, Finding model, boolean first) {
+    private void details(Finding finding, Finding reference, boolean first) {
         boolean expected =
-                !finding.expected().isEmpty() && (first || !finding.expected().equals(model.expected()));
+                !finding.expected().isEmpty() && (first || !finding.expected().equals(reference.expected()));
         boolean actual =
-                !finding.actual().isEmpty() && (first || !finding.actual().equals(model.actual()));
+                !finding.actual().isEmpty() && (first || !finding.actual().equals(reference.actual()));
         boolean evidence =
-                !finding.evidence().isEmpty() && (first || !finding.evidence().equals(model.evidence()));
+                !finding.evidence().isEmpty() && (first || !finding.evidence().equals(reference.evidence()));
         boolean fix = !finding.advice().isEmpty()
                 && (first
-                        || !finding.advice().equals(model.advice())
-                        || !finding.snippet().equals(model.snippet()));
-        boolean mends = finding.fixable() && (first || !model.fixable());
-        if (!expected && !actual && !evidence && !fix && !mends) {
+                        || !finding.advice().equals(reference.advice())
+                        || !finding.snippet().equals(reference.snippet()));
+        boolean fixable = finding.fixable() && (first || !reference.fixable());
+        if (!expected && !actual && !evidence && !fix && !fixable) {
             return;
         }
         page.raw("<dl>");
@@ -308,12 +309,12 @@ final class FindingList {
             }
             page.raw("</ul></dd>\n");
         }
-        if (fix || mends) {
+        if (fix || fixable) {
             page.raw("<dt>Fix</dt><dd>");
-            if (mends) {
+            if (fixable) {
                 page.raw("<p>To fix this automatically, run <code>holdfast fix --checks ")
                         .text(finding.check(), 300);
-                page.text(reach, 1000);
+                page.text(hostOptions, 1000);
                 page.raw("</code></p>");
             }
             if (fix) {
@@ -334,14 +335,20 @@ final class FindingList {
                 page.raw("<li>Write <code>")
                         .text(file.path(), 300)
                         .raw("</code>:<pre tabindex=\"0\">\n")
-                        .block(file.content(), FILE)
+                        .block(file.content(), MAX_FILE_LENGTH)
                         .raw("</pre></li>");
             }
             Advice step = Advice.of(advice.get(i));
             page.raw("<li class=\"step\">")
-                    .block(step.say() + (step.say().isEmpty() || step.copy().isEmpty() ? "" : ": "), 1000);
-            if (!step.copy().isEmpty()) {
-                page.raw("<code>").block(step.copy(), 1000).raw("</code>");
+                    .block(
+                            step.instruction()
+                                    + (step.instruction().isEmpty()
+                                                    || step.command().isEmpty()
+                                            ? ""
+                                            : ": "),
+                            1000);
+            if (!step.command().isEmpty()) {
+                page.raw("<code>").block(step.command(), 1000).raw("</code>");
             }
             page.raw("</li>");
         }
@@ -349,6 +356,6 @@ final class FindingList {
     }
 
     private int limit(int usual) {
-        return page.length() < ENOUGH ? usual : BRIEF;
+        return page.length() < PAGE_SIZE_LIMIT ? usual : SHORT_MESSAGE_LENGTH;
     }
 }

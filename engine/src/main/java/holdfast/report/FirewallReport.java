@@ -25,21 +25,21 @@ public final class FirewallReport {
     private FirewallReport() {}
 
     /** Renders the results of one query, pretty-printed with a trailing newline. */
-    public static String can(FirewallPoll.Question question, List<FirewallPoll.Answered> answers) {
+    public static String can(FirewallPoll.FirewallQuery query, List<FirewallPoll.FirewallResult> results) {
         ObjectNode root = MAPPER.createObjectNode();
         root.put("schema", SCHEMA);
-        ObjectNode asked = root.putObject("question");
-        asked.put("address", question.caller().getHostAddress());
-        asked.put("transport", question.transport().word());
-        asked.put("port", question.port());
-        root.put("decision", word(FirewallPoll.together(answers)));
+        ObjectNode queryJson = root.putObject("question");
+        queryJson.put("address", query.caller().getHostAddress());
+        queryJson.put("transport", query.transport().word());
+        queryJson.put("port", query.port());
+        root.put("decision", word(FirewallPoll.overall(results)));
         ArrayNode nodes = root.putArray("nodes");
-        answers.forEach(answer -> {
+        results.forEach(result -> {
             ObjectNode node = nodes.addObject();
-            node.put("node", answer.node());
-            node.put("decision", word(answer.decision()));
-            node.put("because", Clean.line(answer.because(), 1000));
-            node.put("rule", answer.rule().map(rule -> Clean.line(rule, 1000)).orElse(null));
+            node.put("node", result.node());
+            node.put("decision", word(result.decision()));
+            node.put("because", Clean.line(result.because(), 1000));
+            node.put("rule", result.rule().map(rule -> Clean.line(rule, 1000)).orElse(null));
         });
         return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
     }

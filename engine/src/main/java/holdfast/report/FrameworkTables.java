@@ -10,25 +10,25 @@ import java.util.TreeMap;
 final class FrameworkTables {
 
     private final Html page;
-    private final Cases cases;
-    private final Map<String, CheckPage> known;
+    private final FindingGroups cases;
+    private final Map<String, CheckPage> checkPages;
 
-    FrameworkTables(Html page, Cases cases, Map<String, CheckPage> known) {
+    FrameworkTables(Html page, FindingGroups cases, Map<String, CheckPage> checkPages) {
         this.page = page;
         this.cases = cases;
-        this.known = known;
+        this.checkPages = checkPages;
     }
 
     /** A framework section and the checks that cover it. */
-    private record Demand(String section, Map<String, Cases.OfCheck> checks) {}
+    private record Requirement(String section, Map<String, FindingGroups.CheckFindings> checks) {}
 
     void write() {
         page.section("frameworks", "Results by framework");
-        Map<String, Cases.OfCheck> asked = new LinkedHashMap<>();
-        cases.checks().forEach(check -> asked.put(check.id(), check));
-        Map<Framework.Kind, Map<String, Map<String, Demand>>> kinds = new TreeMap<>();
-        for (CheckPage about : known.values()) {
-            Cases.OfCheck check = asked.get(about.id());
+        Map<String, FindingGroups.CheckFindings> evaluated = new LinkedHashMap<>();
+        cases.checks().forEach(check -> evaluated.put(check.id(), check));
+        Map<Framework.Kind, Map<String, Map<String, Requirement>>> kinds = new TreeMap<>();
+        for (CheckPage about : checkPages.values()) {
+            FindingGroups.CheckFindings check = evaluated.get(about.id());
             if (check == null) {
                 continue;
             }
@@ -36,7 +36,8 @@ final class FrameworkTables {
                 Framework framework = Framework.of(reference);
                 kinds.computeIfAbsent(framework.kind(), unused -> new TreeMap<>())
                         .computeIfAbsent(framework.name(), unused -> new TreeMap<>(Framework::compareSections))
-                        .computeIfAbsent(framework.section(), section -> new Demand(section, new LinkedHashMap<>()))
+                        .computeIfAbsent(
+                                framework.section(), section -> new Requirement(section, new LinkedHashMap<>()))
                         .checks()
                         .put(about.id(), check);
             }
@@ -51,15 +52,15 @@ final class FrameworkTables {
         page.raw("</section>\n");
     }
 
-    private static boolean isPassedOrSkipped(Cases.OfCheck check) {
+    private static boolean isPassedOrSkipped(FindingGroups.CheckFindings check) {
         return check.count(Finding.Status.FAIL) == 0
                 && check.count(Finding.Status.WAIVED) == 0
                 && check.count(Finding.Status.UNKNOWN) == 0;
     }
 
-    private void framework(String name, Map<String, Demand> sections) {
-        Map<String, Cases.OfCheck> all = new LinkedHashMap<>();
-        sections.values().forEach(demand -> all.putAll(demand.checks()));
+    private void framework(String name, Map<String, Requirement> sections) {
+        Map<String, FindingGroups.CheckFindings> all = new LinkedHashMap<>();
+        sections.values().forEach(requirement -> all.putAll(requirement.checks()));
         page.raw("<details class=\"framework\" open><summary><h3>")
                 .text(name)
                 .raw("</h3> <span class=\"soft\">")
@@ -76,14 +77,14 @@ final class FrameworkTables {
                 + "<th scope=\"col\" class=\"n\">Fail</th><th scope=\"col\" class=\"n\">Pass</th>"
                 + "<th scope=\"col\" class=\"n\">Unknown</th><th scope=\"col\" class=\"n\">Waived</th>"
                 + "</tr></thead>\n<tbody>");
-        sections.values().forEach(demand -> {
+        sections.values().forEach(requirement -> {
             boolean first = true;
-            for (Cases.OfCheck check : demand.checks().values()) {
+            for (FindingGroups.CheckFindings check : requirement.checks().values()) {
                 page.raw("<tr>");
                 if (first) {
                     page.raw("<th scope=\"rowgroup\" rowspan=\""
-                                    + demand.checks().size() + "\">")
-                            .text(demand.section().isEmpty() ? "General" : demand.section())
+                                    + requirement.checks().size() + "\">")
+                            .text(requirement.section().isEmpty() ? "General" : requirement.section())
                             .raw("</th>");
                 }
                 first = false;

@@ -28,7 +28,7 @@ final class HeatMap {
 
     private final Html page;
     private final Run run;
-    private final Cases cases;
+    private final FindingGroups cases;
 
     /** The checks that have a finding, by area, failures first. */
     private final Map<String, List<Column>> areas = new LinkedHashMap<>();
@@ -39,12 +39,12 @@ final class HeatMap {
     /**
      * A check in the map.
      *
-     * @param number the index in {@link Cases#checks}, or -1 if the check was selected only for unreachable nodes
+     * @param number the index in {@link FindingGroups#checks}, or -1 if the check was selected only for unreachable nodes
      * @param severity the severity of a failure
      */
     private record Column(String check, String title, int number, Severity severity) {}
 
-    HeatMap(Html page, Run run, Cases cases, Map<String, CheckPage> known) {
+    HeatMap(Html page, Run run, FindingGroups cases, Map<String, CheckPage> checkPages) {
         this.page = page;
         this.run = run;
         this.cases = cases;
@@ -76,7 +76,7 @@ final class HeatMap {
         for (String check : ordered) {
             Finding finding = any.get(check);
             if (finding != null) {
-                CheckPage about = known.get(check);
+                CheckPage about = checkPages.get(check);
                 areas.computeIfAbsent(area(check), unused -> new ArrayList<>())
                         .add(new Column(
                                 check,
@@ -120,7 +120,7 @@ final class HeatMap {
     }
 
     /** Whether passed results are initially hidden. A few nodes fit in full, and filtering very many is slow. */
-    boolean beginsNarrow() {
+    boolean initiallyHidesPassed() {
         return run.nodes().size() > COLUMNS && run.nodes().size() <= LARGE;
     }
 
@@ -151,9 +151,9 @@ final class HeatMap {
         page.raw("</table></div>\n</section>\n");
     }
 
-    private void legend(Finding.Status status, String mark, String words) {
+    private void legend(Finding.Status status, String mark, String label) {
         page.raw("<span class=\"key\"><span class=\"mark " + mark + "\" aria-hidden=\"true\">" + symbol(status)
-                + "</span> " + words + "</span> ");
+                + "</span> " + label + "</span> ");
     }
 
     static String symbol(Finding.Status status) {

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 final class Html {
 
     /** The default maximum length of a text. */
-    static final int LONGEST = 4000;
+    static final int MAX_TEXT_LENGTH = 4000;
 
     private final StringBuilder page = new StringBuilder();
 
@@ -51,7 +51,7 @@ final class Html {
 
     /** Appends untrusted text to an element or a double-quoted attribute. */
     Html text(String text) {
-        return text(text, LONGEST);
+        return text(text, MAX_TEXT_LENGTH);
     }
 
     /** Like {@link #text(String)}, truncated to {@code limit} characters. */

@@ -37,34 +37,34 @@ import java.util.stream.Collectors;
 public final class HtmlReport {
 
     /** The maximum number of names in one list. The heat map shows all nodes. */
-    private static final int NAMES = 100;
+    private static final int MAX_NAMES = 100;
 
     /** Worst first. */
     static final List<Severity> SEVERITIES =
             Arrays.stream(Severity.values()).sorted(Comparator.reverseOrder()).toList();
 
-    private static final DateTimeFormatter WORDS =
+    private static final DateTimeFormatter TIME_FORMAT =
             DateTimeFormatter.ofPattern("EEEE d MMMM yyyy, HH:mm:ss 'UTC'", Locale.ENGLISH);
 
     private final Html page;
-    private final Reported reported;
+    private final ReportModel reported;
     private final Run run;
     private final Counts counts;
-    private final Cases cases;
+    private final FindingGroups cases;
 
-    private HtmlReport(Reported reported) {
+    private HtmlReport(ReportModel reported) {
         this.reported = reported;
         this.run = reported.run();
         this.counts = run.counts();
-        this.cases = Cases.of(run);
+        this.cases = FindingGroups.of(run);
         this.page = new Html(
-                reported.heading().title().orElse("holdfast") + ": " + verdict(),
+                reported.heading().title().orElse("holdfast") + ": " + headline(),
                 List.of("page.css", "report.css"),
                 "report.js");
     }
 
     /** Renders the page. */
-    public static String render(Reported reported) {
+    public static String render(ReportModel reported) {
         return new HtmlReport(reported).page();
     }
 
@@ -77,8 +77,8 @@ public final class HtmlReport {
         applied();
         HeatMap map = new HeatMap(page, run, cases, reported.checks());
         filter(map);
-        silent();
-        new FindingList(page, cases, reported.checks(), reach()).write();
+        unreachableNodes();
+        new FindingList(page, cases, reported.checks(), hostOptions()).write();
         map.write();
         waivers();
         new FrameworkTables(page, cases, reported.checks()).write();
@@ -95,13 +95,13 @@ public final class HtmlReport {
 
     // ------------------------------------------------------------------ header
 
-    private String verdict() {
+    private String headline() {
         int fails = counts.of(Finding.Status.FAIL);
         int unknown = counts.of(Finding.Status.UNKNOWN);
         long unread = run.nodes().stream()
                 .filter(node -> node.state() != NodeResult.State.OK)
                 .count();
-        String silence = unread == 0
+        String unreachableSuffix = unread == 0
                 ? ""
                 : Html.format(
                         "; %,d of %s could not be checked",
@@ -127,14 +127,15 @@ public final class HtmlReport {
                     .orElse("");
             return Html.format(
                     "%s on %s (highest severity: %s)%s",
-                    count(fails, "failure"), String.join(" and ", where), worst, silence);
+                    count(fails, "failure"), String.join(" and ", where), worst, unreachableSuffix);
         }
         if (unknown > 0) {
             return Html.format(
-                    "No failures detected, but %s could not be determined%s", count(unknown, "result"), silence);
+                    "No failures detected, but %s could not be determined%s",
+                    count(unknown, "result"), unreachableSuffix);
         }
         return unread > 0
-                ? "No failures detected" + silence
+                ? "No failures detected" + unreachableSuffix
                 : counts.of(Finding.Status.WAIVED) > 0
                         ? Html.format("No open failures; %,d waived", counts.of(Finding.Status.WAIVED))
                         : "All applicable checks passed";
@@ -145,7 +146,7 @@ public final class HtmlReport {
     }
 
     private void head() {
-        String mood = counts.of(Finding.Status.FAIL) > 0
+        String statusClass = counts.of(Finding.Status.FAIL) > 0
                 ? "bad"
                 : counts.of(Finding.Status.UNKNOWN) > 0
                                 || run.nodes().stream().anyMatch(node -> node.state() != NodeResult.State.OK)
@@ -158,7 +159,7 @@ public final class HtmlReport {
                 .title()
                 .ifPresent(title ->
                         page.raw("<p class=\"title\">").text(title, 200).raw("</p>\n"));
-        page.raw("<h1 class=\"verdict " + mood + "\">").text(verdict()).raw("</h1>\n");
+        page.raw("<h1 class=\"verdict " + statusClass + "\">").text(headline()).raw("</h1>\n");
         if (counts.expired() > 0) {
             page.raw("<p class=\"alarm\"><strong>")
                     .text(count(counts.expired(), "failure"))
@@ -168,7 +169,7 @@ public final class HtmlReport {
         }
         numbers();
         page.raw("<dl class=\"facts\">");
-        fact("Started", () -> moment(run.startedAt()));
+        fact("Started", () -> timestamp(run.startedAt()));
         fact(
                 "Duration",
                 () -> page.text(
@@ -228,7 +229,7 @@ public final class HtmlReport {
                         "%s before waivers, %,d after; %s.",
                         count(counts.beforeWaivers(), "failure"),
                         counts.of(Finding.Status.FAIL),
-                        counts.passShare().isPresent()
+                        counts.passRate().isPresent()
                                 ? TrendChart.percent(counts) + " of evaluated checks passed"
                                 : "no checks could be evaluated"))
                 .raw("</p>\n");
@@ -255,8 +256,8 @@ public final class HtmlReport {
         page.raw("</ul></nav>\n");
     }
 
-    private void link(String id, String words) {
-        page.raw("<li><a href=\"#" + id + "\">" + words + "</a></li>");
+    private void link(String id, String text) {
+        page.raw("<li><a href=\"#" + id + "\">" + text + "</a></li>");
     }
 
     // ------------------------------------------------------------------ changes
@@ -275,7 +276,7 @@ public final class HtmlReport {
         page.raw("run ");
         code(drift.since().run());
         page.raw(" from ");
-        moment(drift.since().at());
+        timestamp(drift.since().at());
         page.raw(drift.any() ? ".</p>\n" : ": <strong>no changes</strong>.</p>\n");
         if (!drift.remarks().isEmpty()) {
             page.raw("<ul class=\"remarks\">");
@@ -289,53 +290,54 @@ public final class HtmlReport {
     }
 
     /** Groups differences with the same check, severity and message. */
-    private record Turn(Optional<String> check, Optional<Severity> severity, String message) {}
+    private record DifferenceKey(Optional<String> check, Optional<Severity> severity, String message) {}
 
     private void differences(Difference.Kind kind, List<Difference> differences) {
-        Map<Turn, List<Difference>> turns = differences.stream()
+        Map<DifferenceKey, List<Difference>> grouped = differences.stream()
                 .collect(Collectors.groupingBy(
-                        difference -> new Turn(difference.check(), difference.severity(), difference.message()),
+                        difference ->
+                                new DifferenceKey(difference.check(), difference.severity(), difference.message()),
                         LinkedHashMap::new,
                         Collectors.toList()));
-        String title = kind.words().substring(0, 1).toUpperCase(Locale.ROOT)
-                + kind.words().substring(1);
+        String title = kind.displayName().substring(0, 1).toUpperCase(Locale.ROOT)
+                + kind.displayName().substring(1);
         page.raw("<h3 class=\"" + (kind.worse() ? "worse" : "better") + "\">")
                 .text(Html.format("%s %s: %,d", kind.worse() ? "▲" : "▼", title, differences.size()))
                 .raw("</h3>\n<ul class=\"turns\">");
-        turns.entrySet().stream().limit(TURNS).forEach(turn -> {
+        grouped.entrySet().stream().limit(MAX_DIFFERENCES).forEach(entry -> {
             page.raw("<li>");
-            turn.getKey().severity().ifPresent(severity -> severity(page, severity));
-            turn.getKey().check().ifPresent(check -> {
+            entry.getKey().severity().ifPresent(severity -> severity(page, severity));
+            entry.getKey().check().ifPresent(check -> {
                 code(check);
                 page.raw(" ");
             });
             page.raw("<span class=\"where\">");
             names(
                     page,
-                    turn.getValue().stream()
-                            .map(difference -> new Cases.Place(difference.subject(), difference.cluster()))
+                    entry.getValue().stream()
+                            .map(difference -> new FindingGroups.Location(difference.subject(), difference.cluster()))
                             .toList());
-            page.raw("</span> <span>").text(turn.getKey().message()).raw("</span></li>\n");
+            page.raw("</span> <span>").text(entry.getKey().message()).raw("</span></li>\n");
         });
-        if (turns.size() > TURNS) {
+        if (grouped.size() > MAX_DIFFERENCES) {
             page.raw("<li>")
-                    .text(Html.format("and %,d more (see the JSON report)", turns.size() - TURNS))
+                    .text(Html.format("and %,d more (see the JSON report)", grouped.size() - MAX_DIFFERENCES))
                     .raw("</li>");
         }
         page.raw("</ul>\n");
     }
 
     /** The maximum number of differences listed per kind. */
-    private static final int TURNS = 500;
+    private static final int MAX_DIFFERENCES = 500;
 
     /** Writes the changes that a fix planned or applied. A scan has none. */
     private void applied() {
-        Map<Cases.Place, List<AppliedChange>> made = new LinkedHashMap<>();
-        run.nodes().forEach(node -> made.put(new Cases.Place(node.name(), false), node.changes()));
+        Map<FindingGroups.Location, List<AppliedChange>> made = new LinkedHashMap<>();
+        run.nodes().forEach(node -> made.put(new FindingGroups.Location(node.name(), false), node.changes()));
         for (ClusterResult cluster : run.clusters()) {
-            made.computeIfAbsent(new Cases.Place(cluster.name(), true), unused -> new ArrayList<>());
+            made.computeIfAbsent(new FindingGroups.Location(cluster.name(), true), unused -> new ArrayList<>());
             if (!cluster.changes().isEmpty()) {
-                made.put(new Cases.Place(cluster.name(), true), cluster.changes());
+                made.put(new FindingGroups.Location(cluster.name(), true), cluster.changes());
             }
         }
         made.values().removeIf(List::isEmpty);
@@ -360,7 +362,7 @@ public final class HtmlReport {
                 }
                 if (!change.diff().isEmpty()) {
                     page.raw("<pre tabindex=\"0\">\n")
-                            .block(change.diff(), FindingList.FILE)
+                            .block(change.diff(), FindingList.MAX_FILE_LENGTH)
                             .raw("</pre>");
                 }
                 page.raw("</li>\n");
@@ -373,14 +375,14 @@ public final class HtmlReport {
     // ------------------------------------------------------------------ filter
 
     /** Returns the options that select this run's nodes, or an empty string if they are too long to type. */
-    private String reach() {
-        List<String> words = new ArrayList<>();
-        run.context().inventory().forEach(source -> words.add(" -i " + Shell.word(Clean.line(source))));
+    private String hostOptions() {
+        List<String> text = new ArrayList<>();
+        run.context().inventory().forEach(source -> text.add(" -i " + Shell.word(Clean.line(source))));
         if (!run.context().limit().isEmpty()) {
-            words.add(" -l " + Shell.word(Clean.line(run.context().limit())));
+            text.add(" -l " + Shell.word(Clean.line(run.context().limit())));
         }
-        String reach = String.join("", words);
-        return reach.length() <= 300 ? reach : "";
+        String hostOptions = String.join("", text);
+        return hostOptions.length() <= 300 ? hostOptions : "";
     }
 
     /** Writes the filter form, which stays hidden until the script shows it. */
@@ -397,7 +399,7 @@ public final class HtmlReport {
         for (Finding.Status status : STATUSES) {
             // For a large fleet, initially show only the results that need attention.
             boolean quiet = status == Finding.Status.PASS || status == Finding.Status.SKIP;
-            box("status", status.label(), status.label(), !(map.beginsNarrow() && quiet));
+            box("status", status.label(), status.label(), !(map.initiallyHidesPassed() && quiet));
         }
         page.raw("</fieldset>\n<fieldset><legend>Severity</legend>");
         for (Severity severity : SEVERITIES) {
@@ -415,14 +417,14 @@ public final class HtmlReport {
             Finding.Status.PASS,
             Finding.Status.SKIP);
 
-    private void box(String name, String value, String words, boolean checked) {
+    private void box(String name, String value, String text, boolean checked) {
         page.raw("<label><input type=\"checkbox\" name=\"" + name + "\" value=\"" + value + "\""
-                + (checked ? " checked" : "") + "> " + words + "</label>");
+                + (checked ? " checked" : "") + "> " + text + "</label>");
     }
 
     // ------------------------------------------------------------------ unreachable nodes
 
-    private void silent() {
+    private void unreachableNodes() {
         List<NodeResult> nodes = run.nodes();
         if (nodes.stream().noneMatch(node -> node.error().isPresent())) {
             return;
@@ -456,11 +458,14 @@ public final class HtmlReport {
             return;
         }
         page.raw("<p>").text(count(run.waivers().size(), "waiver")).raw("; ");
-        long odd = run.waivers().stream().filter(WaiverReview::needsAttention).count();
+        long needingAttention =
+                run.waivers().stream().filter(WaiverReview::needsAttention).count();
         page.text(
-                        odd == 0
+                        needingAttention == 0
                                 ? "none needs attention"
-                                : Html.format("%,d %s attention", odd, Plural.of(odd, "needs", "need")))
+                                : Html.format(
+                                        "%,d %s attention",
+                                        needingAttention, Plural.of(needingAttention, "needs", "need")))
                 .raw(".</p>\n");
         page.table("Waivers");
         page.raw(
@@ -570,14 +575,14 @@ public final class HtmlReport {
                                 "member of cluster %s%s, but missing from the inventory (reported by %s)",
                                 member.cluster(),
                                 member.addresses().isEmpty() ? "" : " at " + String.join(", ", member.addresses()),
-                                String.join(", ", member.toldBy()))));
-        found.strangers().forEach(stranger -> item(stranger.host(), stranger.message()));
+                                String.join(", ", member.reportedBy()))));
+        found.notInCluster().forEach(nonMember -> item(nonMember.host(), nonMember.message()));
         found.unknown().forEach(host -> item(host.host(), "cluster membership could not be determined: " + host.why()));
         page.raw("</ul>\n</section>\n");
     }
 
-    private void item(String name, String words) {
-        page.raw("<li><strong>").text(name, 200).raw("</strong>: ").text(words).raw("</li>\n");
+    private void item(String name, String text) {
+        page.raw("<li><strong>").text(name, 200).raw("</strong>: ").text(text).raw("</li>\n");
     }
 
     // ------------------------------------------------------------------ helpers
@@ -586,9 +591,9 @@ public final class HtmlReport {
         page.raw("<code>").text(text, 300).raw("</code>");
     }
 
-    private void moment(Instant at) {
+    private void timestamp(Instant at) {
         page.raw("<time datetime=\"" + at.truncatedTo(ChronoUnit.SECONDS) + "\">")
-                .text(WORDS.format(at.atOffset(ZoneOffset.UTC)))
+                .text(TIME_FORMAT.format(at.atOffset(ZoneOffset.UTC)))
                 .raw("</time>");
     }
 
@@ -615,12 +620,12 @@ public final class HtmlReport {
     }
 
     /** Writes node and cluster names, each isolated from the text direction of the others. */
-    static void names(Html page, List<Cases.Place> places) {
-        names(page, places, NAMES);
+    static void names(Html page, List<FindingGroups.Location> places) {
+        names(page, places, MAX_NAMES);
     }
 
-    static void names(Html page, List<Cases.Place> places, int most) {
-        int last = Math.min(most, places.size());
+    static void names(Html page, List<FindingGroups.Location> places, int limit) {
+        int last = Math.min(limit, places.size());
         for (int i = 0; i < last; i++) {
             page.raw(i == 0 ? "<bdi>" : ", <bdi>")
                     .text(where(places.get(i)), 200)
@@ -631,7 +636,7 @@ public final class HtmlReport {
         }
     }
 
-    private static String where(Cases.Place place) {
+    private static String where(FindingGroups.Location place) {
         return place.cluster() ? "cluster " + place.name() : place.name();
     }
 

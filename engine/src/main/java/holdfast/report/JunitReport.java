@@ -25,7 +25,7 @@ import javax.xml.stream.XMLStreamWriter;
  */
 final class JunitReport {
 
-    private static final int LONGEST = 4000;
+    private static final int MAX_TEXT_LENGTH = 4000;
 
     private final XMLStreamWriter xml;
 
@@ -33,7 +33,7 @@ final class JunitReport {
         this.xml = xml;
     }
 
-    static String render(Reported reported) {
+    static String render(ReportModel reported) {
         StringWriter text = new StringWriter();
         try {
             // Use the JDK's implementation regardless of the class path, so that the output is reproducible.
@@ -162,9 +162,9 @@ final class JunitReport {
         List<Case> cases = new ArrayList<>();
         if (subject.findings().isEmpty()) {
             // Without this case, nothing would show that the node was not read.
-            subject.trouble()
-                    .ifPresent(trouble -> cases.add(new Case(
-                            "visit", Outcome.ERROR, trouble.phase().label(), trouble.message(), trouble.message())));
+            subject.error()
+                    .ifPresent(error -> cases.add(
+                            new Case("visit", Outcome.ERROR, error.phase().label(), error.message(), error.message())));
         }
         subject.findings().forEach(finding -> cases.add(testCase(finding)));
         return new Suite(
@@ -204,7 +204,7 @@ final class JunitReport {
                         "%sfailed (%s): %s"
                                 .formatted(
                                         finding.waiver()
-                                                .map(JunitReport::accepted)
+                                                .map(JunitReport::waived)
                                                 .orElse("waived; "),
                                         finding.severity().label(),
                                         finding.message()),
@@ -216,7 +216,7 @@ final class JunitReport {
         return "waiver by %s expired after %s (%s): ".formatted(waiver.owner(), waiver.expires(), waiver.reason());
     }
 
-    private static String accepted(Waiver waiver) {
+    private static String waived(Waiver waiver) {
         return "waived by %s until %s (%s); ".formatted(waiver.owner(), waiver.expires(), waiver.reason());
     }
 
@@ -259,14 +259,15 @@ final class JunitReport {
                         "%s is a member of %s but is not in the inventory".formatted(member.member(), member.cluster()),
                         "\naddresses: %s\nreported by: %s\n"
                                 .formatted(
-                                        String.join(", ", member.addresses()), String.join(", ", member.toldBy())))));
-        found.strangers()
-                .forEach(stranger -> cases.add(new Case(
-                        stranger.host(),
+                                        String.join(", ", member.addresses()),
+                                        String.join(", ", member.reportedBy())))));
+        found.notInCluster()
+                .forEach(nonMember -> cases.add(new Case(
+                        nonMember.host(),
                         Outcome.FAILURE,
-                        stranger.reason().label(),
-                        stranger.message(),
-                        "\n" + stranger.message() + "\n")));
+                        nonMember.reason().label(),
+                        nonMember.message(),
+                        "\n" + nonMember.message() + "\n")));
         found.unknown()
                 .forEach(host -> cases.add(
                         new Case(host.host(), Outcome.ERROR, "unknown", host.why(), "\n" + host.why() + "\n")));
@@ -274,7 +275,7 @@ final class JunitReport {
     }
 
     private void attribute(String name, String value) throws XMLStreamException {
-        xml.writeAttribute(name, Clean.line(value, LONGEST));
+        xml.writeAttribute(name, Clean.line(value, MAX_TEXT_LENGTH));
     }
 
     private static String seconds(long millis) {

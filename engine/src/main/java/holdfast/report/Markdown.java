@@ -45,7 +45,7 @@ final class Markdown {
                 }
                 markdown.close();
                 page.raw("<pre>\n")
-                        .block(String.join("\n", lines.subList(Math.min(i + 1, end), end)), Html.LONGEST)
+                        .block(String.join("\n", lines.subList(Math.min(i + 1, end), end)), Html.MAX_TEXT_LENGTH)
                         .raw("</pre>\n");
                 i = end;
             } else {

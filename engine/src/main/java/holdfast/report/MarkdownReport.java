@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 final class MarkdownReport {
 
     /** GitHub limits a comment to 65,536 characters. The remainder is left for surrounding text. */
-    static final int LONGEST = 65_000;
+    static final int MAX_LENGTH = 65_000;
 
     /** The space reserved for later sections so that they are not crowded out. */
     private static final int RESERVE = 2_000;
@@ -36,7 +36,7 @@ final class MarkdownReport {
         this.run = run;
     }
 
-    static String render(Reported reported) {
+    static String render(ReportModel reported) {
         MarkdownReport report = new MarkdownReport(reported.run());
         report.summary();
         reported.drift().ifPresent(report::drift);
@@ -46,20 +46,20 @@ final class MarkdownReport {
         report.waivers();
         report.failing(subjects);
         report.unknown(subjects);
-        report.accepted(subjects);
+        report.waived(subjects);
         return report.out.toString();
     }
 
     private void summary() {
         Counts counts = run.counts();
-        String verdict = counts.of(Finding.Status.FAIL) > 0
+        String headline = counts.of(Finding.Status.FAIL) > 0
                 ? Plural.count(counts.of(Finding.Status.FAIL), "check failed", "checks failed")
                 : counts.of(Finding.Status.UNKNOWN) > 0 || counts.unreachable() > 0
                         ? "some results are unknown"
                         : counts.of(Finding.Status.WAIVED) > 0
                                 ? "no open failures; %d waived".formatted(counts.of(Finding.Status.WAIVED))
                                 : "all applicable checks passed";
-        out.append("## holdfast: ").append(verdict).append("\n\n");
+        out.append("## holdfast: ").append(headline).append("\n\n");
         out.append("Run ")
                 .append(code(run.id()))
                 .append(" from ")
@@ -112,12 +112,12 @@ final class MarkdownReport {
                     List.of("change", "target", "check", "message"),
                     drift.differences().stream()
                             .map(difference -> List.of(
-                                    difference.kind().words(),
+                                    difference.kind().displayName(),
                                     where(difference),
                                     code(difference.check().orElse("")),
                                     text(difference.message())))
                             .toList(),
-                    LONGEST / 4);
+                    MAX_LENGTH / 4);
         }
         if (!drift.remarks().isEmpty()) {
             drift.remarks().stream()
@@ -133,10 +133,10 @@ final class MarkdownReport {
 
     private void unread(List<Scope> subjects) {
         List<List<String>> rows = new ArrayList<>();
-        subjects.forEach(subject -> subject.trouble()
-                .ifPresent(trouble ->
-                        rows.add(List.of(code(subject.label()), trouble.phase().label(), text(trouble.message())))));
-        section("Nodes that could not be checked", "", List.of("node", "phase", "message"), rows, LONGEST / 8);
+        subjects.forEach(subject -> subject.error()
+                .ifPresent(error ->
+                        rows.add(List.of(code(subject.label()), error.phase().label(), text(error.message())))));
+        section("Nodes that could not be checked", "", List.of("node", "phase", "message"), rows, MAX_LENGTH / 8);
     }
 
     private void discovery(Comparison found) {
@@ -144,11 +144,11 @@ final class MarkdownReport {
         found.missing()
                 .forEach(member -> rows.add(
                         List.of(code(member.member()), "not in the inventory", "member of " + code(member.cluster()))));
-        found.strangers()
-                .forEach(stranger -> rows.add(
-                        List.of(code(stranger.host()), stranger.reason().label(), text(stranger.message()))));
+        found.notInCluster()
+                .forEach(nonMember -> rows.add(
+                        List.of(code(nonMember.host()), nonMember.reason().label(), text(nonMember.message()))));
         found.unknown().forEach(host -> rows.add(List.of(code(host.host()), "unknown", text(host.why()))));
-        section("Inventory and cluster membership", "", List.of("node", "problem", "message"), rows, LONGEST / 8);
+        section("Inventory and cluster membership", "", List.of("node", "problem", "message"), rows, MAX_LENGTH / 8);
     }
 
     private void waivers() {
@@ -169,7 +169,7 @@ final class MarkdownReport {
                                 review.state().displayName(),
                                 text(review.message())))
                         .toList(),
-                LONGEST / 8);
+                MAX_LENGTH / 8);
     }
 
     private void failing(List<Scope> subjects) {
@@ -193,7 +193,7 @@ final class MarkdownReport {
                                 text(row.finding().expected()),
                                 text(row.finding().actual())))
                         .toList(),
-                LONGEST);
+                MAX_LENGTH);
     }
 
     private void unknown(List<Scope> subjects) {
@@ -203,16 +203,16 @@ final class MarkdownReport {
                 List.of("target", "check", "message"),
                 rows(subjects, Finding.Status.UNKNOWN).stream()
                         // Unreachable nodes are already listed above, once for all their checks.
-                        .filter(row -> row.subject().trouble().isEmpty())
+                        .filter(row -> row.subject().error().isEmpty())
                         .map(row -> List.of(
                                 where(row.subject()),
                                 code(row.finding().check()),
                                 text(row.finding().message())))
                         .toList(),
-                LONGEST);
+                MAX_LENGTH);
     }
 
-    private void accepted(List<Scope> subjects) {
+    private void waived(List<Scope> subjects) {
         section(
                 "Waived findings",
                 "These checks did not pass, but are covered by a waiver.",
@@ -230,7 +230,7 @@ final class MarkdownReport {
                                         .orElse(""),
                                 text(row.finding().waiver().map(Waiver::reason).orElse(""))))
                         .toList(),
-                LONGEST);
+                MAX_LENGTH);
     }
 
     private record Row(Scope subject, Finding finding) {}
@@ -252,17 +252,17 @@ final class MarkdownReport {
     /**
      * Writes a heading and a table, or nothing if there are no rows. Rows that do not fit are counted below the table.
      *
-     * @param most the maximum number of characters for the rows
+     * @param maxLength the maximum number of characters for the rows
      */
-    private void section(String title, String words, List<String> columns, List<List<String>> rows, int most) {
+    private void section(String title, String intro, List<String> columns, List<List<String>> rows, int maxLength) {
         if (rows.isEmpty()) {
             return;
         }
         out.append("### ").append(title).append(" (").append(rows.size()).append(")\n\n");
-        if (!words.isEmpty()) {
-            out.append(words).append("\n\n");
+        if (!intro.isEmpty()) {
+            out.append(intro).append("\n\n");
         }
-        int room = Math.min(most, LONGEST - RESERVE - out.length());
+        int room = Math.min(maxLength, MAX_LENGTH - RESERVE - out.length());
         int from = out.length();
         header(columns.toArray(String[]::new));
         int shown = 0;
@@ -300,11 +300,11 @@ final class MarkdownReport {
         out.append('\n');
     }
 
-    private static String text(String said) {
-        return MarkdownText.inline(said, CELL);
+    private static String text(String value) {
+        return MarkdownText.inline(value, CELL);
     }
 
-    private static String code(String said) {
-        return MarkdownText.code(said, CELL);
+    private static String code(String value) {
+        return MarkdownText.code(value, CELL);
     }
 }

@@ -24,8 +24,8 @@ final class MarkdownText {
     private MarkdownText() {}
 
     /** Renders text for a table cell or a line: unchanged if it is plain words, otherwise as code. */
-    static String inline(String said, int limit) {
-        String clean = Clean.line(said, limit).strip();
+    static String inline(String text, int limit) {
+        String clean = Clean.line(text, limit).strip();
         if (clean.isEmpty()) {
             return "";
         }
@@ -33,8 +33,8 @@ final class MarkdownText {
     }
 
     /** Renders text as a code span that is also safe in a table cell. */
-    static String code(String said, int limit) {
-        String clean = Clean.line(said, limit).strip();
+    static String code(String text, int limit) {
+        String clean = Clean.line(text, limit).strip();
         return clean.isEmpty() ? "" : code(clean);
     }
 

@@ -36,7 +36,7 @@ final class OscalReport {
     /** The namespace of holdfast's properties. */
     private static final String NAMESPACE = "urn:holdfast:oscal";
 
-    private static final int LONGEST = 4000;
+    private static final int MAX_TEXT_LENGTH = 4000;
 
     private final Run run;
     private final Map<String, CheckPage> pages;
@@ -46,14 +46,14 @@ final class OscalReport {
     private final ArrayNode observations = JsonReader.MAPPER.createArrayNode();
     private final ArrayNode risks = JsonReader.MAPPER.createArrayNode();
 
-    private OscalReport(Reported reported) {
+    private OscalReport(ReportModel reported) {
         this.run = reported.run();
         this.pages = reported.checks();
         this.subjects = Scope.of(run);
         this.tool = Uuids.of("tool", run.context().version());
     }
 
-    static String render(Reported reported) {
+    static String render(ReportModel reported) {
         return JsonReader.MAPPER
                         .writerWithDefaultPrettyPrinter()
                         .writeValueAsString(new OscalReport(reported).document())
@@ -61,7 +61,7 @@ final class OscalReport {
     }
 
     /** The result of one check on one node or cluster. */
-    private record Told(Scope subject, Finding finding) {}
+    private record SubjectFinding(Scope subject, Finding finding) {}
 
     private ObjectNode document() {
         ObjectNode document = JsonReader.MAPPER.createObjectNode();
@@ -73,10 +73,10 @@ final class OscalReport {
         imported.put("href", "#" + plan);
         imported.put(
                 "remarks", "There is no OSCAL assessment plan. The holdfast policy and node selection take its place.");
-        Map<String, List<Told>> checks = checks();
+        Map<String, List<SubjectFinding>> checks = checks();
         if (!checks.isEmpty()) {
             ArrayNode objectives = results.putObject("local-definitions").putArray("objectives-and-methods");
-            checks.forEach((check, told) -> objective(objectives.addObject(), check, title(check, told)));
+            checks.forEach((check, evaluated) -> objective(objectives.addObject(), check, title(check, evaluated)));
         }
         result(results.putArray("results").addObject(), checks);
         ObjectNode resource =
@@ -107,22 +107,22 @@ final class OscalReport {
     }
 
     /** Returns the findings by check, in run order. A check without findings has an empty list. */
-    private Map<String, List<Told>> checks() {
-        Map<String, List<Told>> checks = new LinkedHashMap<>();
+    private Map<String, List<SubjectFinding>> checks() {
+        Map<String, List<SubjectFinding>> checks = new LinkedHashMap<>();
         run.checks().forEach(check -> checks.put(check, new ArrayList<>()));
         for (Scope subject : subjects) {
             for (Finding finding : subject.findings()) {
                 checks.computeIfAbsent(finding.check(), unused -> new ArrayList<>())
-                        .add(new Told(subject, finding));
+                        .add(new SubjectFinding(subject, finding));
             }
         }
         return checks;
     }
 
-    private String title(String check, List<Told> told) {
+    private String title(String check, List<SubjectFinding> evaluated) {
         return Optional.ofNullable(pages.get(check))
                 .map(CheckPage::title)
-                .or(() -> told.stream().map(one -> one.finding().title()).findFirst())
+                .or(() -> evaluated.stream().map(one -> one.finding().title()).findFirst())
                 .orElse(check);
     }
 
@@ -141,7 +141,7 @@ final class OscalReport {
         part.put("prose", markup(title));
     }
 
-    private void result(ObjectNode result, Map<String, List<Told>> checks) {
+    private void result(ObjectNode result, Map<String, List<SubjectFinding>> checks) {
         result.put("uuid", Uuids.of("result", run.id()));
         result.put("title", "holdfast " + markup(run.command()));
         result.put(
@@ -160,7 +160,7 @@ final class OscalReport {
         definitions(result.putObject("local-definitions"));
         controls(result.putObject("reviewed-controls"), checks);
         ArrayNode findings = JsonReader.MAPPER.createArrayNode();
-        checks.forEach((check, told) -> finding(findings, check, told));
+        checks.forEach((check, evaluated) -> finding(findings, check, evaluated));
         // The model does not allow empty lists.
         if (!observations.isEmpty()) {
             result.set("observations", observations);
@@ -176,23 +176,23 @@ final class OscalReport {
 
     /** Describes the gaps in the assessment. */
     private String unknown(Counts counts) {
-        List<String> silent = subjects.stream()
-                .filter(subject -> subject.trouble().isPresent())
+        List<String> unreachable = subjects.stream()
+                .filter(subject -> subject.error().isPresent())
                 .map(Scope::label)
                 .toList();
         return "%s %s"
                 .formatted(
-                        silent.isEmpty()
+                        unreachable.isEmpty()
                                 ? "All selected nodes were read."
                                 : "%d of %d nodes could not be read and were not assessed: %s."
                                         .formatted(
-                                                silent.size(),
+                                                unreachable.size(),
                                                 counts.nodes(),
-                                                silent.stream()
+                                                unreachable.stream()
                                                                 .limit(50)
                                                                 .map(OscalReport::markup)
                                                                 .collect(Collectors.joining(", "))
-                                                        + (silent.size() > 50 ? " and others" : "")),
+                                                        + (unreachable.size() > 50 ? " and others" : "")),
                         counts.of(Finding.Status.UNKNOWN) == 0
                                 ? "All checks were evaluated."
                                 : "Unknown results: %d. Their objectives are not considered satisfied."
@@ -206,7 +206,7 @@ final class OscalReport {
         if (!clusters.isEmpty()) {
             ArrayNode components = definitions.putArray("components");
             for (Scope subject : subjects) {
-                subject.group().ifPresent(cluster -> cluster(components.addObject(), subject, cluster));
+                subject.clusterResult().ifPresent(cluster -> cluster(components.addObject(), subject, cluster));
             }
         }
         if (!run.nodes().isEmpty()) {
@@ -250,17 +250,17 @@ final class OscalReport {
         node.facts().map(NodeFacts::os).ifPresent(os -> property(props, "os", os));
         node.facts().flatMap(NodeFacts::pveVersion).ifPresent(version -> property(props, "pve-version", version));
         node.error()
-                .ifPresent(trouble -> item.put(
+                .ifPresent(error -> item.put(
                         "remarks",
                         "The node could not be read (%s): %s"
-                                .formatted(trouble.phase().label(), markup(trouble.message()))));
+                                .formatted(error.phase().label(), markup(error.message()))));
     }
 
     private String uuid(Scope subject) {
         return Uuids.of("subject", run.context().series(), subject.scope(), subject.label());
     }
 
-    private static void controls(ObjectNode reviewed, Map<String, List<Told>> checks) {
+    private static void controls(ObjectNode reviewed, Map<String, List<SubjectFinding>> checks) {
         ObjectNode selection = reviewed.putArray("control-selections").addObject();
         if (checks.isEmpty()) {
             selection.putObject("include-all");
@@ -276,28 +276,28 @@ final class OscalReport {
 
     // ------------------------------------------------------------------ findings
 
-    private void finding(ArrayNode findings, String check, List<Told> all) {
+    private void finding(ArrayNode findings, String check, List<SubjectFinding> all) {
         List<String> seen = new ArrayList<>();
         List<String> risky = new ArrayList<>();
         for (Finding.Status status : List.of(Finding.Status.PASS, Finding.Status.SKIP)) {
-            List<Told> alike = all.stream()
-                    .filter(told -> told.finding().status() == status)
+            List<SubjectFinding> sameStatus = all.stream()
+                    .filter(evaluated -> evaluated.finding().status() == status)
                     .toList();
-            if (!alike.isEmpty()) {
-                seen.add(together(check, status, alike));
+            if (!sameStatus.isEmpty()) {
+                seen.add(sharedObservation(check, status, sameStatus));
             }
         }
         for (int i = 0; i < all.size(); i++) {
-            Told told = all.get(i);
-            if (told.finding().failing() || told.finding().status() == Finding.Status.UNKNOWN) {
-                String observation = alone(told, i);
+            SubjectFinding evaluated = all.get(i);
+            if (evaluated.finding().failing() || evaluated.finding().status() == Finding.Status.UNKNOWN) {
+                String observation = singleObservation(evaluated, i);
                 seen.add(observation);
-                if (told.finding().failing()) {
-                    risky.add(risk(told, i, observation));
+                if (evaluated.finding().failing()) {
+                    risky.add(risk(evaluated, i, observation));
                 }
             }
         }
-        boolean applies = all.stream().anyMatch(told -> told.finding().status() != Finding.Status.SKIP);
+        boolean applies = all.stream().anyMatch(evaluated -> evaluated.finding().status() != Finding.Status.SKIP);
         if (!applies) {
             // The check was not evaluated. Its observation, if any, gives the reason.
             return;
@@ -312,8 +312,9 @@ final class OscalReport {
         target.put("target-id", token(check));
         ObjectNode state = target.putObject("status");
         boolean failing = all.stream()
-                .anyMatch(told -> told.finding().failing() && !told.finding().undetermined());
-        boolean unknown = all.stream().anyMatch(told -> told.finding().undetermined());
+                .anyMatch(evaluated ->
+                        evaluated.finding().failing() && !evaluated.finding().undetermined());
+        boolean unknown = all.stream().anyMatch(evaluated -> evaluated.finding().undetermined());
         state.put("state", failing || unknown ? "not-satisfied" : "satisfied");
         state.put("reason", failing ? "fail" : unknown ? "other" : "pass");
         if (unknown && !failing) {
@@ -327,11 +328,11 @@ final class OscalReport {
         }
     }
 
-    private static String summary(List<Told> all) {
+    private static String summary(List<SubjectFinding> all) {
         List<String> parts = new ArrayList<>();
         for (Finding.Status status : Finding.Status.values()) {
             long count = all.stream()
-                    .filter(told -> told.finding().status() == status)
+                    .filter(evaluated -> evaluated.finding().status() == status)
                     .count();
             if (count > 0) {
                 parts.add(count + " " + status.label());
@@ -341,16 +342,16 @@ final class OscalReport {
     }
 
     /** Adds a single observation for all passed, or all skipped, results of a check. */
-    private String together(String check, Finding.Status status, List<Told> alike) {
+    private String sharedObservation(String check, Finding.Status status, List<SubjectFinding> sameStatus) {
         String uuid = Uuids.of("observation", run.id(), check, status.label());
         ObjectNode observation = observations.addObject();
         observation.put("uuid", uuid);
         observation.put("title", markup(check) + ": " + status.label());
         observation.put(
                 "description", status == Finding.Status.PASS ? "The check passed." : "The check is not applicable.");
-        observed(observation, "control-objective", alike);
-        List<String> messages = alike.stream()
-                .map(told -> told.finding().message())
+        observed(observation, "control-objective", sameStatus);
+        List<String> messages = sameStatus.stream()
+                .map(evaluated -> evaluated.finding().message())
                 .distinct()
                 .limit(20)
                 .toList();
@@ -360,9 +361,9 @@ final class OscalReport {
         return uuid;
     }
 
-    private String alone(Told told, int number) {
-        Finding finding = told.finding();
-        String uuid = Uuids.of("observation", run.id(), finding.check(), uuid(told.subject()), "" + number);
+    private String singleObservation(SubjectFinding evaluated, int number) {
+        Finding finding = evaluated.finding();
+        String uuid = Uuids.of("observation", run.id(), finding.check(), uuid(evaluated.subject()), "" + number);
         ObjectNode observation = observations.addObject();
         observation.put("uuid", uuid);
         observation.put(
@@ -370,14 +371,14 @@ final class OscalReport {
                 "%s on %s: %s"
                         .formatted(
                                 markup(finding.check()),
-                                markup(told.subject().label()),
+                                markup(evaluated.subject().label()),
                                 finding.status().label()));
         observation.put("description", markup(finding.message()));
         ArrayNode props = observation.putArray("props");
         property(props, "status", finding.status().label());
         property(props, "severity", finding.severity().label());
         property(props, "fingerprint", finding.fingerprint());
-        observed(observation, "finding", List.of(told));
+        observed(observation, "finding", List.of(evaluated));
         List<String> evidence = new ArrayList<>();
         if (!finding.expected().isEmpty()) {
             evidence.add("expected: " + finding.expected());
@@ -397,12 +398,12 @@ final class OscalReport {
         return uuid;
     }
 
-    private void observed(ObjectNode observation, String type, List<Told> told) {
+    private void observed(ObjectNode observation, String type, List<SubjectFinding> evaluated) {
         observation.putArray("methods").add("TEST");
         observation.putArray("types").add(type);
         origin(observation);
         ArrayNode about = observation.putArray("subjects");
-        told.forEach(one -> {
+        evaluated.forEach(one -> {
             ObjectNode subject = about.addObject();
             subject.put("subject-uuid", uuid(one.subject()));
             subject.put("type", one.subject().cluster() ? "component" : "inventory-item");
@@ -410,12 +411,12 @@ final class OscalReport {
         });
     }
 
-    private String risk(Told told, int number, String observation) {
-        Finding finding = told.finding();
-        String uuid = Uuids.of("risk", run.id(), finding.check(), uuid(told.subject()), "" + number);
+    private String risk(SubjectFinding evaluated, int number, String observation) {
+        Finding finding = evaluated.finding();
+        String uuid = Uuids.of("risk", run.id(), finding.check(), uuid(evaluated.subject()), "" + number);
         ObjectNode risk = risks.addObject();
         risk.put("uuid", uuid);
-        risk.put("title", "%s: %s".formatted(markup(told.subject().label()), markup(finding.title())));
+        risk.put("title", "%s: %s".formatted(markup(evaluated.subject().label()), markup(finding.title())));
         risk.put("description", markup(finding.message()));
         risk.put("statement", "Policy requirement not met: %s".formatted(markup(finding.title())));
         Optional<Waiver> waiver = finding.waiver();
@@ -472,8 +473,8 @@ final class OscalReport {
     }
 
     /** Converts text to an OSCAL string: a single non-empty line without leading or trailing whitespace. */
-    private static String value(String said) {
-        String clean = Clean.line(said, LONGEST);
+    private static String value(String text) {
+        String clean = Clean.line(text, MAX_TEXT_LENGTH);
         int from = 0;
         int to = clean.length();
         while (from < to && space(clean.charAt(from))) {
@@ -493,13 +494,13 @@ final class OscalReport {
      * Converts text to an OSCAL token: letters, digits, dots, hyphens and underscores, starting with a letter. Check
      * ids are valid tokens.
      */
-    private static String token(String said) {
-        String clean = Clean.line(said, 200).replaceAll("[^\\p{L}\\p{N}._-]", "_");
+    private static String token(String text) {
+        String clean = Clean.line(text, 200).replaceAll("[^\\p{L}\\p{N}._-]", "_");
         return clean.matches("(?s)[\\p{L}_].*") ? clean : "_" + clean;
     }
 
     /** Converts text to one line of escaped OSCAL Markdown. */
-    private static String markup(String said) {
-        return MarkdownText.escaped(value(said));
+    private static String markup(String text) {
+        return MarkdownText.escaped(value(text));
     }
 }

@@ -29,7 +29,7 @@ import java.util.Optional;
  */
 final class PrometheusReport {
 
-    private static final int LONGEST = 200;
+    private static final int MAX_LABEL_LENGTH = 200;
 
     private final StringBuilder out = new StringBuilder();
     private final Map<String, String> series;
@@ -38,7 +38,7 @@ final class PrometheusReport {
         this.series = Map.of("series", run.context().series());
     }
 
-    static String render(Reported reported) {
+    static String render(ReportModel reported) {
         PrometheusReport report = new PrometheusReport(reported.run());
         report.run(reported.run());
         report.findings(reported.run());
@@ -76,7 +76,9 @@ final class PrometheusReport {
                                 "holdfast_inventory_differences",
                                 "Differences between the inventory and cluster membership.")
                         .add(Map.of("kind", "not_in_inventory"), found.missing().size())
-                        .add(Map.of("kind", "not_in_cluster"), found.strangers().size())
+                        .add(
+                                Map.of("kind", "not_in_cluster"),
+                                found.notInCluster().size())
                         .add(Map.of("kind", "not_told"), found.unknown().size())
                         .write());
     }
@@ -138,8 +140,8 @@ final class PrometheusReport {
             labels.put("cluster", subject.label());
         } else {
             labels.put("node", subject.label());
-            if (!subject.home().isEmpty()) {
-                labels.put("cluster", subject.home());
+            if (!subject.clusterName().isEmpty()) {
+                labels.put("cluster", subject.clusterName());
             }
         }
         return labels;
@@ -225,7 +227,9 @@ final class PrometheusReport {
             text.append(text.isEmpty() ? "" : ",")
                     .append(label)
                     .append("=\"")
-                    .append(Clean.line(value, LONGEST).replace("\\", "\\\\").replace("\"", "\\\""))
+                    .append(Clean.line(value, MAX_LABEL_LENGTH)
+                            .replace("\\", "\\\\")
+                            .replace("\"", "\\\""))
                     .append('"');
         }
 

@@ -4,10 +4,10 @@ import holdfast.poll.QuorumRun;
 import holdfast.probe.Reading;
 import holdfast.proxmox.Guest;
 import holdfast.proxmox.HighAvailability;
-import holdfast.quorum.Answer;
 import holdfast.quorum.Forecast;
 import holdfast.quorum.Headroom;
-import holdfast.quorum.Order;
+import holdfast.quorum.MaintenanceOrder;
+import holdfast.quorum.QuorumDecision;
 import holdfast.text.Clean;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class QuorumReport {
     static ObjectNode toJson(QuorumRun run) {
         ObjectNode root = MAPPER.createObjectNode();
         root.put("schema", SCHEMA);
-        root.put("askedAt", run.askedAt().truncatedTo(ChronoUnit.MILLIS).toString());
+        root.put("askedAt", run.queriedAt().truncatedTo(ChronoUnit.MILLIS).toString());
         root.put("durationMs", run.millis());
         ObjectNode request = root.putObject("question");
         strings(request.putArray("without"), run.request().without());
@@ -63,20 +63,20 @@ public final class QuorumReport {
     }
 
     /** Returns the value for the {@code decision} field. */
-    static String word(Answer.Decision decision) {
+    static String word(QuorumDecision.Decision decision) {
         return decision.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    private static void cluster(ObjectNode json, QuorumRun.Answered cluster) {
-        Answer answer = cluster.answer();
+    private static void cluster(ObjectNode json, QuorumRun.ClusterQuorum cluster) {
+        QuorumDecision assessment = cluster.answer();
         json.put("name", Clean.line(cluster.cluster().name(), 100));
         json.put("id", cluster.cluster().id().orElse(null));
         json.put("decision", word(cluster.decision()));
-        strings(json.putArray("reasons"), answer.reasons());
-        strings(json.putArray("next"), answer.next());
-        strings(json.putArray("notes"), answer.notes());
-        if (answer.count().isPresent()) {
-            Answer.Count count = answer.count().get();
+        strings(json.putArray("reasons"), assessment.reasons());
+        strings(json.putArray("next"), assessment.next());
+        strings(json.putArray("notes"), assessment.notes());
+        if (assessment.count().isPresent()) {
+            QuorumDecision.Count count = assessment.count().get();
             ObjectNode votes = json.putObject("votes");
             votes.put("quorate", count.quorate());
             votes.put("present", count.present());
@@ -87,24 +87,25 @@ public final class QuorumReport {
         } else {
             json.putNull("votes");
         }
-        if (answer.device().isPresent()) {
-            Answer.DeviceView view = answer.device().get();
+        if (assessment.device().isPresent()) {
+            QuorumDecision.DeviceView view = assessment.device().get();
             ObjectNode device = json.putObject("qdevice");
             device.put("votes", view.votes());
             device.put("algorithm", Clean.line(view.algorithm(), 100));
             device.put("host", Clean.line(view.host(), 300));
             strings(device.putArray("countedBy"), view.counting());
-            strings(device.putArray("notCountedBy"), view.deaf());
+            strings(device.putArray("notCountedBy"), view.notCounting());
         } else {
             json.putNull("qdevice");
         }
         ArrayNode members = json.putArray("members");
-        answer.members().forEach(member -> member(members.addObject(), member));
-        answer.forecast()
+        assessment.members().forEach(member -> member(members.addObject(), member));
+        assessment
+                .forecast()
                 .ifPresentOrElse(
                         forecast -> forecast(json.putObject("forecast"), forecast), () -> json.putNull("forecast"));
         ArrayNode losses = json.putArray("losses");
-        answer.losses().forEach(loss -> loss(losses.addObject(), loss));
+        assessment.losses().forEach(loss -> loss(losses.addObject(), loss));
         cluster.order().ifPresentOrElse(order -> plan(json, order), () -> json.putNull("plan"));
         cluster.headroom().ifPresent(headroom -> headroom(json.putObject("headroom"), headroom));
         cluster.ceph().ifPresent(ceph -> {
@@ -129,26 +130,26 @@ public final class QuorumReport {
         strings(json.putArray("reasons"), headroom.reasons());
     }
 
-    private static void member(ObjectNode json, Answer.Member member) {
+    private static void member(ObjectNode json, QuorumDecision.Member member) {
         json.put("name", Clean.line(member.name(), 100));
         json.put("node", member.node().orElse(null));
         member.present().ifPresentOrElse(present -> json.put("present", present), () -> json.putNull("present"));
         switch (member.view()) {
-            case Answer.View.NotAsked none -> json.put("answer", "not-asked");
-            case Answer.View.Silent(var why, var reached) -> {
+            case QuorumDecision.View.NotQueried none -> json.put("answer", "not-asked");
+            case QuorumDecision.View.NoResponse(var why, var reached) -> {
                 json.put("answer", "none");
                 json.put("error", Clean.line(why, 1000));
             }
-            case Answer.View.Told told -> {
-                json.put("answer", told.quorate() ? "quorate" : "not-quorate");
-                json.put("votes", told.present());
-                json.put("expected", told.expected());
-                json.put("ringId", Clean.line(told.ringId(), 100));
-                told.links().ifPresentOrElse(links -> json.put("links", links), () -> json.putNull("links"));
-                json.put("configVersion", told.configVersion().orElse(null));
+            case QuorumDecision.View.Reported reported -> {
+                json.put("answer", reported.quorate() ? "quorate" : "not-quorate");
+                json.put("votes", reported.present());
+                json.put("expected", reported.expected());
+                json.put("ringId", Clean.line(reported.ringId(), 100));
+                reported.links().ifPresentOrElse(links -> json.put("links", links), () -> json.putNull("links"));
+                json.put("configVersion", reported.configVersion().orElse(null));
                 json.put(
                         "filesError",
-                        told.files().map(why -> Clean.line(why, 1000)).orElse(null));
+                        reported.files().map(why -> Clean.line(why, 1000)).orElse(null));
             }
         }
     }
@@ -161,7 +162,7 @@ public final class QuorumReport {
         json.put("oneByOne", forecast.oneByOne());
     }
 
-    private static void loss(ObjectNode json, Answer.Loss loss) {
+    private static void loss(ObjectNode json, QuorumDecision.Loss loss) {
         json.put("name", Clean.line(loss.name(), 100));
         json.put("present", loss.present());
         switch (loss.guests()) {
@@ -194,10 +195,10 @@ public final class QuorumReport {
         });
     }
 
-    private static void plan(ObjectNode json, Reading<Order> order) {
+    private static void plan(ObjectNode json, Reading<MaintenanceOrder> order) {
         switch (order) {
-            case Reading.Unknown<Order> unknown -> json.putNull("plan");
-            case Reading.Known<Order>(var known) -> {
+            case Reading.Unknown<MaintenanceOrder> unknown -> json.putNull("plan");
+            case Reading.Known<MaintenanceOrder>(var known) -> {
                 ObjectNode plan = json.putObject("plan");
                 plan.put("possible", known.possible());
                 ArrayNode steps = plan.putArray("steps");

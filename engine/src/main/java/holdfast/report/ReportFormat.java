@@ -34,7 +34,7 @@ public enum ReportFormat {
     }
 
     /** Renders the report with a trailing newline. */
-    public String render(Reported reported) {
+    public String render(ReportModel reported) {
         return switch (this) {
             case JSON -> JsonReport.render(reported.run(), reported.drift());
             case HTML -> HtmlReport.render(reported);
@@ -52,7 +52,7 @@ public enum ReportFormat {
      *
      * @throws UncheckedIOException if writing fails
      */
-    public void write(Reported reported, Writer out) {
+    public void write(ReportModel reported, Writer out) {
         try {
             if (this == JSON) {
                 JsonReport.write(reported.run(), reported.drift(), out);

@@ -36,7 +36,7 @@ final class SarifReport {
 
     private static final String SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json";
 
-    private static final int LONGEST = 4000;
+    private static final int MAX_TEXT_LENGTH = 4000;
 
     /** GitHub truncates rule descriptions at this length. */
     private static final int DESCRIPTION = 1024;
@@ -48,23 +48,23 @@ final class SarifReport {
     /** GitHub rejects a rule with more tags. */
     private static final int TAGS = 20;
 
-    private final Reported reported;
+    private final ReportModel reported;
     private final Run run;
-    private final Changes changes;
+    private final DriftIndex changes;
     private final Map<String, Integer> rules = new LinkedHashMap<>();
     private final List<String> sources;
 
-    private SarifReport(Reported reported) {
+    private SarifReport(ReportModel reported) {
         this.reported = reported;
         this.run = reported.run();
-        this.changes = new Changes(reported.drift());
+        this.changes = new DriftIndex(reported.drift());
         this.sources = run.context().inventory().stream()
                 .map(SarifReport::uri)
                 .distinct()
                 .toList();
     }
 
-    static String render(Reported reported) {
+    static String render(ReportModel reported) {
         return JsonReader.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(new SarifReport(reported).log())
                 + "\n";
     }
@@ -138,7 +138,11 @@ final class SarifReport {
         rule.putObject("fullDescription")
                 .put(
                         "text",
-                        text(page.map(CheckPage::text).map(SarifReport::why).orElse(title), DESCRIPTION));
+                        text(
+                                page.map(CheckPage::text)
+                                        .map(SarifReport::rationale)
+                                        .orElse(title),
+                                DESCRIPTION));
         ObjectNode help = rule.putObject("help");
         String references = page.filter(known -> !known.references().isEmpty())
                 .map(known -> "\n## References\n\n"
@@ -178,12 +182,12 @@ final class SarifReport {
                 name.append(word.substring(0, 1).toUpperCase(Locale.ROOT)).append(word.substring(1));
             }
         }
-        String whole = name.isEmpty() ? "Check" : name.toString();
-        return whole.substring(0, Math.min(255, whole.length()));
+        String fullName = name.isEmpty() ? "Check" : name.toString();
+        return fullName.substring(0, Math.min(255, fullName.length()));
     }
 
     /** Returns the first paragraph below the page's first heading, without markup. */
-    private static String why(String page) {
+    private static String rationale(String page) {
         return Stream.of(page.split("\n\n"))
                 .map(String::strip)
                 .filter(paragraph -> !paragraph.isEmpty() && !paragraph.startsWith("#"))
@@ -226,7 +230,7 @@ final class SarifReport {
         invocation.put("account", plain(run.context().operator()));
         ArrayNode notifications = invocation.putArray("toolExecutionNotifications");
         for (Scope subject : Scope.of(run)) {
-            subject.trouble().ifPresent(trouble -> {
+            subject.error().ifPresent(error -> {
                 ObjectNode notification = notifications.addObject();
                 notification.put("level", "error");
                 notification
@@ -235,9 +239,9 @@ final class SarifReport {
                                 "text",
                                 "%s could not be read (%s): %s"
                                         .formatted(
-                                                text(subject.label(), LONGEST),
-                                                trouble.phase().label(),
-                                                text(trouble.message(), LONGEST)));
+                                                text(subject.label(), MAX_TEXT_LENGTH),
+                                                error.phase().label(),
+                                                text(error.message(), MAX_TEXT_LENGTH)));
                 location(notification.putArray("locations").addObject(), subject);
             });
         }
@@ -247,14 +251,14 @@ final class SarifReport {
                                     .map(member -> "%s is a member of %s but is not in the inventory"
                                             .formatted(member.member(), member.cluster())),
                             Stream.concat(
-                                    found.strangers().stream().map(stranger -> stranger.message()),
+                                    found.notInCluster().stream().map(nonMember -> nonMember.message()),
                                     found.unknown().stream()
                                             .map(host -> "cluster membership of %s is unknown: %s"
                                                     .formatted(host.host(), host.why()))))
                     .forEach(message -> {
                         ObjectNode notification = notifications.addObject();
                         notification.put("level", "warning");
-                        notification.putObject("message").put("text", text(message, LONGEST));
+                        notification.putObject("message").put("text", text(message, MAX_TEXT_LENGTH));
                     });
         });
     }
@@ -319,7 +323,8 @@ final class SarifReport {
                                 waiver.owner(),
                                 waiver.expires(),
                                 waiver.reason())));
-        return String.join("\n", lines.stream().map(line -> text(line, LONGEST)).toList());
+        return String.join(
+                "\n", lines.stream().map(line -> text(line, MAX_TEXT_LENGTH)).toList());
     }
 
     private void location(ObjectNode location, Scope subject) {
@@ -357,11 +362,13 @@ final class SarifReport {
         properties.put("status", finding.status().label());
         properties.put("severity", finding.severity().label());
         properties.put("fixable", finding.fixable());
-        if (!subject.home().isEmpty()) {
-            properties.put("cluster", plain(subject.home()));
+        if (!subject.clusterName().isEmpty()) {
+            properties.put("cluster", plain(subject.clusterName()));
         }
         subject.node().ifPresent(node -> properties.put("address", plain(node.address())));
-        subject.group().flatMap(cluster -> cluster.id()).ifPresent(id -> properties.put("clusterId", plain(id)));
+        subject.clusterResult()
+                .flatMap(cluster -> cluster.id())
+                .ifPresent(id -> properties.put("clusterId", plain(id)));
         if (!finding.expected().isEmpty()) {
             properties.put("expected", plain(finding.expected()));
         }
@@ -377,16 +384,16 @@ final class SarifReport {
     // ------------------------------------------------------------------ text
 
     /** Sanitizes text that is not a SARIF message to a single line. */
-    private static String plain(String said) {
-        return Clean.line(said, LONGEST);
+    private static String plain(String value) {
+        return Clean.line(value, MAX_TEXT_LENGTH);
     }
 
     /**
      * Escapes the text of a SARIF message: braces are doubled (section 3.11.5), and a space prevents brackets and
      * parentheses from forming a link (3.11.6).
      */
-    private static String text(String said, int limit) {
-        String clean = Clean.line(said, limit);
+    private static String text(String value, int limit) {
+        String clean = Clean.line(value, limit);
         String escaped = clean.replace("{", "{{").replace("}", "}}").replace("](", "] (");
         return escaped.isBlank() ? "-" : escaped;
     }

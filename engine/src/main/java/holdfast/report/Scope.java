@@ -16,22 +16,22 @@ import java.util.Optional;
  * @param cluster whether it is a cluster
  * @param name the inventory name or the cluster name
  * @param label a unique display name; clusters with the same name get a prefix of their id appended
- * @param home the cluster that the node belongs to, or a cluster's own name; empty for a standalone node
+ * @param clusterName the cluster that the node belongs to, or a cluster's own name; empty for a standalone node
  * @param node the node's result; empty for a cluster
- * @param group the cluster's result; empty for a node
+ * @param clusterResult the cluster's result; empty for a node
  * @param findings the findings of its checks
  */
 record Scope(
         boolean cluster,
         String name,
         String label,
-        String home,
+        String clusterName,
         Optional<NodeResult> node,
-        Optional<ClusterResult> group,
+        Optional<ClusterResult> clusterResult,
         List<Finding> findings) {
 
     /** The length of the id prefix that distinguishes clusters with the same name. */
-    private static final int IDENTITY = 12;
+    private static final int ID_PREFIX_LENGTH = 12;
 
     Scope {
         findings = List.copyOf(findings);
@@ -43,7 +43,7 @@ record Scope(
     }
 
     /** Returns why the node could not be read; empty if it was read. */
-    Optional<NodeResult.Trouble> trouble() {
+    Optional<NodeResult.NodeError> error() {
         return node.flatMap(NodeResult::error);
     }
 
@@ -81,7 +81,7 @@ record Scope(
     }
 
     private static String identity(String id) {
-        return " " + id.substring(0, Math.min(IDENTITY, id.length()));
+        return " " + id.substring(0, Math.min(ID_PREFIX_LENGTH, id.length()));
     }
 
     /** Numbers duplicate names, which can occur in a run that was read from a file. */

@@ -40,7 +40,7 @@ public final class TokenReport {
      * @param what the method and path of a call, or {@code task} and its type
      * @param status the HTTP status or the task status
      */
-    public record Traced(Instant at, String node, String address, String what, String status) {}
+    public record TraceEvent(Instant at, String node, String address, String what, String status) {}
 
     /** Renders the tokens of all clusters. */
     public static String list(AccessPoll.Result polled, Map<AccessPoll.OfCluster, List<TokenRow>> rows, Instant now) {
@@ -97,9 +97,9 @@ public final class TokenReport {
     }
 
     /** Renders the activity of a token. */
-    public static String trace(Principal who, List<Traced> rows, Map<String, String> unread) {
+    public static String trace(Principal principal, List<TraceEvent> rows, Map<String, String> unread) {
         ObjectNode root = root("trace");
-        root.put("subject", Clean.line(who.id(), 300));
+        root.put("subject", Clean.line(principal.id(), 300));
         unplaced(root, unread);
         ArrayNode all = root.putArray("events");
         rows.forEach(row -> {
@@ -138,9 +138,9 @@ public final class TokenReport {
     }
 
     private static void unplaced(ObjectNode root, Map<String, String> why) {
-        ArrayNode silent = root.putArray("unanswered");
+        ArrayNode unreachable = root.putArray("unanswered");
         why.forEach((node, reason) -> {
-            ObjectNode json = silent.addObject();
+            ObjectNode json = unreachable.addObject();
             json.put("node", node);
             json.put("error", Clean.line(reason, 1000));
         });

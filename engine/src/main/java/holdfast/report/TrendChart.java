@@ -46,11 +46,11 @@ final class TrendChart {
                         "The last %s in this series. The table lists the exact values.",
                         HtmlReport.count(points.size(), "run")))
                 .raw("</p>\n<div class=\"charts\">");
-        double most = points.stream()
+        double maxFailures = points.stream()
                 .mapToInt(point -> point.counts().beforeWaivers())
                 .max()
                 .orElse(0);
-        double top = Math.max(4, Math.ceil(most / 4) * 4);
+        double top = Math.max(4, Math.ceil(maxFailures / 4) * 4);
         chart(
                 page,
                 points,
@@ -74,7 +74,7 @@ final class TrendChart {
                 new Line(
                         "passes",
                         "pass rate",
-                        point -> point.counts().passShare().stream()
+                        point -> point.counts().passRate().stream()
                                 .map(share -> share * 100)
                                 .findFirst()));
         page.raw("</div>\n");
@@ -88,7 +88,7 @@ final class TrendChart {
      * @param name the CSS class, which also sets a dash pattern for black-and-white output
      * @param value empty if a run has no value; the line continues with the next run
      */
-    private record Line(String name, String words, Function<TrendPoint, OptionalDouble> value) {}
+    private record Line(String name, String label, Function<TrendPoint, OptionalDouble> value) {}
 
     private static void chart(
             Html page, List<TrendPoint> points, String title, double top, String unit, Line... lines) {
@@ -114,15 +114,15 @@ final class TrendChart {
                 .raw("</text>");
         for (Line line : lines) {
             StringBuilder path = new StringBuilder();
-            List<TrendPoint> told = points.stream()
+            List<TrendPoint> withValue = points.stream()
                     .filter(point -> line.value().apply(point).isPresent())
                     .toList();
-            for (TrendPoint point : told) {
+            for (TrendPoint point : withValue) {
                 path.append(Html.format("%.1f,%.1f ", x(points, point), y(line, point, top)));
             }
             page.raw("<polyline class=\"" + line.name() + "\" points=\""
                     + path.toString().strip() + "\"/>");
-            for (TrendPoint point : points.size() > 40 ? List.<TrendPoint>of() : told) {
+            for (TrendPoint point : points.size() > 40 ? List.<TrendPoint>of() : withValue) {
                 page.raw(Html.format(
                         "<circle class=\"%s\" cx=\"%.1f\" cy=\"%.1f\" r=\"3\"/>",
                         line.name(), x(points, point), y(line, point, top)));
@@ -133,7 +133,7 @@ final class TrendChart {
             page.raw("<p class=\"legend\">");
             for (Line line : lines) {
                 page.raw("<span class=\"key\"><svg class=\"sample\" viewBox=\"0 0 28 8\" aria-hidden=\"true\">"
-                        + "<polyline class=\"" + line.name() + "\" points=\"0,4 28,4\"/></svg> " + line.words()
+                        + "<polyline class=\"" + line.name() + "\" points=\"0,4 28,4\"/></svg> " + line.label()
                         + "</span> ");
             }
             page.raw("</p>");
@@ -144,10 +144,9 @@ final class TrendChart {
     /** Positions a run by its time, or evenly if all runs have the same time. */
     private static double x(List<TrendPoint> points, TrendPoint point) {
         Instant from = points.get(0).at();
-        double whole =
-                Duration.between(from, points.get(points.size() - 1).at()).toMillis();
-        double share = whole > 0
-                ? Duration.between(from, point.at()).toMillis() / whole
+        double span = Duration.between(from, points.get(points.size() - 1).at()).toMillis();
+        double share = span > 0
+                ? Duration.between(from, point.at()).toMillis() / span
                 : (double) points.indexOf(point) / (points.size() - 1);
         return LEFT + Math.clamp(share, 0, 1) * (WIDTH - 12 - LEFT);
     }
@@ -201,7 +200,7 @@ final class TrendChart {
      * Formats the pass rate, rounded down so that it never shows a false 100%. Returns a dash if nothing was evaluated.
      */
     static String percent(Counts counts) {
-        OptionalDouble share = counts.passShare();
+        OptionalDouble share = counts.passRate();
         return share.isPresent() ? Html.format("%.1f%%", Math.floor(share.getAsDouble() * 1000) / 10) : "–";
     }
 }

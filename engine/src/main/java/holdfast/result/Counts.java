@@ -62,9 +62,11 @@ public record Counts(
     }
 
     /** Returns the pass rate among passed, failed and waived findings, from 0 to 1; empty if there are none. */
-    public OptionalDouble passShare() {
-        int told = of(Finding.Status.PASS) + beforeWaivers();
-        return told == 0 ? OptionalDouble.empty() : OptionalDouble.of((double) of(Finding.Status.PASS) / told);
+    public OptionalDouble passRate() {
+        int evaluated = of(Finding.Status.PASS) + beforeWaivers();
+        return evaluated == 0
+                ? OptionalDouble.empty()
+                : OptionalDouble.of((double) of(Finding.Status.PASS) / evaluated);
     }
 
     private static <K extends Enum<K>> Map<K, Integer> complete(Map<K, Integer> counts, Class<K> type) {

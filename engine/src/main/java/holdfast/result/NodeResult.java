@@ -24,7 +24,7 @@ public record NodeResult(
         String address,
         Optional<String> cluster,
         State state,
-        Optional<Trouble> error,
+        Optional<NodeError> error,
         Optional<NodeFacts> facts,
         long durationMillis,
         List<Finding> findings,
@@ -58,5 +58,5 @@ public record NodeResult(
     }
 
     /** The error that stopped the work on a node, and its phase. */
-    public record Trouble(Phase phase, String message) {}
+    public record NodeError(Phase phase, String message) {}
 }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 public record Shard(int number, int count, int hosts, String round) {
 
     /** The maximum number of shards. With more, many would have no nodes. */
-    public static final int MOST = 1000;
+    public static final int MAX_COUNT = 1000;
 
     private static final Pattern LABEL = Pattern.compile("([1-9]\\d{0,3})/([1-9]\\d{0,3})");
 
@@ -24,7 +24,7 @@ public record Shard(int number, int count, int hosts, String round) {
     }
 
     /** Returns a copy that belongs to this round. */
-    public Shard in(String name) {
+    public Shard withRound(String name) {
         return new Shard(number, count, hosts, name);
     }
 
@@ -35,11 +35,11 @@ public record Shard(int number, int count, int hosts, String round) {
             return Optional.empty();
         }
         Shard shard = new Shard(Integer.parseInt(matcher.group(1)), Integer.parseInt(matcher.group(2)), hosts);
-        return shard.number <= shard.count && shard.count <= MOST ? Optional.of(shard) : Optional.empty();
+        return shard.number <= shard.count && shard.count <= MAX_COUNT ? Optional.of(shard) : Optional.empty();
     }
 
     /** Returns a copy with this total number of hosts. */
-    public Shard among(int all) {
+    public Shard withHosts(int all) {
         return new Shard(number, count, all, round);
     }
 

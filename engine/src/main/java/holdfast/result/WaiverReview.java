@@ -67,7 +67,7 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
             List<Assignment> assignments,
             List<NodeResult> nodes,
             List<ClusterResult> clusters,
-            Known known,
+            KnownNames known,
             LocalDate today) {
         Map<Waiver, Set<String>> where = new LinkedHashMap<>();
         for (Assignment assignment : assignments) {
@@ -84,7 +84,7 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
             Map<Waiver, Set<String>> where,
             List<NodeResult> nodes,
             List<ClusterResult> clusters,
-            Known known,
+            KnownNames known,
             LocalDate today) {
         List<WaiverReview> reviews = new ArrayList<>();
         where.forEach((waiver, holders) -> reviews.add(of(waiver, holders, nodes, clusters, known, today)));
@@ -97,14 +97,14 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
      * @param checks all check ids
      * @param hosts all hosts in the inventory
      */
-    public record Known(Collection<String> checks, Collection<String> hosts) {}
+    public record KnownNames(Collection<String> checks, Collection<String> hosts) {}
 
     private static WaiverReview of(
             Waiver waiver,
             Set<String> holders,
             List<NodeResult> nodes,
             List<ClusterResult> clusters,
-            Known known,
+            KnownNames known,
             LocalDate today) {
         List<Finding> findings = new ArrayList<>();
         for (NodeResult node : nodes) {

@@ -12,23 +12,24 @@ import java.util.Optional;
  *
  * @param name the alias in the inventory
  * @param of the primary name, used wherever the machine must be counted once
- * @param proof the identifiers that show both to be the same machine
+ * @param evidence the identifiers that show both to be the same machine
  */
-public record Alias(String name, String of, String proof) {
+public record Alias(String name, String of, String evidence) {
 
     /** Describes the alias, as the start of a sentence. */
-    public String words() {
-        return "%s is the same machine as %s (identical %s)".formatted(name, of, proof);
+    public String describe() {
+        return "%s is the same machine as %s (identical %s)".formatted(name, of, evidence);
     }
 
     /** Describes all aliases in one sentence; empty if there are none. */
-    public static Optional<String> words(List<Alias> aliases) {
-        Map<String, List<String>> byProof = new LinkedHashMap<>();
-        aliases.forEach(alias -> byProof.computeIfAbsent(alias.proof(), proof -> new ArrayList<>())
+    public static Optional<String> describe(List<Alias> aliases) {
+        Map<String, List<String>> byEvidence = new LinkedHashMap<>();
+        aliases.forEach(alias -> byEvidence
+                .computeIfAbsent(alias.evidence(), evidence -> new ArrayList<>())
                 .add("%s is the same machine as %s".formatted(alias.name(), alias.of())));
         List<String> sentences = new ArrayList<>();
-        byProof.forEach(
-                (proof, names) -> sentences.add("%s (identical %s)".formatted(String.join(", ", names), proof)));
+        byEvidence.forEach(
+                (evidence, names) -> sentences.add("%s (identical %s)".formatted(String.join(", ", names), evidence)));
         return sentences.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", sentences));
     }
 
@@ -38,13 +39,13 @@ public record Alias(String name, String of, String proof) {
         Map<String, List<List<Machine>>> byId = new HashMap<>();
         for (Machine machine : machines) {
             // Only machines with the same machine-id can be identical; without an ID, no match is possible.
-            if (machine.marks().id().isEmpty()) {
+            if (machine.identifiers().id().isEmpty()) {
                 continue;
             }
             List<List<Machine>> found =
-                    byId.computeIfAbsent(machine.marks().id().get(), id -> new ArrayList<>());
+                    byId.computeIfAbsent(machine.identifiers().id().get(), id -> new ArrayList<>());
             found.stream()
-                    .filter(same -> machine.proofOf(same.get(0)).isPresent())
+                    .filter(same -> machine.identityEvidence(same.get(0)).isPresent())
                     .findFirst()
                     .orElseGet(() -> {
                         List<Machine> alone = new ArrayList<>();
@@ -66,8 +67,8 @@ public record Alias(String name, String of, String proof) {
                     .forEach(machine -> aliases.add(new Alias(
                             machine.name(),
                             first.name(),
-                            machine.proofOf(first)
-                                    .or(() -> machine.proofOf(same.get(0)))
+                            machine.identityEvidence(first)
+                                    .or(() -> machine.identityEvidence(same.get(0)))
                                     .orElseThrow())));
         }
         return List.copyOf(aliases);

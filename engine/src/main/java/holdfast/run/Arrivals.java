@@ -18,19 +18,19 @@ import java.util.Set;
 final class Arrivals {
 
     private final IdentityHashMap<Assignment, Integer> places = new IdentityHashMap<>();
-    private final Map<ClusterKey, List<Visited>> waiting = new HashMap<>();
+    private final Map<ClusterKey, List<ScannedNode>> waiting = new HashMap<>();
 
     Arrivals(List<Assignment> inventory) {
         inventory.forEach(assignment -> places.put(assignment, places.size()));
     }
 
     /** Returns the nodes whose group this node completes, including itself, in inventory order. */
-    synchronized List<Visited> completedBy(Visited node) {
+    synchronized List<ScannedNode> completedBy(ScannedNode node) {
         if (node.clustered().isEmpty()) {
             return List.of(node);
         }
         Membership membership = node.clustered().get();
-        List<Visited> members = waiting.computeIfAbsent(node.cluster, first -> new ArrayList<>());
+        List<ScannedNode> members = waiting.computeIfAbsent(node.cluster, first -> new ArrayList<>());
         members.add(node);
         Set<String> missing = new HashSet<>(membership.memberNames());
         members.forEach(

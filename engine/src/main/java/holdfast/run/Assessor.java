@@ -4,9 +4,9 @@ import holdfast.access.AccessFiles;
 import holdfast.access.AccessLog;
 import holdfast.access.ApiUse;
 import holdfast.check.Check;
-import holdfast.check.Judge;
+import holdfast.check.Evaluator;
 import holdfast.check.Verdict;
-import holdfast.memory.Memory;
+import holdfast.memory.ApiUsageHistory;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -44,27 +44,27 @@ final class Assessor {
      * @param count the vote count, if it is a cluster
      * @param use the API usage, if the logs were collected
      */
-    record Together(List<Finding> findings, Optional<ClusterResult.Count> count, Optional<ApiUse> use) {}
+    record DatacenterResult(List<Finding> findings, Optional<ClusterResult.Count> count, Optional<ApiUse> use) {}
 
     /** Evaluates the node checks, in order. */
-    List<Finding> alone(Visited node) {
-        Reading<Source> source = node.source(Memory.NONE);
+    List<Finding> assessNode(ScannedNode node) {
+        Reading<Source> source = node.source(ApiUsageHistory.NONE);
         List<Finding> found = new ArrayList<>();
         for (Check<?> check : checks) {
             if (check instanceof Check.OfNode<?> ofNode) {
-                found.add(finding(check, judge(ofNode, node, source), node));
+                found.add(finding(check, evaluate(ofNode, node, source), node));
             }
         }
         return List.copyOf(found);
     }
 
     /** Evaluates the cluster checks. Synchronized because a large cluster uses a lot of memory. */
-    synchronized Together together(Datacenter datacenter, Memory memory) {
-        List<Visited> members = Visited.machines(datacenter.nodes());
-        List<Judge.Read> read = members.stream()
-                .map(member -> new Judge.Read(member.name(), member.source(memory), member.assignment.policy()))
+    synchronized DatacenterResult assessDatacenter(Datacenter datacenter, ApiUsageHistory memory) {
+        List<ScannedNode> members = ScannedNode.machines(datacenter.nodes());
+        List<Evaluator.Read> read = members.stream()
+                .map(member -> new Evaluator.Read(member.name(), member.source(memory), member.assignment.policy()))
                 .toList();
-        List<String> names = datacenter.nodes().stream().map(Visited::name).toList();
+        List<String> names = datacenter.nodes().stream().map(ScannedNode::name).toList();
         Policy policy = datacenter.nodes().getFirst().assignment.policy();
         List<Finding> found = new ArrayList<>();
         for (Check<?> check : checks) {
@@ -73,21 +73,21 @@ final class Assessor {
                         .cluster()
                         .map(cluster -> findings.of(
                                 check,
-                                judge(ofCluster, members, read, policy),
+                                evaluate(ofCluster, members, read, policy),
                                 waiver -> waiver.namesCluster(cluster.name(), names),
                                 policy,
                                 members))
                         .orElseGet(() -> withoutCluster(ofCluster, members.getFirst(), read)));
             }
         }
-        return new Together(
+        return new DatacenterResult(
                 List.copyOf(found),
                 datacenter.cluster().flatMap(cluster -> count(read)),
                 datacenter.key().flatMap(key -> apiUse(read)));
     }
 
     /** Merges a standalone node's findings from both kinds of checks, in check order. */
-    List<Finding> merged(List<Finding> nodeFindings, Together datacenter) {
+    List<Finding> merged(List<Finding> nodeFindings, DatacenterResult datacenter) {
         Iterator<Finding> ofNode = nodeFindings.iterator();
         Iterator<Finding> ofCluster = datacenter.findings().iterator();
         List<Finding> all = new ArrayList<>();
@@ -95,48 +95,48 @@ final class Assessor {
         return all;
     }
 
-    private Finding finding(Check<?> check, Verdict verdict, Visited node) {
+    private Finding finding(Check<?> check, Verdict verdict, ScannedNode node) {
         return findings.of(
                 check, verdict, waiver -> waiver.names(List.of(node.name())), node.assignment.policy(), List.of(node));
     }
 
-    private static <F> Verdict judge(Check.OfNode<F> check, Visited node, Reading<Source> source) {
+    private static <F> Verdict evaluate(Check.OfNode<F> check, ScannedNode node, Reading<Source> source) {
         return notProxmox(check, node).orElseGet(() -> switch (source) {
             case Reading.Known<Source>(var known) ->
-                Judge.node(check, node.questions.probe(check), known, node.questions.policy());
+                Evaluator.node(check, node.probePlan.probe(check), known, node.probePlan.policy());
             case Reading.Unknown<Source>(var why) -> new Verdict.Unknown(why);
         });
     }
 
-    private static <F> Verdict judge(
-            Check.OfCluster<F> check, List<Visited> members, List<Judge.Read> read, Policy policy) {
+    private static <F> Verdict evaluate(
+            Check.OfCluster<F> check, List<ScannedNode> members, List<Evaluator.Read> read, Policy policy) {
         IdentityHashMap<Policy, Probe<F>> probes = new IdentityHashMap<>(2);
-        members.forEach(member -> probes.put(member.assignment.policy(), member.questions.probe(check)));
-        return Judge.cluster(check, own -> Objects.requireNonNull(probes.get(own)), read, policy);
+        members.forEach(member -> probes.put(member.assignment.policy(), member.probePlan.probe(check)));
+        return Evaluator.cluster(check, own -> Objects.requireNonNull(probes.get(own)), read, policy);
     }
 
-    private Finding withoutCluster(Check.OfCluster<?> check, Visited node, List<Judge.Read> read) {
+    private Finding withoutCluster(Check.OfCluster<?> check, ScannedNode node, List<Evaluator.Read> read) {
         Verdict verdict = notProxmox(check, node).orElseGet(() -> switch (node.membership) {
             case Reading.Known<Membership>(var known) ->
-                check.asksStandalone()
-                        ? judge(check, List.of(node), read, node.assignment.policy())
+                check.appliesToStandalone()
+                        ? evaluate(check, List.of(node), read, node.assignment.policy())
                         : standalone(node, known);
             case Reading.Unknown<Membership>(var why) -> new Verdict.Unknown(why);
         });
         return finding(check, verdict, node);
     }
 
-    private static Verdict standalone(Visited node, Membership membership) {
+    private static Verdict standalone(ScannedNode node, Membership membership) {
         return membership.members() instanceof Reading.Unknown<Membership.Members>(var why) && isProxmox(node)
                 ? Verdict.notApplicable("standalone node: no corosync.conf (%s)", why)
                 : Verdict.notApplicable("standalone node: not a cluster member");
     }
 
-    private static boolean isProxmox(Visited node) {
+    private static boolean isProxmox(ScannedNode node) {
         return node.facts instanceof Reading.Known<NodeFacts>(var facts) && facts.isProxmox();
     }
 
-    private static Optional<Verdict> notProxmox(Check<?> check, Visited node) {
+    private static Optional<Verdict> notProxmox(Check<?> check, ScannedNode node) {
         return check.info().proxmoxOnly()
                         && node.facts instanceof Reading.Known<NodeFacts>(var facts)
                         && !facts.isProxmox()
@@ -144,7 +144,7 @@ final class Assessor {
                 : Optional.empty();
     }
 
-    private static Optional<ClusterResult.Count> count(List<Judge.Read> members) {
+    private static Optional<ClusterResult.Count> count(List<Evaluator.Read> members) {
         return members.stream()
                 .flatMap(member -> member.source().then(Quorum.PROBE::read) instanceof Reading.Known<Quorum>(var known)
                         ? Stream.of(known)
@@ -157,17 +157,17 @@ final class Assessor {
     }
 
     /** Returns the API usage from these members' logs; empty if no log was collected. */
-    private Optional<ApiUse> apiUse(List<Judge.Read> members) {
+    private Optional<ApiUse> apiUse(List<Evaluator.Read> members) {
         List<AccessLog> logs = new ArrayList<>();
         Set<String> accounts = new HashSet<>();
-        Set<String> told = new HashSet<>();
+        Set<String> reporting = new HashSet<>();
         Set<String> wanted = new HashSet<>();
-        for (Judge.Read member : members) {
+        for (Evaluator.Read member : members) {
             if (member.source().then(Membership.PROBE::read) instanceof Reading.Known<Membership>(var known)) {
                 wanted.addAll(known.memberNames());
                 if (member.source().then(AccessLog.PROBE::read) instanceof Reading.Known<AccessLog>(var log)) {
                     logs.add(log);
-                    told.add(known.nodeName());
+                    reporting.add(known.nodeName());
                     if (member.source().then(AccessFiles.PROBE::read)
                             instanceof Reading.Known<AccessFiles>(var files)) {
                         accounts.addAll(files.config().users().keySet());
@@ -176,9 +176,10 @@ final class Assessor {
                 }
             }
         }
-        AccessLog log = AccessLog.together(logs);
+        AccessLog log = AccessLog.merge(logs);
         return logs.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new ApiUse(log, told.containsAll(wanted) && !log.cut(), accounts, findings.today()));
+                : Optional.of(
+                        new ApiUse(log, reporting.containsAll(wanted) && !log.truncated(), accounts, findings.today()));
     }
 }

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 final class ClusterLimit {
 
     /** The minimum limit. */
-    static final int FEW = 5;
+    static final int MIN_LIMIT = 5;
 
     /** At this response time, twice as many queries would still finish well before the timeout. */
     static final Duration QUICK = Duration.ofSeconds(5);
@@ -20,8 +20,8 @@ final class ClusterLimit {
     static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final LongSupplier clock;
-    private int limit = FEW;
-    private int asking;
+    private int limit = MIN_LIMIT;
+    private int active;
     private int timeoutsInARow;
 
     /**
@@ -36,18 +36,18 @@ final class ClusterLimit {
     /** A permit for one member's query. */
     final class Permit implements AutoCloseable {
         private final long begun = clock.getAsLong();
-        private final boolean isAmongFew = limit == FEW;
+        private final boolean isAtMinimum = limit == MIN_LIMIT;
 
         private Permit() {}
 
         @Override
         public void close() {
             synchronized (ClusterLimit.this) {
-                asking--;
+                active--;
                 long nanos = clock.getAsLong() - begun;
                 // Above the minimum limit, load may have caused the timeout.
-                timeoutsInARow = nanos >= TIMEOUT.toNanos() && isAmongFew ? timeoutsInARow + 1 : 0;
-                limit = nanos < QUICK.toNanos() ? limit + 1 : Math.max(FEW, limit - 1);
+                timeoutsInARow = nanos >= TIMEOUT.toNanos() && isAtMinimum ? timeoutsInARow + 1 : 0;
+                limit = nanos < QUICK.toNanos() ? limit + 1 : Math.max(MIN_LIMIT, limit - 1);
                 ClusterLimit.this.notifyAll();
             }
         }
@@ -57,11 +57,11 @@ final class ClusterLimit {
         while (!hasRoom()) {
             wait();
         }
-        asking++;
+        active++;
         return new Permit();
     }
 
     synchronized boolean hasRoom() {
-        return asking < limit || timeoutsInARow >= FEW;
+        return active < limit || timeoutsInARow >= MIN_LIMIT;
     }
 }

@@ -69,7 +69,7 @@ public final class Clusters {
                     .filter(group -> id.isEmpty()
                             ? group.name().equals(name)
                             : group.members().stream()
-                                    .anyMatch(other -> together(membershipOf.apply(other), membership)))
+                                    .anyMatch(other -> isSameCluster(membershipOf.apply(other), membership)))
                     .findFirst()
                     .orElseGet(() -> {
                         Group<T> first = new Group<>(name, id, new ArrayList<>());
@@ -87,7 +87,7 @@ public final class Clusters {
      * Whether two members with the same CA belong to the same cluster. A node that was split off to form a new cluster
      * retains the CA, but the name differs and the member lists do not overlap.
      */
-    private static boolean together(Membership one, Membership other) {
+    private static boolean isSameCluster(Membership one, Membership other) {
         return name(one).equals(name(other))
                 || addresses(one).isEmpty()
                 || addresses(other).isEmpty()

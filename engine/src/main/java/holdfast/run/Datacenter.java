@@ -15,19 +15,19 @@ import java.util.Set;
  * @param nodes in inventory order
  * @param key its key in the history: CA and name, since a cloned node has the CA of the original
  */
-record Datacenter(List<Visited> nodes, Optional<Clusters.Group<Visited>> cluster, Optional<String> key) {
+record Datacenter(List<ScannedNode> nodes, Optional<Clusters.Group<ScannedNode>> cluster, Optional<String> key) {
 
     /** Groups nodes into datacenters: clusters in the order of their first members, then the other nodes. */
-    static List<Datacenter> among(List<Visited> visited) {
+    static List<Datacenter> among(List<ScannedNode> scanned) {
         List<Datacenter> all = new ArrayList<>();
-        for (Clusters.Group<Visited> group : Clusters.group(
-                visited.stream().filter(node -> node.clustered().isPresent()).toList(),
+        for (Clusters.Group<ScannedNode> group : Clusters.group(
+                scanned.stream().filter(node -> node.clustered().isPresent()).toList(),
                 node -> node.clustered().orElseThrow(),
                 node -> node.cluster.authority())) {
             all.add(new Datacenter(
                     group.members(), Optional.of(group), group.id().map(authority -> authority + " " + group.name())));
         }
-        for (Visited node : visited) {
+        for (ScannedNode node : scanned) {
             if (node.clustered().isEmpty()) {
                 all.add(new Datacenter(
                         List.of(node),
@@ -37,13 +37,13 @@ record Datacenter(List<Visited> nodes, Optional<Clusters.Group<Visited>> cluster
                                 : Optional.empty()));
             }
         }
-        return all.size() == 1 ? all : withoutSharedKeys(all, new HashSet<>(Visited.machines(visited)));
+        return all.size() == 1 ? all : withoutSharedKeys(all, new HashSet<>(ScannedNode.machines(scanned)));
     }
 
     /**
      * Removes the keys of clones with the same name and CA, whose stored API usage could not be distinguished later.
      */
-    private static List<Datacenter> withoutSharedKeys(List<Datacenter> all, Set<Visited> machines) {
+    private static List<Datacenter> withoutSharedKeys(List<Datacenter> all, Set<ScannedNode> machines) {
         Set<String> taken = new HashSet<>();
         Set<String> shared = new HashSet<>();
         for (Datacenter one : all) {

@@ -2,10 +2,10 @@ package holdfast.run;
 
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
+import holdfast.probe.CacheMode;
 import holdfast.probe.Output;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
-import holdfast.probe.Recall;
 import holdfast.session.Readings;
 import holdfast.text.Clean;
 import java.util.HashMap;
@@ -30,13 +30,14 @@ final class DeferredProbes {
     /** Returns the outputs of all commands, including deferred ones. */
     Readings collect(Node node, List<ProbeCommand> commands) throws NodeException {
         Readings first = node.collect(commands.stream()
-                .map(command ->
-                        mayWait(command) ? command.given((command.before() + " " + ClusterLimit.FEW).strip()) : command)
+                .map(command -> mayWait(command)
+                        ? command.given((command.before() + " " + ClusterLimit.MIN_LIMIT).strip())
+                        : command)
                 .toList());
         List<ProbeCommand> deferred = commands.stream()
                 .filter(command -> mayWait(command)
                         && first.output(command) instanceof Reading.Known<Output>(var output)
-                        && output.exit() == Recall.Daily.DEFERRED)
+                        && output.exit() == CacheMode.Daily.DEFERRED)
                 .toList();
         if (deferred.isEmpty()) {
             return first;
@@ -46,7 +47,7 @@ final class DeferredProbes {
         try {
             ClusterLimit.Permit permit = limit.acquire();
             try (permit) {
-                return first.with(node.collect(deferred).answers());
+                return first.with(node.collect(deferred).outputs());
             }
         } catch (NodeException e) {
             Map<String, Reading<Output>> lost = new HashMap<>();
@@ -59,6 +60,6 @@ final class DeferredProbes {
     }
 
     private static boolean mayWait(ProbeCommand command) {
-        return command.recall() instanceof Recall.Daily;
+        return command.recall() instanceof CacheMode.Daily;
     }
 }

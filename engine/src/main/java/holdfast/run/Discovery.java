@@ -6,7 +6,7 @@ import holdfast.discovery.Roster;
 import holdfast.node.HostKeyScanner;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
-import holdfast.node.Presented;
+import holdfast.node.ScannedHostKeys;
 import holdfast.node.Target;
 import holdfast.probe.Probe;
 import holdfast.probe.ProbeCommand;
@@ -16,9 +16,9 @@ import holdfast.proxmox.Certificates;
 import holdfast.proxmox.ClusterKeys;
 import holdfast.proxmox.Membership;
 import holdfast.proxmox.NodeFacts;
+import holdfast.session.Parallel;
 import holdfast.session.RootSession;
 import holdfast.session.Sessions;
-import holdfast.session.SideBySide;
 import holdfast.text.Clean;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +51,7 @@ public final class Discovery {
     }
 
     /** The first member's response, and how it was reached. */
-    private record Told(Roster roster, String address, String user) {}
+    private record FirstMember(Roster roster, String address, String user) {}
 
     /**
      * Reads the cluster from its member {@code first} and verifies every member's host keys.
@@ -60,18 +60,19 @@ public final class Discovery {
      * @throws InterruptedException if the thread is interrupted; running scans are canceled
      */
     public Discovered run(Target first) throws NodeException, InterruptedException {
-        Told told = ask(first);
+        FirstMember firstMember = readFirstMember(first);
         OptionalInt port =
                 OptionalInt.of(scanner.endpoint(first, OptionalInt.empty()).port());
-        List<Roster.Entry> entries = told.roster().entries();
-        List<Discovered.Member> members = SideBySide.map(
+        List<Roster.Entry> entries = firstMember.roster().entries();
+        List<Discovered.Member> members = Parallel.map(
                 forks,
                 entries,
-                entry -> member(entry, entry.name().equals(told.roster().self()), first, told.user(), port));
-        return new Discovered(told.roster(), told.address(), told.user(), members);
+                entry -> member(
+                        entry, entry.name().equals(firstMember.roster().self()), first, firstMember.user(), port));
+        return new Discovered(firstMember.roster(), firstMember.address(), firstMember.user(), members);
     }
 
-    private Told ask(Target first) throws NodeException {
+    private FirstMember readFirstMember(Target first) throws NodeException {
         List<ProbeCommand> commands = Stream.of(
                         NodeFacts.PROBE, Membership.PROBE, ClusterKeys.PROBE, Certificates.PROBE)
                 .flatMap(Probe::commands)
@@ -95,7 +96,7 @@ public final class Discovery {
             progress.reached(first.name(), Phase.DONE);
             return switch (roster) {
                 case Reading.Known<Roster>(var known) ->
-                    new Told(known, session.address(), session.login().user());
+                    new FirstMember(known, session.address(), session.login().user());
                 case Reading.Unknown<Roster>(var why) ->
                     throw new NodeException(
                             Phase.PROBE,
@@ -113,7 +114,7 @@ public final class Discovery {
                             entry,
                             entry.name(),
                             Optional.empty(),
-                            KeyCheck.unanswered(
+                            KeyCheck.unreachable(
                                     entry, "the node's address is unknown: the cluster has never seen it online"))
                     : compared(entry, self, first, user, port);
         } finally {
@@ -128,7 +129,7 @@ public final class Discovery {
         Optional<HostKeyScanner.Endpoint> endpoint = Optional.empty();
         try {
             endpoint = Optional.of(scanner.endpoint(target, port));
-            return new Discovered.Member(entry, host, endpoint, KeyCheck.of(entry, present(entry, target, port)));
+            return new Discovered.Member(entry, host, endpoint, KeyCheck.of(entry, scanKeys(entry, target, port)));
         } catch (NodeException e) {
             if (self && !host.equals(first.host())) {
                 return asGiven(entry, first, user, port, e);
@@ -137,14 +138,14 @@ public final class Discovery {
                     ? "; %s is reached through a jump host: configure one for %s in your SSH configuration too"
                             .formatted(first.host(), host)
                     : "";
-            return new Discovered.Member(entry, host, endpoint, KeyCheck.unanswered(entry, e.why() + hint));
+            return new Discovered.Member(entry, host, endpoint, KeyCheck.unreachable(entry, e.why() + hint));
         } catch (RuntimeException e) {
             // A bug in holdfast or a library must not affect the results of other nodes.
             return new Discovered.Member(
                     entry,
                     host,
                     endpoint,
-                    KeyCheck.unanswered(entry, "internal error in holdfast, please report it: " + e));
+                    KeyCheck.unreachable(entry, "internal error in holdfast, please report it: " + e));
         }
     }
 
@@ -158,17 +159,17 @@ public final class Discovery {
                     entry,
                     first.host(),
                     endpoint,
-                    KeyCheck.of(entry, present(entry, target, port))
+                    KeyCheck.of(entry, scanKeys(entry, target, port))
                             .with(
                                     "using the address you specified, because the node's cluster address is unreachable from this machine: "
                                             + Clean.line(problem.why(), 300)));
         } catch (NodeException e) {
-            return new Discovered.Member(entry, first.host(), endpoint, KeyCheck.unanswered(entry, e.why()));
+            return new Discovered.Member(entry, first.host(), endpoint, KeyCheck.unreachable(entry, e.why()));
         }
     }
 
-    private Presented present(Roster.Entry entry, Target target, OptionalInt port) throws NodeException {
-        return scanner.present(target, port, KeyCheck.types(entry), phase -> progress.reached(entry.name(), phase));
+    private ScannedHostKeys scanKeys(Roster.Entry entry, Target target, OptionalInt port) throws NodeException {
+        return scanner.scanKeys(target, port, KeyCheck.types(entry), phase -> progress.reached(entry.name(), phase));
     }
 
     private boolean jumps(Target target) {

@@ -32,16 +32,16 @@ final class Findings {
     private static final DateTimeFormatter AS_OF = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm");
 
     private static final int EVIDENCE = 40;
-    private static final int REMEMBERED = 2000;
+    private static final int CACHE_SIZE = 2000;
 
     private final Templates templates;
     private final Clock time;
     private final boolean isForFix;
     private final Interner interner;
-    private final Map<Said, Finding> plain = new ConcurrentHashMap<>();
+    private final Map<FindingKey, Finding> plain = new ConcurrentHashMap<>();
 
     /** Everything that determines a finding other than a failure. */
-    private record Said(Check<?> check, Verdict verdict, String suffix) {}
+    private record FindingKey(Check<?> check, Verdict verdict, String suffix) {}
 
     /**
      * Creates a converter.
@@ -58,41 +58,42 @@ final class Findings {
     /**
      * Creates a finding.
      *
-     * @param meant whether a waiver applies to the evaluated node or cluster
-     * @param judged the nodes whose output the verdict is based on
+     * @param applies whether a waiver applies to the evaluated node or cluster
+     * @param evaluated the nodes whose output the verdict is based on
      */
-    Finding of(Check<?> check, Verdict verdict, Predicate<Waiver> meant, Policy policy, List<Visited> judged) {
+    Finding of(Check<?> check, Verdict verdict, Predicate<Waiver> applies, Policy policy, List<ScannedNode> evaluated) {
         boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
-        Said said = new Said(check, verdict, (isCurrent ? "" : asOf(check, judged)) + subset(check, verdict, judged));
+        FindingKey key = new FindingKey(
+                check, verdict, (isCurrent ? "" : asOf(check, evaluated)) + subset(check, verdict, evaluated));
         return switch (verdict) {
-            case Verdict.Pass pass -> plain(said, Finding.Status.PASS);
-            case Verdict.NotApplicable skipped -> plain(said, Finding.Status.SKIP);
+            case Verdict.Pass pass -> plain(key, Finding.Status.PASS);
+            case Verdict.NotApplicable skipped -> plain(key, Finding.Status.SKIP);
             case Verdict.Unknown unknown ->
-                waiver(check.id(), meant, policy)
+                waiver(check.id(), applies, policy)
                         // A waiver accepts a result; it does not hide an unreachable node.
                         .filter(waiver ->
-                                !waiver.expiredOn(today()) && judged.stream().allMatch(Visited::wasRead))
-                        .map(waiver -> waivedUnknown(said, waiver))
-                        .orElseGet(() -> plain(said, Finding.Status.UNKNOWN));
+                                !waiver.expiredOn(today()) && evaluated.stream().allMatch(ScannedNode::wasRead))
+                        .map(waiver -> waivedUnknown(key, waiver))
+                        .orElseGet(() -> plain(key, Finding.Status.UNKNOWN));
             case Verdict.Fail fail -> {
-                Finding made = failure(said, fail, waiver(check.id(), meant, policy));
+                Finding made = failure(key, fail, waiver(check.id(), applies, policy));
                 yield isForFix ? made : interner.intern(made);
             }
         };
     }
 
-    private Finding failure(Said said, Verdict.Fail fail, Optional<Waiver> waiver) {
+    private Finding failure(FindingKey key, Verdict.Fail fail, Optional<Waiver> waiver) {
         Finding.Status status =
                 waiver.filter(accepted -> !accepted.expiredOn(today())).isPresent()
                         ? Finding.Status.WAIVED
                         : Finding.Status.FAIL;
-        Severity severity = fail.severity().orElse(said.check().info().severity());
+        Severity severity = fail.severity().orElse(key.check().info().severity());
         return new Finding(
-                said.check().id(),
-                said.check().info().title(),
+                key.check().id(),
+                key.check().info().title(),
                 severity,
                 status,
-                message(said),
+                message(key),
                 interner.intern(Clean.line(fail.expected(), 400)),
                 Clean.line(fail.actual(), 400),
                 evidence(fail.evidence()),
@@ -115,21 +116,21 @@ final class Findings {
                 .toList();
     }
 
-    private Finding waivedUnknown(Said said, Waiver waiver) {
-        return withoutAdvice(said, Finding.Status.WAIVED, Finding.UNKNOWN_PREFIX + message(said), Optional.of(waiver));
+    private Finding waivedUnknown(FindingKey key, Waiver waiver) {
+        return withoutAdvice(key, Finding.Status.WAIVED, Finding.UNKNOWN_PREFIX + message(key), Optional.of(waiver));
     }
 
-    private Finding withoutAdvice(Said said, Finding.Status status, String message, Optional<Waiver> waiver) {
-        CheckInfo info = said.check().info();
+    private Finding withoutAdvice(FindingKey key, Finding.Status status, String message, Optional<Waiver> waiver) {
+        CheckInfo info = key.check().info();
         return new Finding(
-                said.check().id(),
+                key.check().id(),
                 info.title(),
                 info.severity(),
                 status,
                 message,
                 "",
                 "",
-                said.verdict() instanceof Verdict.Unknown unknown ? evidence(unknown.evidence()) : List.of(),
+                key.verdict() instanceof Verdict.Unknown unknown ? evidence(unknown.evidence()) : List.of(),
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
@@ -138,32 +139,32 @@ final class Findings {
                 Fingerprint.of(status, info.severity(), List.of()));
     }
 
-    private Finding plain(Said said, Finding.Status status) {
-        Finding known = plain.get(said);
+    private Finding plain(FindingKey key, Finding.Status status) {
+        Finding known = plain.get(key);
         if (known != null) {
             return known;
         }
-        Finding made = withoutAdvice(said, status, message(said), Optional.empty());
+        Finding made = withoutAdvice(key, status, message(key), Optional.empty());
         // Messages that name a node occur only once and would fill up the cache.
-        if (plain.size() >= REMEMBERED) {
+        if (plain.size() >= CACHE_SIZE) {
             plain.clear();
         }
-        plain.put(said, made);
+        plain.put(key, made);
         return made;
     }
 
-    private static String message(Said said) {
-        return Clean.line(said.verdict().because(), 1000).concat(said.suffix());
+    private static String message(FindingKey key) {
+        return Clean.line(key.verdict().because(), 1000).concat(key.suffix());
     }
 
     /** For a cluster's pass or skip that is based on only some of its members. */
-    private static String subset(Check<?> check, Verdict verdict, List<Visited> judged) {
+    private static String subset(Check<?> check, Verdict verdict, List<ScannedNode> evaluated) {
         if (!(check instanceof Check.OfCluster<?>)
                 || !(verdict instanceof Verdict.Pass || verdict instanceof Verdict.NotApplicable)) {
             return "";
         }
-        long read = judged.stream().filter(Visited::wasRead).count();
-        long members = judged.stream()
+        long read = evaluated.stream().filter(ScannedNode::wasRead).count();
+        long members = evaluated.stream()
                 .flatMap(node -> node.clustered().stream())
                 .flatMap(membership -> membership.memberNames().stream())
                 .distinct()
@@ -172,10 +173,10 @@ final class Findings {
     }
 
     /** Returns the suffix with the time of the oldest cached output that the verdict is based on, if any. */
-    private static String asOf(Check<?> check, List<Visited> judged) {
+    private static String asOf(Check<?> check, List<ScannedNode> evaluated) {
         Instant oldest = Instant.MAX;
-        for (Visited node : judged) {
-            for (String name : node.questions.names(check)) {
+        for (ScannedNode node : evaluated) {
+            for (String name : node.probePlan.names(check)) {
                 Instant given = node.asOf.getOrDefault(name, Instant.MAX);
                 oldest = given.isBefore(oldest) ? given : oldest;
             }
@@ -184,10 +185,10 @@ final class Findings {
     }
 
     /** Returns the waiver that is valid today (UTC), otherwise the one that expired last. */
-    private Optional<Waiver> waiver(String check, Predicate<Waiver> meant, Policy policy) {
+    private Optional<Waiver> waiver(String check, Predicate<Waiver> applies, Policy policy) {
         LocalDate today = today();
         List<Waiver> about = policy.waivers().stream()
-                .filter(waiver -> waiver.isAbout(check) && meant.test(waiver))
+                .filter(waiver -> waiver.isAbout(check) && applies.test(waiver))
                 .toList();
         return about.stream()
                 .filter(waiver -> !waiver.expiredOn(today))

@@ -2,7 +2,7 @@ package holdfast.run;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import holdfast.memory.KeptAnswer;
+import holdfast.memory.CachedProbeResult;
 import holdfast.node.Command;
 import holdfast.node.Connection;
 import holdfast.node.Connector;
@@ -47,8 +47,8 @@ final class LoginTester {
     private final Connector connector;
     private final Target target;
     private final DeferredProbes.Node node;
-    private final Map<String, KeptAnswer> earlier;
-    private final Map<String, KeptAnswer> kept = new HashMap<>();
+    private final Map<String, CachedProbeResult> earlier;
+    private final Map<String, CachedProbeResult> kept = new HashMap<>();
 
     /** Whether a login may be tried; empty until the node has been queried. */
     private Optional<Boolean> isSafe = Optional.empty();
@@ -58,7 +58,7 @@ final class LoginTester {
      *
      * @param node the open root session
      */
-    LoginTester(Connector connector, Target target, DeferredProbes.Node node, Map<String, KeptAnswer> earlier) {
+    LoginTester(Connector connector, Target target, DeferredProbes.Node node, Map<String, CachedProbeResult> earlier) {
         this.connector = connector;
         this.target = target;
         this.node = node;
@@ -79,7 +79,7 @@ final class LoginTester {
     }
 
     /** The new results, for later scans. */
-    Map<String, KeptAnswer> kept() {
+    Map<String, CachedProbeResult> kept() {
         return Map.copyOf(kept);
     }
 
@@ -91,9 +91,9 @@ final class LoginTester {
             }
             String name = LoginTest.PREFIX + test.user();
             String inputs = inputs(probe, readings);
-            KeptAnswer last = earlier.get(name);
+            CachedProbeResult last = earlier.get(name);
             if (last != null
-                    && last.question().equals(inputs)
+                    && last.commandDigest().equals(inputs)
                     && last.at()
                             .truncatedTo(ChronoUnit.DAYS)
                             .equals(readings.now().truncatedTo(ChronoUnit.DAYS))
@@ -102,7 +102,7 @@ final class LoginTester {
             }
             Result result = attempt(login.get(), test);
             if (result.outcome() != Outcome.INCOMPLETE) {
-                kept.put(name, new KeptAnswer(inputs, readings.now(), result.text()));
+                kept.put(name, new CachedProbeResult(inputs, readings.now(), result.text()));
             }
             return Optional.of(result.text());
         } catch (NodeException e) {
@@ -111,7 +111,7 @@ final class LoginTester {
     }
 
     /** A lost connection looks like a refusal, so a failure is cached for only an hour. */
-    private static boolean isOldFailure(KeptAnswer last, Instant now) {
+    private static boolean isOldFailure(CachedProbeResult last, Instant now) {
         return last.text().startsWith(new Result(Outcome.FAILED, "").text().strip())
                 && last.at().isBefore(now.minus(Duration.ofHours(1)));
     }
@@ -161,7 +161,7 @@ final class LoginTester {
         int marker = output.lastIndexOf(MARKER + "\n");
         if (marker < 0) {
             return new Result(
-                    Outcome.FAILED, "the test login did not start a shell: " + complaint(errors + output, execution));
+                    Outcome.FAILED, "the test login did not start a shell: " + errorText(errors + output, execution));
         }
         if (output.substring(marker).lines().anyMatch("0"::equals)) {
             return new Result(Outcome.ROOT, "");
@@ -169,10 +169,10 @@ final class LoginTester {
         // An interactive login has the terminal that "requiretty" requires.
         return !test.withSudo() || errors.contains("must have a tty")
                 ? new Result(Outcome.SHELL, "")
-                : new Result(Outcome.FAILED, "sudo failed after the test login: " + complaint(errors, execution));
+                : new Result(Outcome.FAILED, "sudo failed after the test login: " + errorText(errors, execution));
     }
 
-    private static String complaint(String text, Execution execution) {
+    private static String errorText(String text, Execution execution) {
         return text.isBlank() ? "exit status " + execution.exit().orElse(-1) : Clean.line(text.strip(), 200);
     }
 }

@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
  * @param name the name in the inventory
  * @param local whether it is this machine, reached without a connection
  * @param shown its verified host key
- * @param marks the identifiers that it reports
+ * @param identifiers the identifiers that it reports
  */
-public record Machine(String name, boolean local, Optional<HostKey> shown, Marks marks) {
+public record Machine(String name, boolean local, Optional<HostKey> shown, Identifiers identifiers) {
 
     /**
      * The identifiers that a machine reports.
@@ -30,8 +30,9 @@ public record Machine(String name, boolean local, Optional<HostKey> shown, Marks
      * @param boot the kernel's boot ID, shared by all containers on that kernel
      * @param hostname {@code uname -n}
      */
-    public record Marks(Set<HostKey> keys, Optional<String> id, Optional<String> boot, Optional<String> hostname) {
-        public Marks {
+    public record Identifiers(
+            Set<HostKey> keys, Optional<String> id, Optional<String> boot, Optional<String> hostname) {
+        public Identifiers {
             keys = Set.copyOf(keys);
         }
     }
@@ -39,7 +40,7 @@ public record Machine(String name, boolean local, Optional<HostKey> shown, Marks
     private static final Pattern ID = Pattern.compile("(?!0{32})[0-9a-f]{32}");
     private static final Pattern BOOT = Pattern.compile("[0-9a-f-]{36}");
 
-    public static final Probe<Marks> PROBE = Probe.command(
+    public static final Probe<Identifiers> PROBE = Probe.command(
             "node.machine",
             Sections.SHELL + """
                 small machine-id /etc/machine-id
@@ -50,32 +51,32 @@ public record Machine(String name, boolean local, Optional<HostKey> shown, Marks
             Duration.ofSeconds(8),
             output -> parse(Sections.parse(output.stdout())));
 
-    static Marks parse(Sections sections) {
+    static Identifiers parse(Sections sections) {
         Set<HostKey> keys = sections.section("host-keys").stream()
                 .flatMap(section -> section.text().lines())
                 .map(line -> line.split(" "))
                 .filter(words -> words.length > 1)
                 .flatMap(words -> HostKey.of(words[0], words[1]).stream())
                 .collect(Collectors.toSet());
-        return new Marks(
+        return new Identifiers(
                 keys,
                 text(sections, "machine-id", ID.asMatchPredicate()),
                 text(sections, "boot-id", BOOT.asMatchPredicate()),
                 text(sections, "hostname", text -> !text.isEmpty()));
     }
 
-    private static Optional<String> text(Sections sections, String name, Predicate<String> right) {
+    private static Optional<String> text(Sections sections, String name, Predicate<String> valid) {
         return sections.section(name)
                 .filter(Sections.Section::ok)
                 .map(section -> section.text().strip())
-                .filter(right);
+                .filter(valid);
     }
 
     /** Returns the identity; empty if it could not be read. */
-    public static Optional<Machine> of(Target target, Reading<NodeAnswers> answers) {
-        return answers instanceof Reading.Known<NodeAnswers>(var known)
-                        && PROBE.read(known.readings()) instanceof Reading.Known<Marks>(var marks)
-                ? Optional.of(new Machine(target.name(), target.local(), known.hostKey(), marks))
+    public static Optional<Machine> of(Target target, Reading<NodeData> data) {
+        return data instanceof Reading.Known<NodeData>(var known)
+                        && PROBE.read(known.readings()) instanceof Reading.Known<Identifiers>(var identifiers)
+                ? Optional.of(new Machine(target.name(), target.local(), known.hostKey(), identifiers))
                 : Optional.empty();
     }
 
@@ -84,14 +85,16 @@ public record Machine(String name, boolean local, Optional<HostKey> shown, Marks
      * template may share the host key, the machine-id or both, but they run concurrently and so differ in boot ID or
      * host name.
      */
-    Optional<String> proofOf(Machine other) {
-        if (!agree(marks.id(), other.marks.id())
-                || differ(marks.boot(), other.marks.boot())
-                || differ(marks.hostname(), other.marks.hostname())) {
+    Optional<String> identityEvidence(Machine other) {
+        if (!agree(identifiers.id(), other.identifiers.id())
+                || differ(identifiers.boot(), other.identifiers.boot())
+                || differ(identifiers.hostname(), other.identifiers.hostname())) {
             return Optional.empty();
         }
         if (local || other.local) {
-            return agree(marks.boot(), other.marks.boot()) ? Optional.of("machine-id and boot ID") : Optional.empty();
+            return agree(identifiers.boot(), other.identifiers.boot())
+                    ? Optional.of("machine-id and boot ID")
+                    : Optional.empty();
         }
         return holdsTheKeyOf(other) ? Optional.of("host key and machine-id") : Optional.empty();
     }
@@ -102,8 +105,8 @@ public record Machine(String name, boolean local, Optional<HostKey> shown, Marks
      */
     private boolean holdsTheKeyOf(Machine other) {
         return agree(shown, other.shown)
-                || (shown.filter(other.marks.keys()::contains).isPresent()
-                        && other.shown.filter(marks.keys()::contains).isPresent());
+                || (shown.filter(other.identifiers.keys()::contains).isPresent()
+                        && other.shown.filter(identifiers.keys()::contains).isPresent());
     }
 
     private static <T> boolean agree(Optional<T> one, Optional<T> other) {

@@ -9,8 +9,8 @@ import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.result.NodeResult;
+import holdfast.session.Parallel;
 import holdfast.session.Sessions;
-import holdfast.session.SideBySide;
 import holdfast.text.Clean;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ public final class NodeReader {
     private final Sessions sessions;
     private final int forks;
     private final Progress progress;
-    private final Past past;
+    private final ScanCache past;
     private final DeferredProbes deferred = new DeferredProbes();
 
     /**
@@ -36,10 +36,10 @@ public final class NodeReader {
      * @param progress receives each node's phases
      */
     public NodeReader(Sessions sessions, int forks, Progress progress) {
-        this(sessions, forks, progress, Past.NONE);
+        this(sessions, forks, progress, ScanCache.NONE);
     }
 
-    private NodeReader(Sessions sessions, int forks, Progress progress, Past past) {
+    private NodeReader(Sessions sessions, int forks, Progress progress, ScanCache past) {
         this.sessions = sessions;
         this.forks = forks;
         this.progress = progress;
@@ -47,30 +47,30 @@ public final class NodeReader {
     }
 
     /** Returns a copy that reuses outputs cached by earlier scans. */
-    NodeReader remembering(Past known) {
+    NodeReader withCache(ScanCache known) {
         return new NodeReader(sessions, forks, progress, known);
     }
 
     /**
      * The result of collecting from one node.
      *
-     * @param answers the collected data, or why there is none
+     * @param data the collected data, or why there is none
      * @param state the node's state
-     * @param trouble the error that stopped the collection
+     * @param failure the error that stopped the collection
      * @param loginHung whether sshd accepted the connection and presented its key, but authentication timed out
      * @param millis the total duration
      */
     public record NodeReading(
             Assignment assignment,
-            Reading<NodeAnswers> answers,
+            Reading<NodeData> data,
             NodeResult.State state,
-            Optional<NodeResult.Trouble> trouble,
+            Optional<NodeResult.NodeError> failure,
             boolean loginHung,
             long millis) {
 
         /** The source to read probes from, or why there is none. */
         public Reading<Source> source() {
-            return answers.then(known -> Reading.known(known.readings()));
+            return data.then(known -> Reading.known(known.readings()));
         }
     }
 
@@ -111,7 +111,7 @@ public final class NodeReader {
             progress.reached(assignment.target().name(), Phase.WAIT);
             due.add(new Due(assignment, commands.apply(assignment)));
         }
-        return SideBySide.visit(
+        return Parallel.onNodes(
                 forks,
                 due,
                 (one, ticket) ->
@@ -119,27 +119,24 @@ public final class NodeReader {
     }
 
     private NodeReading readAll(
-            Assignment assignment,
-            List<ProbeCommand> commands,
-            List<Probe.Logins<?>> logins,
-            SideBySide.Ticket ticket) {
+            Assignment assignment, List<ProbeCommand> commands, List<Probe.Logins<?>> logins, Parallel.Ticket ticket) {
         Target target = assignment.target();
         long start = System.nanoTime();
-        Reading<NodeAnswers> answers;
+        Reading<NodeData> data;
         NodeResult.State state = NodeResult.State.OK;
-        Optional<NodeResult.Trouble> trouble = Optional.empty();
+        Optional<NodeResult.NodeError> failure = Optional.empty();
         boolean loginHung = false;
-        Consumer<Phase> told = phase -> {
+        Consumer<Phase> onPhase = phase -> {
             ticket.reached(phase);
             progress.reached(target.name(), phase);
         };
         try {
-            answers = Reading.known(
-                    NodeAnswers.read(sessions, target, commands, logins, past, deferred, told, ticket::scriptArrived));
+            data = Reading.known(
+                    NodeData.read(sessions, target, commands, logins, past, deferred, onPhase, ticket::scriptArrived));
         } catch (NodeException e) {
             String why = Clean.line(e.why(), 1000);
-            answers = new Reading.Unknown<>(why);
-            trouble = Optional.of(new NodeResult.Trouble(e.phase(), why));
+            data = new Reading.Unknown<>(why);
+            failure = Optional.of(new NodeResult.NodeError(e.phase(), why));
             loginHung = e.phase() == Phase.AUTHENTICATE && e.getCause() instanceof TimeoutException;
             state = switch (e.phase()) {
                 case BECOME, PROBE, DONE -> NodeResult.State.ERROR;
@@ -148,16 +145,16 @@ public final class NodeReader {
         } catch (RuntimeException e) {
             // A bug in holdfast or a library must not affect the results of other nodes.
             String why = Clean.line("internal error in holdfast, please report it: " + e, 1000);
-            answers = new Reading.Unknown<>(why);
-            trouble = Optional.of(new NodeResult.Trouble(Phase.PROBE, why));
+            data = new Reading.Unknown<>(why);
+            failure = Optional.of(new NodeResult.NodeError(Phase.PROBE, why));
             state = NodeResult.State.ERROR;
         }
         progress.reached(target.name(), Phase.DONE);
         return new NodeReading(
                 assignment,
-                answers,
+                data,
                 state,
-                trouble,
+                failure,
                 loginHung,
                 Duration.ofNanos(System.nanoTime() - start).toMillis());
     }

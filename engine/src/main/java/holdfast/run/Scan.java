@@ -3,7 +3,7 @@ package holdfast.run;
 import holdfast.access.ApiUse;
 import holdfast.check.Check;
 import holdfast.inventory.Assignment;
-import holdfast.memory.Memory;
+import holdfast.memory.ApiUsageHistory;
 import holdfast.policy.Policy;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
@@ -11,8 +11,8 @@ import holdfast.proxmox.Membership;
 import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
+import holdfast.session.Parallel;
 import holdfast.session.Sessions;
-import holdfast.session.SideBySide;
 import holdfast.template.Templates;
 import holdfast.text.Clean;
 import java.time.Clock;
@@ -36,13 +36,13 @@ public final class Scan {
      * Evaluation uses at most half of the cores. If it falls behind collection, it catches up while the slowest nodes
      * finish.
      */
-    private static final int JUDGES = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
+    private static final int EVALUATOR_THREADS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
 
     private final NodeReader reader;
     private final List<Check<?>> checks;
     private final Clock time;
     private final Templates templates;
-    private final Past past;
+    private final ScanCache past;
     private final boolean isForFix;
 
     /**
@@ -59,12 +59,17 @@ public final class Scan {
                 List.copyOf(checks),
                 sessions.time(),
                 templates,
-                Past.NONE,
+                ScanCache.NONE,
                 false);
     }
 
     private Scan(
-            NodeReader reader, List<Check<?>> checks, Clock time, Templates templates, Past past, boolean isForFix) {
+            NodeReader reader,
+            List<Check<?>> checks,
+            Clock time,
+            Templates templates,
+            ScanCache past,
+            boolean isForFix) {
         this.reader = reader;
         this.checks = checks;
         this.time = time;
@@ -74,8 +79,8 @@ public final class Scan {
     }
 
     /** Returns a copy that uses data stored by earlier scans. */
-    public Scan remembering(Past known) {
-        return new Scan(reader.remembering(known), checks, time, templates, known, isForFix);
+    public Scan remembering(ScanCache known) {
+        return new Scan(reader.withCache(known), checks, time, templates, known, isForFix);
     }
 
     /** Returns a copy whose result retains everything needed to plan a fix. */
@@ -124,92 +129,94 @@ public final class Scan {
      * @throws InterruptedException if the thread is interrupted; running collections are canceled
      */
     public Result run(List<Assignment> assignments) throws InterruptedException {
-        ExecutorService judging = Executors.newFixedThreadPool(
-                JUDGES, Thread.ofPlatform().daemon().name("evaluate-", 0).factory());
+        ExecutorService evaluators = Executors.newFixedThreadPool(
+                EVALUATOR_THREADS,
+                Thread.ofPlatform().daemon().name("evaluate-", 0).factory());
         try (Spool spool = new Spool()) {
-            return new Sweep(assignments, spool, judging).result();
+            return new Pass(assignments, spool, evaluators).result();
         } finally {
-            judging.shutdownNow();
+            evaluators.shutdownNow();
         }
     }
 
     /** A node and the pending findings of its node checks. */
-    private record Judged(Visited node, Future<List<Finding>> findings) {}
+    private record Evaluated(ScannedNode node, Future<List<Finding>> findings) {}
 
     /**
      * One pass over all nodes. Evaluation starts as soon as its data is complete, while other nodes are still being
      * collected.
      */
-    private final class Sweep {
+    private final class Pass {
         private final List<Assignment> assignments;
         private final Spool spool;
-        private final ExecutorService judging;
+        private final ExecutorService evaluators;
         private final Arrivals arrivals;
         private final Interner interner = new Interner();
         private final Assessor assessor = new Assessor(checks, new Findings(templates, time, isForFix, interner));
 
         /** Keyed by identity, since comparing policies is slow. Fully populated before the first connection. */
-        private final IdentityHashMap<Policy, Questions> questions = new IdentityHashMap<>();
+        private final IdentityHashMap<Policy, ProbePlan> probePlans = new IdentityHashMap<>();
 
         /** An early evaluation is used only if the datacenter is unchanged once all nodes have responded. */
-        private final Map<Datacenter, Future<Assessor.Together>> assessed = new ConcurrentHashMap<>();
+        private final Map<Datacenter, Future<Assessor.DatacenterResult>> assessed = new ConcurrentHashMap<>();
 
-        Sweep(List<Assignment> assignments, Spool spool, ExecutorService judging) {
+        Pass(List<Assignment> assignments, Spool spool, ExecutorService evaluators) {
             this.assignments = assignments;
             this.spool = spool;
-            this.judging = judging;
+            this.evaluators = evaluators;
             this.arrivals = new Arrivals(assignments);
-            Map<Policy, Questions> distinct = new HashMap<>();
+            Map<Policy, ProbePlan> distinct = new HashMap<>();
             for (Assignment assignment : assignments) {
-                questions.computeIfAbsent(
+                probePlans.computeIfAbsent(
                         assignment.policy(),
-                        policy -> distinct.computeIfAbsent(policy, first -> new Questions(checks, first, interner)));
+                        policy -> distinct.computeIfAbsent(policy, first -> new ProbePlan(checks, first, interner)));
             }
         }
 
-        private Questions questions(Assignment assignment) {
-            return Objects.requireNonNull(questions.get(assignment.policy()));
+        private ProbePlan probePlans(Assignment assignment) {
+            return Objects.requireNonNull(probePlans.get(assignment.policy()));
         }
 
-        private Judged judged(NodeReader.NodeReading reading) {
-            Visited node = new Visited(reading, questions(reading.assignment()), spool, interner);
-            Future<List<Finding>> findings = judging.submit(() -> assessor.alone(node));
+        private Evaluated startEvaluation(NodeReader.NodeReading reading) {
+            ScannedNode node = new ScannedNode(reading, probePlans(reading.assignment()), spool, interner);
+            Future<List<Finding>> findings = evaluators.submit(() -> assessor.assessNode(node));
             Datacenter.among(arrivals.completedBy(node)).forEach(this::assess);
-            return new Judged(node, findings);
+            return new Evaluated(node, findings);
         }
 
         private void assess(Datacenter datacenter) {
             if (!assessed.containsKey(datacenter)) {
-                assessed.put(datacenter, judging.submit(() -> assessor.together(datacenter, memory(datacenter))));
+                assessed.put(
+                        datacenter, evaluators.submit(() -> assessor.assessDatacenter(datacenter, memory(datacenter))));
             }
         }
 
-        private Assessor.Together together(Datacenter datacenter) throws InterruptedException {
-            return SideBySide.outcome(Objects.requireNonNull(assessed.get(datacenter)));
+        private Assessor.DatacenterResult together(Datacenter datacenter) throws InterruptedException {
+            return Parallel.outcome(Objects.requireNonNull(assessed.get(datacenter)));
         }
 
-        private Memory memory(Datacenter datacenter) {
-            return datacenter.key().map(past::ofCluster).orElse(Memory.NONE);
+        private ApiUsageHistory memory(Datacenter datacenter) {
+            return datacenter.key().map(past::ofCluster).orElse(ApiUsageHistory.NONE);
         }
 
         Result result() throws InterruptedException {
-            List<Judged> all = reader.readAll(
+            List<Evaluated> all = reader.readAll(
                     assignments,
-                    assignment -> questions(assignment).commands(),
-                    assignment -> questions(assignment).logins(),
-                    this::judged);
-            List<Visited> visited = all.stream().map(Judged::node).toList();
-            List<Datacenter> datacenters = Datacenter.among(visited);
+                    assignment -> probePlans(assignment).commands(),
+                    assignment -> probePlans(assignment).logins(),
+                    this::startEvaluation);
+            List<ScannedNode> scanned = all.stream().map(Evaluated::node).toList();
+            List<Datacenter> datacenters = Datacenter.among(scanned);
             datacenters.forEach(this::assess);
             // Store only now, so that no login waits for a lock on the history. Data read for a fix is about to change.
             if (!isForFix) {
-                visited.forEach(node -> node.leave(past));
+                scanned.forEach(node -> node.saveTo(past));
             }
-            Map<Visited, Datacenter> homes = new HashMap<>();
+            Map<ScannedNode, Datacenter> homes = new HashMap<>();
             List<ClusterResult> clusters = new ArrayList<>();
             Map<String, ApiUse> uses = new HashMap<>();
             for (Datacenter datacenter : datacenters) {
-                Assessor.Together together = together(datacenter);
+                Assessor.DatacenterResult together = together(datacenter);
                 datacenter.nodes().forEach(node -> homes.put(node, datacenter));
                 datacenter.key().ifPresent(key -> together.use().ifPresent(use -> uses.put(key, use)));
                 datacenter
@@ -217,28 +224,28 @@ public final class Scan {
                         .ifPresent(group -> clusters.add(new ClusterResult(
                                 name(group),
                                 group.id(),
-                                group.members().stream().map(Visited::name).toList(),
+                                group.members().stream().map(ScannedNode::name).toList(),
                                 together.count(),
                                 together.findings(),
                                 List.of())));
             }
             List<NodeResult> nodes = new ArrayList<>();
             List<Seen> seen = new ArrayList<>();
-            for (Judged one : all) {
-                Visited node = one.node();
+            for (Evaluated one : all) {
+                ScannedNode node = one.node();
                 Datacenter home = Objects.requireNonNull(homes.get(node));
-                List<Finding> own = SideBySide.outcome(one.findings());
+                List<Finding> own = Parallel.outcome(one.findings());
                 // For a cluster member, the findings of cluster checks belong to the cluster.
                 nodes.add(node.result(
                         home.cluster().map(Scan::name),
                         home.cluster().isPresent() ? own : assessor.merged(own, together(home))));
                 seen.add(new Seen(node.assignment, isForFix ? node.source(memory(home)) : NOT_KEPT, node.membership));
             }
-            return new Result(nodes, clusters, seen, Visited.aliases(visited), uses);
+            return new Result(nodes, clusters, seen, ScannedNode.aliases(scanned), uses);
         }
     }
 
-    private static String name(Clusters.Group<Visited> cluster) {
+    private static String name(Clusters.Group<ScannedNode> cluster) {
         return Clean.line(cluster.name(), 100);
     }
 }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  */
 public enum UnitFile {
     /** Written by holdfast and unmodified. */
-    OURS,
+    UNMODIFIED,
     /** Written by holdfast and modified since. */
     CHANGED,
     /** Not written by holdfast. */
@@ -19,7 +19,7 @@ public enum UnitFile {
     private static final Pattern SEAL = Pattern.compile("# holdfast sha256 ([0-9a-f]{64})\n\\z");
 
     /** Appends the digest line. */
-    static String sealed(String text) {
+    static String withDigest(String text) {
         return text + "# holdfast sha256 %s\n".formatted(Digests.sha256(text));
     }
 
@@ -29,6 +29,8 @@ public enum UnitFile {
             return FOREIGN;
         }
         Matcher seal = SEAL.matcher(text);
-        return seal.find() && Digests.sha256(text.substring(0, seal.start())).equals(seal.group(1)) ? OURS : CHANGED;
+        return seal.find() && Digests.sha256(text.substring(0, seal.start())).equals(seal.group(1))
+                ? UNMODIFIED
+                : CHANGED;
     }
 }

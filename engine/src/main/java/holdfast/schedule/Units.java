@@ -71,7 +71,7 @@ public final class Units {
         Optional<UserName> named = schedule.runner() instanceof Schedule.Runner.Named(UserName user)
                 ? Optional.of(user)
                 : Optional.empty();
-        return UnitFile.sealed(templates.render(
+        return UnitFile.withDigest(templates.render(
                 SERVICE,
                 new Service(
                         new Word(schedule.name()),
@@ -95,7 +95,7 @@ public final class Units {
 
     /** Returns the timer unit with its digest. */
     public String timer(Schedule schedule) {
-        return UnitFile.sealed(templates.render(
+        return UnitFile.withDigest(templates.render(
                 TIMER,
                 new Timer(
                         new Word(schedule.name()),
@@ -182,7 +182,7 @@ public final class Units {
                                 .replaceAll("%S/holdfast-schedule")
                                 .transform(Units::inOwnState))
                 .collect(Collectors.joining("\n", "", "\n"));
-        return UnitFile.sealed(moved);
+        return UnitFile.withDigest(moved);
     }
 
     private static String shell(String argument) {

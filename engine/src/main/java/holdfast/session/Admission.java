@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 final class Admission {
 
     /** A login that is unresponsive for this long keeps running but no longer counts toward the limit. */
-    private static final Duration SILENCE = Duration.ofSeconds(2);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(2);
 
     /**
      * On a slow link, a login is queued behind earlier nodes' scripts. Each script extends the grace period by this
@@ -22,12 +22,12 @@ final class Admission {
     private static final Duration SCRIPT = Duration.ofMillis(500);
 
     /** The number of responses that fit in memory while they are being parsed. */
-    private static final int LIVING = 250;
+    private static final int MAX_ACTIVE = 250;
 
-    private final int most;
+    private final int maximum;
     private final LongSupplier clock;
-    private final Pace pace = new Pace();
-    private final Set<Place> places = new HashSet<>();
+    private final LoginLimit pace = new LoginLimit();
+    private final Set<Slot> slots = new HashSet<>();
 
     /** Whether the last caller had to wait only because of the login limit. */
     private boolean isFull;
@@ -41,10 +41,10 @@ final class Admission {
     /**
      * Creates a limiter.
      *
-     * @param most the maximum number of concurrent connections, at least 1
+     * @param maximum the maximum number of concurrent connections, at least 1
      */
-    Admission(int most) {
-        this(most, System::nanoTime);
+    Admission(int maximum) {
+        this(maximum, System::nanoTime);
     }
 
     /**
@@ -52,23 +52,23 @@ final class Admission {
      *
      * @param clock in nanoseconds
      */
-    Admission(int most, LongSupplier clock) {
-        this.most = Math.max(1, most);
+    Admission(int maximum, LongSupplier clock) {
+        this.maximum = Math.max(1, maximum);
         this.clock = clock;
     }
 
     /** The slot of one connection, which reports its progress. */
-    final class Place implements SideBySide.Ticket, AutoCloseable {
+    final class Slot implements Parallel.Ticket, AutoCloseable {
         private Phase phase = Phase.RESOLVE;
         private final long begun = clock.getAsLong();
 
         /** Unset before the first phase, when the delay is the password prompt shared by all nodes. */
-        private long heard = Long.MAX_VALUE;
+        private long lastProgress = Long.MAX_VALUE;
 
         private boolean hasWaited;
         private boolean hasScript;
 
-        private Place() {}
+        private Slot() {}
 
         @Override
         public void reached(Phase reached) {
@@ -79,7 +79,7 @@ final class Admission {
                 boolean makesRoom = isLogin() && (reached == Phase.WAIT || reached.compareTo(Phase.BECOME) >= 0);
                 hasWaited |= reached == Phase.WAIT;
                 phase = reached;
-                heard = clock.getAsLong();
+                lastProgress = clock.getAsLong();
                 if (makesRoom) {
                     Admission.this.notifyAll();
                 }
@@ -96,7 +96,7 @@ final class Admission {
         @Override
         public void close() {
             synchronized (Admission.this) {
-                places.remove(this);
+                slots.remove(this);
                 Admission.this.notifyAll();
             }
         }
@@ -108,13 +108,13 @@ final class Admission {
         private void loggedIn() {
             long now = clock.getAsLong();
             int before = pace.limit();
-            pace.learn(now - begun, isFull && begun >= loaded);
+            pace.recordLogin(now - begun, isFull && begun >= loaded);
             loaded = pace.limit() > before ? now : Math.min(loaded, now);
             drained = Math.max(drained, begun);
         }
 
         private boolean mayBeSending() {
-            return !isLogin() && !hasScript && !hasWaited && heard > drained;
+            return !isLogin() && !hasScript && !hasWaited && lastProgress > drained;
         }
 
         /**
@@ -123,35 +123,37 @@ final class Admission {
          * @param scripts the number of scripts that may be in transit
          */
         private boolean counts(int scripts) {
-            long patience = SILENCE.toNanos() + (heard < drained ? 0 : scripts * SCRIPT.toNanos());
+            long gracePeriod = GRACE_PERIOD.toNanos() + (lastProgress < drained ? 0 : scripts * SCRIPT.toNanos());
             return phase != Phase.WAIT
-                    && !(isLogin() && heard != Long.MAX_VALUE && clock.getAsLong() - heard >= patience);
+                    && !(isLogin()
+                            && lastProgress != Long.MAX_VALUE
+                            && clock.getAsLong() - lastProgress >= gracePeriod);
         }
     }
 
     /** Waits for a free slot. */
-    synchronized Place enter() throws InterruptedException {
+    synchronized Slot enter() throws InterruptedException {
         while (!hasRoom()) {
             // Poll, because no event signals that a login has become unresponsive.
             wait(100);
         }
-        Place place = new Place();
-        places.add(place);
-        return place;
+        Slot slot = new Slot();
+        slots.add(slot);
+        return slot;
     }
 
     synchronized boolean hasRoom() {
-        int scripts = (int) places.stream().filter(Place::mayBeSending).count();
-        int living = 0;
+        int scripts = (int) slots.stream().filter(Slot::mayBeSending).count();
+        int active = 0;
         int logins = 0;
-        for (Place place : places) {
-            if (place.counts(scripts)) {
-                living++;
-                logins += place.isLogin() ? 1 : 0;
+        for (Slot slot : slots) {
+            if (slot.counts(scripts)) {
+                active++;
+                logins += slot.isLogin() ? 1 : 0;
             }
         }
-        boolean mayMore = places.size() < most && living < LIVING;
-        isFull = mayMore && logins >= pace.limit();
-        return mayMore && !isFull;
+        boolean belowMaximum = slots.size() < maximum && active < MAX_ACTIVE;
+        isFull = belowMaximum && logins >= pace.limit();
+        return belowMaximum && !isFull;
     }
 }

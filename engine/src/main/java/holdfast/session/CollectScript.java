@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * The script that collects everything from a node in one round trip. It is read-only: its only files hold the probe
  * output, in a private tmpfs directory that it removes.
  *
- * <p>All probes run in parallel, each with its own timeout and at most {@value #ANSWER_LIMIT} bytes of output
+ * <p>All probes run in parallel, each with its own timeout and at most {@value #PROBE_OUTPUT_LIMIT} bytes of output
  * ({@code ulimit -f} terminates a command that prints more). A process that survives even KILL (possible with a hung
  * {@code /etc/pve}) does not block the others, because the wait is bounded.
  *
@@ -38,21 +38,21 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
     /**
      * The Perl process enforces its probes' timeouts itself. If it fails to, it is terminated after this grace period.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(3);
 
     /** The maximum output retained per probe: the pmxcfs file size limit. */
-    static final int ANSWER_LIMIT = 1024 * 1024;
+    static final int PROBE_OUTPUT_LIMIT = 1024 * 1024;
 
     /** A command without its node-specific parts. */
-    private record Asked(String name, String command, Duration limit, boolean hasBefore) {}
+    private record SharedCommand(String name, String command, Duration limit, boolean hasBefore) {}
 
-    private record Variant(List<Asked> commands, Encoding encoding) {}
+    private record Variant(List<SharedCommand> commands, Encoding encoding) {}
 
     /** Caches the part shared by all nodes with the same policy: quoting and encoding it takes longer than a login. */
     private static final Map<Variant, byte[]> COMMON = new ConcurrentHashMap<>();
 
     /** Policies and occasional probes produce only a few variants. */
-    private static final int MOST_COMMON = 64;
+    private static final int MAX_VARIANTS = 64;
 
     CollectScript {
         commands = List.copyOf(commands);
@@ -76,7 +76,7 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
                 .map(ProbeCommand::limit)
                 .max(Duration::compareTo)
                 .orElse(Duration.ofSeconds(1))
-                .plus(PATIENCE)
+                .plus(GRACE_PERIOD)
                 .plusSeconds(4);
     }
 
@@ -92,32 +92,36 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
 
     /** Returns the script in two parts, node-specific and shared. A truncated script runs nothing. */
     List<byte[]> parts(Encoding encoding) {
-        return List.of(encoding.encode(own()), common(encoding));
+        return List.of(encoding.encode(nodeSpecific()), common(encoding));
     }
 
-    private String own() {
-        StringBuilder own = new StringBuilder("N=" + nonce + "\n");
+    private String nodeSpecific() {
+        StringBuilder nodeSpecific = new StringBuilder("N=" + nonce + "\n");
         for (int i = 0; i < commands.size(); i++) {
             String before = commands.get(i).before();
             if (!before.isEmpty()) {
-                own.append(before(i)).append('=').append(Shell.quote(before)).append('\n');
+                nodeSpecific
+                        .append(before(i))
+                        .append('=')
+                        .append(Shell.quote(before))
+                        .append('\n');
             }
         }
-        return own.toString();
+        return nodeSpecific.toString();
     }
 
     private byte[] common(Encoding encoding) {
-        List<Asked> asked = commands.stream()
-                .map(command -> new Asked(
+        List<SharedCommand> shared = commands.stream()
+                .map(command -> new SharedCommand(
                         command.name(),
                         command.command(),
                         command.limit(),
                         !command.before().isEmpty()))
                 .toList();
-        if (COMMON.size() >= MOST_COMMON) {
+        if (COMMON.size() >= MAX_VARIANTS) {
             COMMON.clear();
         }
-        return COMMON.computeIfAbsent(new Variant(asked, encoding), variant -> encoding.encode(text(asked)));
+        return COMMON.computeIfAbsent(new Variant(shared, encoding), variant -> encoding.encode(text(shared)));
     }
 
     /** Returns the name of the variable that holds a command's {@code before} value. */
@@ -125,14 +129,16 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
         return "before_" + number;
     }
 
-    private static String text(List<Asked> commands) {
+    private static String text(List<SharedCommand> commands) {
         StringBuilder text = new StringBuilder(4096);
-        text.append("BLOCKS=%d\n".formatted(ANSWER_LIMIT / 512)).append(COLLECT).append("probes() {\n:\n");
+        text.append("BLOCKS=%d\n".formatted(PROBE_OUTPUT_LIMIT / 512))
+                .append(COLLECT)
+                .append("probes() {\n:\n");
         SortedMap<Duration, List<String>> deadlines = new TreeMap<>();
         StringBuilder scripts = new StringBuilder();
         Duration longest = Duration.ZERO;
         for (int i = 0; i < commands.size(); i++) {
-            Asked command = commands.get(i);
+            SharedCommand command = commands.get(i);
             Optional<String> words = Perl.words(command.command());
             if (words.isPresent()) {
                 scripts.append(" \\\n%s %d %s %s \"$N\""
@@ -153,7 +159,7 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
         if (!scripts.isEmpty()) {
             text.append("scripts %s %s%s\n".formatted(Shell.quote(SCRIPTS), Shell.quote(Perl.COMMON), scripts));
             deadlines
-                    .computeIfAbsent(longest.plus(PATIENCE), limit -> new ArrayList<>())
+                    .computeIfAbsent(longest.plus(GRACE_PERIOD), limit -> new ArrayList<>())
                     .add(PERL);
         }
         text.append("}\ndeadlines() {\n:\n");

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param uid the UID that the script ran as; empty if its first line never arrived
  * @param clock the node's printed time, in seconds since 1970
- * @param answers the outputs by probe name
- * @param trouble why outputs are missing, if they are
+ * @param outputs the outputs by probe name
+ * @param failure why outputs are missing, if they are
  */
 record Frames(
         Optional<Integer> uid,
         Optional<Double> clock,
-        Map<String, Reading<Output>> answers,
-        @Nullable String trouble) {
+        Map<String, Reading<Output>> outputs,
+        @Nullable String failure) {
 
     /** The exit statuses of timeout(1) after it sends TERM, and then KILL. */
     private static final int TIMED_OUT = 124;
@@ -39,7 +39,7 @@ record Frames(
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
     Frames {
-        answers = Map.copyOf(answers);
+        outputs = Map.copyOf(outputs);
     }
 
     static Frames parse(CollectScript script, byte[] bytes) {
@@ -72,19 +72,19 @@ record Frames(
         }
         Index listed = Index.parse(text.substring(index, data));
         Map<String, byte[]> files = listed.files(bytes, data + (nonce + " data\n").length());
-        Map<String, Reading<Output>> answers = new HashMap<>();
+        Map<String, Reading<Output>> outputs = new HashMap<>();
         for (var command : script.commands()) {
             String name = command.name();
-            answers.put(
+            outputs.put(
                     name,
-                    answer(
+                    output(
                             command.limit(),
                             files.get(name + ".r"),
                             files.get(name + ".o"),
                             files.get(name + ".e"),
                             listed.sizes().getOrDefault(name + ".r", 0) > 0));
         }
-        return new Frames(uid, clock, answers, null);
+        return new Frames(uid, clock, outputs, null);
     }
 
     /**
@@ -122,7 +122,7 @@ record Frames(
         }
     }
 
-    private static Reading<Output> answer(
+    private static Reading<Output> output(
             Duration limit, byte @Nullable [] status, byte @Nullable [] out, byte @Nullable [] err, boolean ended) {
         String exit = status == null ? "" : new String(status, ISO_8859_1).strip();
         if (ended && (out == null || err == null || status == null)) {
@@ -141,7 +141,7 @@ record Frames(
         if (code == TIMED_OUT || code == KILLED) {
             return Reading.unknown("the probe timed out after %s s", limit.toSeconds());
         }
-        boolean truncated = code == TOO_LONG || out.length >= CollectScript.ANSWER_LIMIT;
+        boolean truncated = code == TOO_LONG || out.length >= CollectScript.PROBE_OUTPUT_LIMIT;
         return Reading.known(Output.of(code, out, err, truncated));
     }
 

@@ -54,9 +54,9 @@ final class NodeClock {
      * Measures again if the offset is too imprecise to compare members. On a busy machine, becoming root and starting a
      * long script take hundreds of milliseconds; a minimal command that prints the time is much faster.
      */
-    static Reading<ClockOffset> sharpened(Reading<ClockOffset> first, Connection connection, Clock time) {
+    static Reading<ClockOffset> refined(Reading<ClockOffset> first, Connection connection, Clock time) {
         Reading<ClockOffset> best = first;
-        for (int i = 0; i < TRIES && doubt(best) > GOOD_ENOUGH_MILLIS; i++) {
+        for (int i = 0; i < TRIES && uncertainty(best) > GOOD_ENOUGH_MILLIS; i++) {
             String nonce = RootSession.nonce();
             Instant before = time.instant();
             long start = System.nanoTime();
@@ -71,7 +71,7 @@ final class NodeClock {
                         execution,
                         start,
                         before);
-                if (again instanceof Reading.Known<ClockOffset> && doubt(again) < doubt(best)) {
+                if (again instanceof Reading.Known<ClockOffset> && uncertainty(again) < uncertainty(best)) {
                     best = again;
                 }
             } catch (NodeException e) {
@@ -83,7 +83,7 @@ final class NodeClock {
     }
 
     /** Returns 0 for a clock that could not be read, since retrying would not help. */
-    private static double doubt(Reading<ClockOffset> reading) {
+    private static double uncertainty(Reading<ClockOffset> reading) {
         return reading instanceof Reading.Known<ClockOffset>(var known) ? known.uncertaintyMillis() : 0;
     }
 }

@@ -18,16 +18,16 @@ import java.util.function.Supplier;
 /** The probe outputs collected from one node, and the results parsed from them so far. */
 public final class Readings implements Source {
 
-    private static final AlikeAnswers ALIKE = new AlikeAnswers();
+    private static final ParseCache PARSE_CACHE = new ParseCache();
 
-    private final Map<String, Reading<Output>> answers;
+    private final Map<String, Reading<Output>> outputs;
     private final Reading<ClockOffset> clock;
     private final Instant now;
     private final LoginUsed login;
-    private final Map<Probe<?>, Reading<?>> understood = Collections.synchronizedMap(new IdentityHashMap<>());
+    private final Map<Probe<?>, Reading<?>> parsed = Collections.synchronizedMap(new IdentityHashMap<>());
 
-    public Readings(Map<String, Reading<Output>> answers, Reading<ClockOffset> clock, Instant now, LoginUsed login) {
-        this.answers = Map.copyOf(answers);
+    public Readings(Map<String, Reading<Output>> outputs, Reading<ClockOffset> clock, Instant now, LoginUsed login) {
+        this.outputs = Map.copyOf(outputs);
         this.clock = clock;
         this.now = now;
         this.login = login;
@@ -38,23 +38,23 @@ public final class Readings implements Source {
         if (others.isEmpty()) {
             return this;
         }
-        Map<String, Reading<Output>> all = new HashMap<>(answers);
+        Map<String, Reading<Output>> all = new HashMap<>(outputs);
         all.putAll(others);
         return new Readings(all, clock, now, login);
     }
 
     /** The outputs by probe name. */
-    public Map<String, Reading<Output>> answers() {
-        return answers;
+    public Map<String, Reading<Output>> outputs() {
+        return outputs;
     }
 
     @Override
     public Reading<Output> output(ProbeCommand command) {
-        Reading<Output> answer = answers.get(command.name());
-        if (answer == null) {
+        Reading<Output> result = outputs.get(command.name());
+        if (result == null) {
             return Reading.unknown("%s was not collected", command.name());
         }
-        return switch (answer) {
+        return switch (result) {
             case Reading.Known<Output> known -> known;
             case Reading.Unknown<Output>(var why) -> Reading.unknown("%s: %s", command.name(), why);
         };
@@ -78,8 +78,8 @@ public final class Readings implements Source {
     @Override
     public Map<String, LoginTest.Result> loginResults() {
         Map<String, LoginTest.Result> results = new HashMap<>();
-        answers.forEach((name, answer) -> {
-            if (name.startsWith(LoginTest.PREFIX) && answer instanceof Reading.Known<Output>(var output)) {
+        outputs.forEach((name, result) -> {
+            if (name.startsWith(LoginTest.PREFIX) && result instanceof Reading.Known<Output>(var output)) {
                 results.put(name.substring(LoginTest.PREFIX.length()), LoginTest.Result.parse(output.stdout()));
             }
         });
@@ -88,16 +88,16 @@ public final class Readings implements Source {
 
     @Override
     @SuppressWarnings("unchecked") // only this method adds entries, keyed by the probe that produced them
-    public <T> Reading<T> once(Probe<T> probe, Supplier<Reading<T>> understand) {
-        Reading<?> known = understood.get(probe);
+    public <T> Reading<T> once(Probe<T> probe, Supplier<Reading<T>> parse) {
+        Reading<?> known = parsed.get(probe);
         if (known != null) {
             return (Reading<T>) known;
         }
         Reading<T> made = probe instanceof Probe.Command<T> command
-                        && output(command.command()) instanceof Reading.Known<Output>(var answer)
-                ? ALIKE.once(command, answer, understand)
-                : understand.get();
-        understood.put(probe, made);
+                        && output(command.command()) instanceof Reading.Known<Output>(var result)
+                ? PARSE_CACHE.once(command, result, parse)
+                : parse.get();
+        parsed.put(probe, made);
         return made;
     }
 }

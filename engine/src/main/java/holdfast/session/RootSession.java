@@ -88,7 +88,7 @@ public final class RootSession implements AutoCloseable {
      * @param exit its exit status
      * @param output both output streams, decoded as UTF-8 with malformed bytes replaced
      */
-    public record Answer(int exit, String output) {
+    public record ScriptResult(int exit, String output) {
         public boolean ok() {
             return exit == 0;
         }
@@ -103,7 +103,7 @@ public final class RootSession implements AutoCloseable {
      * @throws NodeException if the script did not start, did not finish, or did not run as root; its effects on the
      *     node are then unknown
      */
-    public Answer run(String body, Duration limit, long outputLimit) throws NodeException {
+    public ScriptResult run(String body, Duration limit, long outputLimit) throws NodeException {
         String nonce = nonce();
         String script = """
                 main() {
@@ -152,7 +152,7 @@ public final class RootSession implements AutoCloseable {
         }
         // The newline before our last line is not part of the output.
         String output = text.substring(start + 1, Math.max(start + 1, end.start()));
-        return new Answer(Integer.parseInt(end.group(1)), new String(output.getBytes(ISO_8859_1), UTF_8));
+        return new ScriptResult(Integer.parseInt(end.group(1)), new String(output.getBytes(ISO_8859_1), UTF_8));
     }
 
     /** Runs probe commands in parallel, as one read-only script. */
@@ -182,15 +182,15 @@ public final class RootSession implements AutoCloseable {
         if (frames.uid().get() != 0) {
             throw notRoot(frames.uid().get());
         }
-        if (frames.trouble() != null) {
+        if (frames.failure() != null) {
             throw new NodeException(
                     Phase.PROBE,
                     "%s%s",
-                    frames.trouble(),
+                    frames.failure(),
                     execution.ended() == null ? "" : " (" + Clean.line(execution.ended(), 200) + ")");
         }
         Reading<ClockOffset> clock = NodeClock.offset(frames.clock(), execution, start, before);
-        return new Readings(frames.answers(), NodeClock.sharpened(clock, connection, time), before, login());
+        return new Readings(frames.outputs(), NodeClock.refined(clock, connection, time), before, login());
     }
 
     /** Like {@link #collect}, returning a source to read probes from. */
@@ -262,9 +262,9 @@ public final class RootSession implements AutoCloseable {
     }
 
     private NodeException notStarted(Execution execution) {
-        String said = new String(execution.stderr(), UTF_8);
-        if (said.contains("sudo")) {
-            return sudoTrouble(said);
+        String stderr = new String(execution.stderr(), UTF_8);
+        if (stderr.contains("sudo")) {
+            return sudoError(stderr);
         }
         if (execution.truncated()) {
             return new NodeException(
@@ -278,14 +278,14 @@ public final class RootSession implements AutoCloseable {
                 : execution.exit().isPresent()
                         ? "exit status " + execution.exit().getAsInt()
                         : "no exit status";
-        String complaint = (said + "\n" + new String(execution.stdout(), UTF_8))
+        String firstLine = (stderr + "\n" + new String(execution.stdout(), UTF_8))
                 .lines()
                 .filter(line -> !line.isBlank())
                 .findFirst()
                 .orElse("");
         String advice = execution.ended() != null
                 ? "try again; if the problem persists, check the login shell of %s and its startup files"
-                : said.contains("password has expired") || said.contains("Password change required")
+                : stderr.contains("password has expired") || stderr.contains("Password change required")
                         ? "the password of %s has expired: change it, or reset its expiry with chage"
                         : "check for a forced command (command= in authorized_keys, ForceCommand in sshd_config), and check the login shell of %s and its startup files";
         return new NodeException(
@@ -293,7 +293,7 @@ public final class RootSession implements AutoCloseable {
                 "the script did not start on %s (%s%s): %s",
                 target.name(),
                 Clean.line(reason, 200),
-                complaint.isEmpty() ? "" : "; output: " + Clean.line(complaint, 200),
+                firstLine.isEmpty() ? "" : "; output: " + Clean.line(firstLine, 200),
                 advice.formatted(connection.user()));
     }
 
@@ -312,41 +312,41 @@ public final class RootSession implements AutoCloseable {
                             "sudo did not complete on %s: %s",
                             target.name(),
                             Clean.line(execution.ended()))
-                    : sudoTrouble(new String(execution.stderr(), UTF_8));
+                    : sudoError(new String(execution.stderr(), UTF_8));
         }
     }
 
-    private NodeException sudoTrouble(String said) {
+    private NodeException sudoError(String stderr) {
         String user = connection.user();
-        if (said.contains("password is required")
-                || said.contains("a terminal is required")
-                || said.contains("authentication is required")) {
+        if (stderr.contains("password is required")
+                || stderr.contains("a terminal is required")
+                || stderr.contains("authentication is required")) {
             return new NodeException(
                     Phase.BECOME, "missing sudo password for %s: use -K, or grant %s NOPASSWD in sudoers", user, user);
         }
-        if (said.contains("incorrect password")
-                || said.contains("Sorry, try again")
-                || said.contains("no password was")
-                || said.contains("Authentication failed")
-                || said.contains("incorrect authentication attempt")) {
+        if (stderr.contains("incorrect password")
+                || stderr.contains("Sorry, try again")
+                || stderr.contains("no password was")
+                || stderr.contains("Authentication failed")
+                || stderr.contains("incorrect authentication attempt")) {
             return new NodeException(Phase.BECOME, "incorrect sudo password for %s (entered with -K)", user);
         }
-        if (said.contains("not in the sudoers")
-                || said.contains("not allowed")
-                || said.contains("may not run")
-                || said.contains("I'm afraid I can't do that")) {
+        if (stderr.contains("not in the sudoers")
+                || stderr.contains("not allowed")
+                || stderr.contains("may not run")
+                || stderr.contains("I'm afraid I can't do that")) {
             return new NodeException(
                     Phase.BECOME,
                     "%s is not allowed to use sudo on this node: add %s to the sudo group, or log in as another user",
                     user,
                     user);
         }
-        if (said.contains("not found")) {
+        if (stderr.contains("not found")) {
             return new NodeException(
                     Phase.BECOME, "sudo is not installed on this node: log in as root, or install sudo");
         }
-        String complaint =
-                said.lines().filter(line -> !line.isBlank()).findFirst().orElse("no output");
-        return new NodeException(Phase.BECOME, "sudo failed for %s: %s", user, Clean.line(complaint, 200));
+        String firstLine =
+                stderr.lines().filter(line -> !line.isBlank()).findFirst().orElse("no output");
+        return new NodeException(Phase.BECOME, "sudo failed for %s: %s", user, Clean.line(firstLine, 200));
     }
 }

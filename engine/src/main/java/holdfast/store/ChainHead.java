@@ -68,7 +68,7 @@ final class ChainHead {
     }
 
     /** Records the digest of an entry, unless a concurrent run has already recorded a later one. */
-    void note(long seq, String digest) throws StoreException {
+    void record(long seq, String digest) throws StoreException {
         Path directory = Objects.requireNonNull(file.getParent(), "parent directory");
         try {
             Files.createDirectories(
@@ -79,7 +79,7 @@ final class ChainHead {
             try (FileChannel channel = FileChannel.open(
                             file.resolveSibling(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                     FileLock held = lock(channel)) {
-                if (held.isValid() && seq > noted()) {
+                if (held.isValid() && seq > recordedSequence()) {
                     replace(directory, seq, digest);
                 }
             }
@@ -112,14 +112,14 @@ final class ChainHead {
             return;
         }
         try {
-            new ChainHead(to, state).note(before.noted(), digest.get());
+            new ChainHead(to, state).record(before.recordedSequence(), digest.get());
             Files.delete(before.file);
         } catch (IOException e) {
             throw new StoreException(e, "cannot read %s: %s; check the file's permissions", before.file, e);
         }
     }
 
-    private long noted() throws IOException {
+    private long recordedSequence() throws IOException {
         try {
             Matcher line = LINE.matcher(Files.readString(file));
             return line.matches() ? Long.parseLong(line.group(2)) : 0;

@@ -30,8 +30,8 @@ final class ClusterReader {
 
     private record Change(int subject, String name, int content, byte @Nullable [] patch) {}
 
-    private interface Taker {
-        void take(Change change, String text) throws JsonReader.NoReport;
+    private interface ChangeConsumer {
+        void accept(Change change, String text) throws JsonReader.InvalidReportException;
     }
 
     KnownClusters read(String series) throws SQLException, StoreException {
@@ -54,7 +54,7 @@ final class ClusterReader {
     }
 
     /** Passes every stored version of the node or cluster records to the consumer, newest first. */
-    private void each(String series, String kind, Taker taker) throws SQLException, StoreException {
+    private void each(String series, String kind, ChangeConsumer consumer) throws SQLException, StoreException {
         List<Change> changes = new ArrayList<>();
         Sql.query(
                 connection,
@@ -66,7 +66,7 @@ final class ClusterReader {
                 ORDER BY c.run DESC, u.id""",
                 List.of(Scope.ITSELF, series, kind),
                 row -> changes.add(new Change(row.getInt(1), row.getString(2), row.getInt(3), row.getBytes(4))));
-        Bodies bodies = new Bodies(connection);
+        ContentCache bodies = new ContentCache(connection);
         bodies.fetch(changes.stream().map(Change::content).distinct().toList());
         try (Patch patch = new Patch()) {
             for (Change change : changes) {
@@ -75,12 +75,12 @@ final class ClusterReader {
                     continue;
                 }
                 try {
-                    taker.take(
+                    consumer.accept(
                             change,
                             new String(
                                     change.patch == null ? body : patch.apply(body, change.patch),
                                     StandardCharsets.UTF_8));
-                } catch (DataFormatException | JsonReader.NoReport e) {
+                } catch (DataFormatException | JsonReader.InvalidReportException e) {
                     // 'holdfast history verify' reports the damage. The remaining records are enough to assign shards.
                 }
             }

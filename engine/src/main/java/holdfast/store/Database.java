@@ -27,7 +27,7 @@ sealed interface Database permits SqliteDatabase, PostgresqlDatabase {
     void beginWriting(Connection connection) throws SQLException;
 
     /** Commits or rolls back the transaction. */
-    void end(Connection connection, boolean keep) throws SQLException;
+    void end(Connection connection, boolean commit) throws SQLException;
 
     /** Adapts a portable statement by enabling the comments that are specific to this database. */
     String statement(String sql);
@@ -48,7 +48,7 @@ sealed interface Database permits SqliteDatabase, PostgresqlDatabase {
     boolean isReadOnly(SQLException problem);
 
     /** Converts an error to an exception that says what failed and what to do. */
-    StoreException explained(SQLException problem, String doing);
+    StoreException explained(SQLException problem, String action);
 
     /** Runs a statement without parameters. */
     static void run(Connection connection, String sql) throws SQLException {

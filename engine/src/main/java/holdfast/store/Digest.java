@@ -19,12 +19,12 @@ record Digest(long a, long b, long c, long d) {
     }
 
     /** Completes the message digest, which resets it for reuse. */
-    static Digest finished(MessageDigest fed) {
-        return read(fed.digest());
+    static Digest finished(MessageDigest digest) {
+        return read(digest.digest());
     }
 
-    static Digest finished(MessageDigest fed, byte[] last) {
-        return read(fed.digest(last));
+    static Digest finished(MessageDigest digest, byte[] last) {
+        return read(digest.digest(last));
     }
 
     static Digest read(byte[] bytes) {

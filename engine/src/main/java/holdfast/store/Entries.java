@@ -31,7 +31,7 @@ final class Entries {
         this.connection = connection;
     }
 
-    Link insert(Run run, Link.Kind kind, Optional<JournalEnd> journal) throws SQLException, StoreException {
+    ChainEntry insert(Run run, ChainEntry.Kind kind, Optional<JournalEnd> journal) throws SQLException, StoreException {
         if (Sql.number(
                         connection,
                         "SELECT count(*) FROM entry WHERE run = ? AND kind IN ('run', 'operation')",
@@ -39,14 +39,14 @@ final class Entries {
                 > 0) {
             throw new StoreException("run %s already exists in %s", run.id(), database.where());
         }
-        Optional<Link> last = Link.last(connection);
-        long seq = last.map(Link::seq).orElse(0L) + 1;
+        Optional<ChainEntry> last = ChainEntry.last(connection);
+        long seq = last.map(ChainEntry::seq).orElse(0L) + 1;
         RunWriter.Written written;
         try (RunWriter writer =
                 new RunWriter(connection, database, seq, run.context().series())) {
-            written = kind == Link.Kind.RUN ? writer.write(run) : new RunWriter.Written("", "", 0);
+            written = kind == ChainEntry.Kind.RUN ? writer.write(run) : new RunWriter.Written("", "", 0);
         }
-        Link link = new Link(
+        ChainEntry link = new ChainEntry(
                         seq,
                         kind,
                         run.id(),
@@ -58,18 +58,18 @@ final class Entries {
                         written.contents(),
                         written.findings(),
                         journal.map(JournalEnd::digest).orElse(""),
-                        last.map(Link::digest).orElse(Link.NOTHING_BEFORE),
+                        last.map(ChainEntry::digest).orElse(ChainEntry.INITIAL_DIGEST),
                         "")
                 .sealed();
         link.insert(connection);
         return link;
     }
 
-    Link append(Link.Kind kind, String run, String series, Instant at, String body)
+    ChainEntry append(ChainEntry.Kind kind, String run, String series, Instant at, String body)
             throws SQLException, StoreException {
-        Optional<Link> last = Link.last(connection);
-        Link link = new Link(
-                        last.map(Link::seq).orElse(0L) + 1,
+        Optional<ChainEntry> last = ChainEntry.last(connection);
+        ChainEntry link = new ChainEntry(
+                        last.map(ChainEntry::seq).orElse(0L) + 1,
                         kind,
                         run,
                         series,
@@ -80,7 +80,7 @@ final class Entries {
                         "",
                         0,
                         "",
-                        last.map(Link::digest).orElse(Link.NOTHING_BEFORE),
+                        last.map(ChainEntry::digest).orElse(ChainEntry.INITIAL_DIGEST),
                         "")
                 .sealed();
         link.insert(connection);
@@ -90,23 +90,23 @@ final class Entries {
     /** Returns the latest approval of each run. */
     Map<String, Approval> approvals() throws SQLException, StoreException {
         Map<String, Approval> approvals = new HashMap<>();
-        Link.each(
+        ChainEntry.each(
                 connection,
                 "WHERE kind = 'approval' ORDER BY seq",
                 List.of(),
-                link -> approvals.put(link.run(), Note.approval(link)));
+                link -> approvals.put(link.run(), EntryBodies.approval(link)));
         return approvals;
     }
 
-    StoredRun stored(Link link, Map<String, Approval> approvals) throws StoreException {
+    StoredRun stored(ChainEntry link, Map<String, Approval> approvals) throws StoreException {
         try {
             return stored(link, JsonParts.run(link.body()), counts(link), approvals);
-        } catch (JsonReader.NoReport e) {
+        } catch (JsonReader.InvalidReportException e) {
             throw damaged(link, e);
         }
     }
 
-    StoredRun stored(Link link, Run head, Optional<Counts> counts, Map<String, Approval> approvals) {
+    StoredRun stored(ChainEntry link, Run head, Optional<Counts> counts, Map<String, Approval> approvals) {
         return new StoredRun(
                 link.seq(),
                 link.run(),
@@ -123,15 +123,15 @@ final class Entries {
                 Optional.ofNullable(approvals.get(link.run())));
     }
 
-    Optional<Counts> counts(Link link) throws StoreException {
+    Optional<Counts> counts(ChainEntry link) throws StoreException {
         try {
-            return link.kind() == Link.Kind.RUN ? Optional.of(JsonParts.counts(link.body())) : Optional.empty();
-        } catch (JsonReader.NoReport e) {
+            return link.kind() == ChainEntry.Kind.RUN ? Optional.of(JsonParts.counts(link.body())) : Optional.empty();
+        } catch (JsonReader.InvalidReportException e) {
             throw damaged(link, e);
         }
     }
 
-    private StoreException damaged(Link link, JsonReader.NoReport problem) {
+    private StoreException damaged(ChainEntry link, JsonReader.InvalidReportException problem) {
         return new StoreException(
                 problem,
                 "run %s in %s is corrupt: %s; to check the rest of the history, run 'holdfast history verify'",
@@ -140,9 +140,9 @@ final class Entries {
                 problem.why());
     }
 
-    Link resolved(String wanted) throws SQLException, StoreException {
-        List<Link> found = begun(wanted);
-        for (Link link : found) {
+    ChainEntry resolved(String wanted) throws SQLException, StoreException {
+        List<ChainEntry> found = withPrefix(wanted);
+        for (ChainEntry link : found) {
             if (link.run().equals(wanted)) {
                 return link;
             }
@@ -151,7 +151,8 @@ final class Entries {
             throw new StoreException(
                     "run ID '%s' is ambiguous; it matches %s%s",
                     wanted,
-                    String.join(", ", found.stream().limit(3).map(Link::run).toList()),
+                    String.join(
+                            ", ", found.stream().limit(3).map(ChainEntry::run).toList()),
                     found.size() > 3 ? " and others" : "");
         }
         if (found.isEmpty()) {
@@ -164,10 +165,10 @@ final class Entries {
         return found.getFirst();
     }
 
-    List<Link> begun(String wanted) throws SQLException, StoreException {
-        checked(wanted);
+    List<ChainEntry> withPrefix(String wanted) throws SQLException, StoreException {
+        validateId(wanted);
         // A valid id contains no LIKE wildcards.
-        return Link.select(
+        return ChainEntry.select(
                 connection,
                 "WHERE kind IN ('run', 'operation') AND run LIKE ? ORDER BY seq DESC LIMIT 4",
                 List.of(wanted + "%"));
@@ -175,15 +176,15 @@ final class Entries {
 
     private Set<String> pruned() throws SQLException, StoreException {
         Set<String> runs = new HashSet<>();
-        Link.each(
+        ChainEntry.each(
                 connection,
                 "WHERE kind = 'pruning'",
                 List.of(),
-                link -> Note.removed(link).forEach(one -> runs.add(one.run())));
+                link -> EntryBodies.removed(link).forEach(one -> runs.add(one.run())));
         return runs;
     }
 
-    void checked(String id) throws StoreException {
+    void validateId(String id) throws StoreException {
         if (!ID.matcher(id).matches()) {
             throw new StoreException(
                     "'%s' is not a valid run ID (example: 20261122T045259Z-a1b2c3)", Clean.line(id, 100));

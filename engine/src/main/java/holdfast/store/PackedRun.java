@@ -33,7 +33,7 @@ final class PackedRun {
     private static final int END = 0;
 
     /** The maximum size of one report part. holdfast never writes a larger one. */
-    private static final int LONGEST = 32 << 20;
+    private static final int MAX_PART_SIZE = 32 << 20;
 
     private final Map<Digest, Finding> findings = new HashMap<>();
 
@@ -93,22 +93,23 @@ final class PackedRun {
             List<ClusterResult> clusters = new ArrayList<>();
             List<Finding> numbered = new ArrayList<>();
             for (int kind = in.readByte(); kind != END; kind = in.readByte()) {
-                String shell = text(in);
+                String subjectJson = text(in);
                 if (kind == NODE) {
                     long millis = in.readLong();
-                    nodes.add(JsonParts.node(shell, millis, findings(in, numbered)));
+                    nodes.add(JsonParts.node(subjectJson, millis, findings(in, numbered)));
                 } else {
-                    clusters.add(JsonParts.cluster(shell, findings(in, numbered)));
+                    clusters.add(JsonParts.cluster(subjectJson, findings(in, numbered)));
                 }
             }
             return JsonParts.run(head, nodes, clusters);
-        } catch (IOException | JsonReader.NoReport | IndexOutOfBoundsException e) {
+        } catch (IOException | JsonReader.InvalidReportException | IndexOutOfBoundsException e) {
             throw new StoreException(
                     e, "the stored results of a shard are corrupt: %s", String.valueOf(e.getMessage()));
         }
     }
 
-    private List<Finding> findings(DataInputStream in, List<Finding> numbered) throws IOException, JsonReader.NoReport {
+    private List<Finding> findings(DataInputStream in, List<Finding> numbered)
+            throws IOException, JsonReader.InvalidReportException {
         List<Finding> found = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             int number = in.readInt();
@@ -129,7 +130,7 @@ final class PackedRun {
 
     private static String text(DataInputStream in) throws IOException {
         int length = in.readInt();
-        if (length < 0 || length > LONGEST) {
+        if (length < 0 || length > MAX_PART_SIZE) {
             throw new IOException("invalid record length: %d bytes".formatted(length));
         }
         return new String(in.readNBytes(length), StandardCharsets.UTF_8);

@@ -84,9 +84,9 @@ record PostgresqlDatabase(String url) implements Database {
     }
 
     @Override
-    public void end(Connection connection, boolean keep) throws SQLException {
+    public void end(Connection connection, boolean commit) throws SQLException {
         try {
-            if (keep) {
+            if (commit) {
                 connection.commit();
             } else {
                 connection.rollback();
@@ -129,7 +129,7 @@ record PostgresqlDatabase(String url) implements Database {
     public void shrink(Connection connection) {}
 
     @Override
-    public StoreException explained(SQLException problem, String doing) {
+    public StoreException explained(SQLException problem, String action) {
         String state = String.valueOf(problem.getSQLState());
         // https://www.postgresql.org/docs/current/errcodes-appendix.html
         String advice;
@@ -152,6 +152,6 @@ record PostgresqlDatabase(String url) implements Database {
         } else {
             advice = "try again, or contact the database administrator";
         }
-        return new StoreException(problem, "%s could not be %s: %s; %s", where(), doing, Sql.reason(problem), advice);
+        return new StoreException(problem, "%s could not be %s: %s; %s", where(), action, Sql.reason(problem), advice);
     }
 }

@@ -1,6 +1,6 @@
 package holdfast.store;
 
-import holdfast.memory.KeptAnswer;
+import holdfast.memory.CachedProbeResult;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -14,7 +14,7 @@ import java.util.Map;
 public final class ProbeCache {
 
     /** Results older than this are deleted. */
-    private static final Duration KEPT = Duration.ofDays(30);
+    private static final Duration RETENTION = Duration.ofDays(30);
 
     private final Transactions transactions;
     private final Connection connection;
@@ -25,20 +25,20 @@ public final class ProbeCache {
     }
 
     /** Returns the cached results of a machine, by probe name. */
-    public Map<String, KeptAnswer> read(String machine) throws StoreException {
+    public Map<String, CachedProbeResult> read(String machine) throws StoreException {
         return transactions.reading("read", () -> {
-            Map<String, KeptAnswer> answers = new HashMap<>();
+            Map<String, CachedProbeResult> cached = new HashMap<>();
             if (transactions.has("answer")) {
                 Sql.query(
                         connection,
                         "SELECT probe, question, at, text FROM answer WHERE machine = ?",
                         List.of(machine),
-                        row -> answers.put(
+                        row -> cached.put(
                                 row.getString(1),
-                                new KeptAnswer(
+                                new CachedProbeResult(
                                         row.getString(2), Instant.ofEpochMilli(row.getLong(3)), row.getString(4))));
             }
-            return answers;
+            return cached;
         });
     }
 
@@ -48,11 +48,12 @@ public final class ProbeCache {
      * @param results by machine and probe name
      * @param isLast whether this is the last batch of a scan, after which expired results are deleted
      */
-    public void write(Map<String, Map<String, KeptAnswer>> results, boolean isLast, Instant now) throws StoreException {
+    public void write(Map<String, Map<String, CachedProbeResult>> results, boolean isLast, Instant now)
+            throws StoreException {
         transactions.writing("written", () -> {
             insert(results);
             if (isLast) {
-                long oldest = now.minus(KEPT).toEpochMilli();
+                long oldest = now.minus(RETENTION).toEpochMilli();
                 Sql.update(connection, "DELETE FROM answer WHERE at < ?", oldest);
                 // Only earlier releases write this table.
                 Sql.update(connection, "DELETE FROM visit WHERE at < ?", oldest);
@@ -61,26 +62,27 @@ public final class ProbeCache {
         });
     }
 
-    private void insert(Map<String, Map<String, KeptAnswer>> results) throws SQLException {
-        try (PreparedStatement answer = connection.prepareStatement("""
+    private void insert(Map<String, Map<String, CachedProbeResult>> results) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement("""
                         INSERT INTO answer (machine, probe, question, at, text) VALUES (?, ?, ?, ?, ?)
                         ON CONFLICT (machine, probe) DO UPDATE
                         SET question = excluded.question, at = excluded.at, text = excluded.text""")) {
-            for (Map.Entry<String, Map<String, KeptAnswer>> machine : results.entrySet()) {
-                for (Map.Entry<String, KeptAnswer> one : machine.getValue().entrySet()) {
-                    KeptAnswer kept = one.getValue();
+            for (Map.Entry<String, Map<String, CachedProbeResult>> machine : results.entrySet()) {
+                for (Map.Entry<String, CachedProbeResult> one :
+                        machine.getValue().entrySet()) {
+                    CachedProbeResult result = one.getValue();
                     Sql.bind(
-                            answer,
+                            statement,
                             List.of(
                                     machine.getKey(),
                                     one.getKey(),
-                                    kept.question(),
-                                    kept.at().toEpochMilli(),
-                                    kept.text()));
-                    answer.addBatch();
+                                    result.commandDigest(),
+                                    result.at().toEpochMilli(),
+                                    result.text()));
+                    statement.addBatch();
                 }
             }
-            answer.executeBatch();
+            statement.executeBatch();
         }
     }
 }

@@ -19,13 +19,13 @@ public final class Pruner {
     private final Transactions transactions;
     private final Connection connection;
     private final Entries entries;
-    private final ChainHead witness;
+    private final ChainHead chainHead;
 
-    Pruner(Transactions transactions, Entries entries, ChainHead witness) {
+    Pruner(Transactions transactions, Entries entries, ChainHead chainHead) {
         this.transactions = transactions;
         this.connection = transactions.connection;
         this.entries = entries;
-        this.witness = witness;
+        this.chainHead = chainHead;
     }
 
     /**
@@ -33,10 +33,10 @@ public final class Pruner {
      *
      * @throws StoreException if the history cannot be read
      */
-    public List<StoredRun> prunable(Keep keep) throws StoreException {
+    public List<StoredRun> prunable(Retention retention) throws StoreException {
         return transactions.reading("read", () -> {
             List<StoredRun> runs = new ArrayList<>();
-            for (Link link : removable(keep)) {
+            for (ChainEntry link : removable(retention)) {
                 runs.add(entries.stored(link, Map.of()));
             }
             return List.copyOf(runs);
@@ -51,30 +51,30 @@ public final class Pruner {
      * @return the ids of the removed runs, oldest first
      * @throws StoreException if pruning fails, in which case nothing is removed
      */
-    public List<String> prune(Keep keep, String who, Instant at) throws StoreException {
+    public List<String> prune(Retention retention, String who, Instant at) throws StoreException {
         List<String> removed = new ArrayList<>();
-        Optional<Link> added = transactions.writing("pruned", () -> {
+        Optional<ChainEntry> added = transactions.writing("pruned", () -> {
             removed.clear();
-            List<Link> links = removable(keep);
+            List<ChainEntry> links = removable(retention);
             if (links.isEmpty()) {
                 return Optional.empty();
             }
             remove(links);
             links.forEach(link -> removed.add(link.run()));
             return Optional.of(entries.append(
-                    Link.Kind.PRUNING,
+                    ChainEntry.Kind.PRUNING,
                     "",
                     "",
                     at,
-                    Note.pruning(
+                    EntryBodies.pruning(
                             who,
-                            keep.words(),
+                            retention.description(),
                             links.stream()
-                                    .map(link -> new Note.Removed(link.seq(), link.digest(), link.run()))
+                                    .map(link -> new EntryBodies.Removed(link.seq(), link.digest(), link.run()))
                                     .toList())));
         });
         if (added.isPresent()) {
-            witness.note(added.get().seq(), added.get().digest());
+            chainHead.record(added.get().seq(), added.get().digest());
             try {
                 transactions.database.shrink(connection);
             } catch (SQLException e) {
@@ -84,15 +84,15 @@ public final class Pruner {
         return List.copyOf(removed);
     }
 
-    private List<Link> removable(Keep keep) throws SQLException, StoreException {
+    private List<ChainEntry> removable(Retention retention) throws SQLException, StoreException {
         Set<String> approved = entries.approvals().keySet();
         Map<List<String>, Integer> newer = new HashMap<>();
-        List<Link> removable = new ArrayList<>();
-        Link.each(connection, "WHERE kind IN ('run', 'operation') ORDER BY seq DESC", List.of(), link -> {
+        List<ChainEntry> removable = new ArrayList<>();
+        ChainEntry.each(connection, "WHERE kind IN ('run', 'operation') ORDER BY seq DESC", List.of(), link -> {
             int rank = newer.merge(List.of(link.series(), link.command()), 1, Integer::sum);
-            boolean old = switch (keep) {
-                case Keep.Since since -> link.at() < since.since().toEpochMilli();
-                case Keep.Last last -> rank > last.count();
+            boolean old = switch (retention) {
+                case Retention.Since since -> link.at() < since.since().toEpochMilli();
+                case Retention.Last last -> rank > last.count();
             };
             if (old && rank > 1 && !approved.contains(link.run())) {
                 removable.add(link);
@@ -102,7 +102,7 @@ public final class Pruner {
         return removable;
     }
 
-    private void remove(List<Link> links) throws SQLException, StoreException {
+    private void remove(List<ChainEntry> links) throws SQLException, StoreException {
         Set<Long> removed = new HashSet<>();
         links.forEach(link -> removed.add(link.seq()));
         Map<String, TreeSet<Long>> kept = new HashMap<>();
@@ -112,7 +112,7 @@ public final class Pruner {
                         .add(row.getLong(1));
             }
         });
-        for (Link link : links) {
+        for (ChainEntry link : links) {
             Long next = kept.getOrDefault(link.series(), new TreeSet<>()).higher(link.seq());
             if (next == null) {
                 Sql.update(connection, "DELETE FROM change WHERE run = ?", link.seq());

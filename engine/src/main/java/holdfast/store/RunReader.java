@@ -21,47 +21,47 @@ import org.jspecify.annotations.Nullable;
 /** Reassembles a stored run within one transaction. */
 final class RunReader implements AutoCloseable {
 
-    private static final int SUBJECTS = 50;
+    private static final int BATCH_SIZE = 50;
 
     private final Connection connection;
-    private final Link link;
+    private final ChainEntry link;
     private final Patch patch = new Patch();
-    private final Bodies bodies;
-    private final Map<Integer, Map<String, Held>> held = new HashMap<>();
-    private final Map<Integer, Finding> whole = new HashMap<>();
+    private final ContentCache bodies;
+    private final Map<Integer, Map<String, SlotValue>> held = new HashMap<>();
+    private final Map<Integer, Finding> unpatched = new HashMap<>();
 
-    RunReader(Connection connection, Link link) {
+    RunReader(Connection connection, ChainEntry link) {
         this.connection = connection;
         this.link = link;
-        this.bodies = new Bodies(connection);
+        this.bodies = new ContentCache(connection);
     }
 
-    private record Held(int content, byte @Nullable [] patch) {}
+    private record SlotValue(int content, byte @Nullable [] patch) {}
 
     /**
      * One subject in a run's roster.
      *
      * @param durationMillis the time spent on the node
      */
-    record Seat(int subject, long durationMillis) {}
+    record RosterEntry(int subject, long durationMillis) {}
 
     /** Parses a roster. */
-    static List<Seat> seats(String roster) throws StoreException {
-        List<Seat> seats = new ArrayList<>();
+    static List<RosterEntry> rosterEntries(String roster) throws StoreException {
+        List<RosterEntry> rosterEntries = new ArrayList<>();
         try {
-            for (String seat : roster.isEmpty() ? new String[0] : roster.split(" ")) {
-                int colon = seat.indexOf(':');
-                seats.add(
+            for (String rosterEntry : roster.isEmpty() ? new String[0] : roster.split(" ")) {
+                int colon = rosterEntry.indexOf(':');
+                rosterEntries.add(
                         colon < 0
-                                ? new Seat(Integer.parseInt(seat), 0)
-                                : new Seat(
-                                        Integer.parseInt(seat.substring(0, colon)),
-                                        Long.parseLong(seat.substring(colon + 1))));
+                                ? new RosterEntry(Integer.parseInt(rosterEntry), 0)
+                                : new RosterEntry(
+                                        Integer.parseInt(rosterEntry.substring(0, colon)),
+                                        Long.parseLong(rosterEntry.substring(colon + 1))));
             }
         } catch (NumberFormatException e) {
             throw new StoreException(e, "the list of nodes is invalid");
         }
-        return seats;
+        return rosterEntries;
     }
 
     /**
@@ -70,7 +70,7 @@ final class RunReader implements AutoCloseable {
      * @throws StoreException if it is corrupt; the caller adds the run id to the message
      */
     Run read(Database database) throws SQLException, StoreException {
-        List<Seat> seats = seats(link.roster());
+        List<RosterEntry> rosterEntries = rosterEntries(link.roster());
         Map<Integer, String> kinds = new HashMap<>();
         Sql.query(
                 connection,
@@ -80,39 +80,40 @@ final class RunReader implements AutoCloseable {
         List<NodeResult> nodes = new ArrayList<>();
         List<ClusterResult> clusters = new ArrayList<>();
         try {
-            for (int from = 0; from < seats.size(); from += SUBJECTS) {
-                List<Seat> some = seats.subList(from, Math.min(seats.size(), from + SUBJECTS));
+            for (int from = 0; from < rosterEntries.size(); from += BATCH_SIZE) {
+                List<RosterEntry> some = rosterEntries.subList(from, Math.min(rosterEntries.size(), from + BATCH_SIZE));
                 fetch(database, some);
-                for (Seat seat : some) {
-                    String shell = text(held(seat, Scope.ITSELF));
-                    List<Finding> findings = findings(seat, shell);
-                    if (Scope.CLUSTER.equals(kinds.get(seat.subject))) {
-                        clusters.add(JsonParts.cluster(shell, findings));
+                for (RosterEntry rosterEntry : some) {
+                    String subjectJson = text(held(rosterEntry, Scope.ITSELF));
+                    List<Finding> findings = findings(rosterEntry, subjectJson);
+                    if (Scope.CLUSTER.equals(kinds.get(rosterEntry.subject))) {
+                        clusters.add(JsonParts.cluster(subjectJson, findings));
                     } else {
-                        nodes.add(JsonParts.node(shell, seat.durationMillis, findings));
+                        nodes.add(JsonParts.node(subjectJson, rosterEntry.durationMillis, findings));
                     }
                 }
             }
             return JsonParts.run(link.body(), nodes, clusters);
-        } catch (JsonReader.NoReport e) {
+        } catch (JsonReader.InvalidReportException e) {
             throw new StoreException(e, "%s", e.why());
         } catch (DataFormatException e) {
             throw new StoreException(e, "a stored finding is corrupt: %s", String.valueOf(e.getMessage()));
         }
     }
 
-    private void fetch(Database database, List<Seat> seats) throws SQLException, StoreException {
+    private void fetch(Database database, List<RosterEntry> rosterEntries) throws SQLException, StoreException {
         held.clear();
         Sql.queryIn(
                 connection,
                 database.latest(link.seq()),
-                seats.stream().map(Seat::subject).toList(),
+                rosterEntries.stream().map(RosterEntry::subject).toList(),
                 row -> held.computeIfAbsent(row.getInt(2), unused -> new HashMap<>())
-                        .put(row.getString(3), new Held(row.getInt(4), row.getBytes(6))));
+                        .put(row.getString(3), new SlotValue(row.getInt(4), row.getBytes(6))));
         Set<Integer> contents = new LinkedHashSet<>();
-        for (Seat seat : seats) {
-            for (Held one : held.getOrDefault(seat.subject, Map.of()).values()) {
-                if (one.patch != null || !whole.containsKey(one.content)) {
+        for (RosterEntry rosterEntry : rosterEntries) {
+            for (SlotValue one :
+                    held.getOrDefault(rosterEntry.subject, Map.of()).values()) {
+                if (one.patch != null || !unpatched.containsKey(one.content)) {
                     contents.add(one.content);
                 }
             }
@@ -120,17 +121,17 @@ final class RunReader implements AutoCloseable {
         bodies.fetch(contents);
     }
 
-    private List<Finding> findings(Seat seat, String shell)
-            throws SQLException, StoreException, DataFormatException, JsonReader.NoReport {
+    private List<Finding> findings(RosterEntry rosterEntry, String subjectJson)
+            throws SQLException, StoreException, DataFormatException, JsonReader.InvalidReportException {
         List<Finding> findings = new ArrayList<>();
-        for (String item : Scope.items(JsonParts.checks(shell))) {
-            Held one = held(seat, item);
-            Finding finding = one.patch == null ? whole.get(one.content) : null;
+        for (String item : Scope.items(JsonParts.checks(subjectJson))) {
+            SlotValue one = held(rosterEntry, item);
+            Finding finding = one.patch == null ? unpatched.get(one.content) : null;
             if (finding == null) {
                 finding = JsonReader.finding(text(one));
                 if (one.patch == null) {
                     // Most nodes have identical findings, so share them in memory as on disk.
-                    whole.put(one.content, finding);
+                    unpatched.put(one.content, finding);
                 }
             }
             findings.add(finding);
@@ -138,15 +139,15 @@ final class RunReader implements AutoCloseable {
         return findings;
     }
 
-    private Held held(Seat seat, String item) throws StoreException {
-        Held one = held.getOrDefault(seat.subject, Map.of()).get(item);
+    private SlotValue held(RosterEntry rosterEntry, String item) throws StoreException {
+        SlotValue one = held.getOrDefault(rosterEntry.subject, Map.of()).get(item);
         if (one == null) {
             throw new StoreException("a stored node or finding is missing");
         }
         return one;
     }
 
-    private String text(Held one) throws SQLException, StoreException, DataFormatException {
+    private String text(SlotValue one) throws SQLException, StoreException, DataFormatException {
         byte[] body = bodies.of(one.content);
         return new String(one.patch == null ? body : patch.apply(body, one.patch), StandardCharsets.UTF_8);
     }

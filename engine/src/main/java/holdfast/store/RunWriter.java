@@ -36,19 +36,19 @@ final class RunWriter implements AutoCloseable {
      * A record that occurs this often is stored once in full. That many patches would take more space, and every later
      * run would apply each again.
      */
-    private static final int SHARED = 16;
+    private static final int SHARING_THRESHOLD = 16;
 
     private final Connection connection;
     private final Database database;
     private final long seq;
     private final String series;
     private final Patch patch = new Patch();
-    private final Bodies bodies;
+    private final ContentCache bodies;
     private final Map<Scope, Integer> subjects = new HashMap<>();
-    private final Map<Place, Held> held = new HashMap<>();
-    private final Map<Place, Integer> newSlots = new LinkedHashMap<>();
+    private final Map<SlotKey, SlotValue> held = new HashMap<>();
+    private final Map<SlotKey, Integer> newSlots = new LinkedHashMap<>();
     private final Map<Digest, Integer> known = new HashMap<>();
-    private final Map<Digest, Integer> likenesses = new HashMap<>();
+    private final Map<Digest, Integer> basesBySimilarity = new HashMap<>();
     private final List<Pending> pending = new ArrayList<>();
     /** A record that many slots need is serialized only once. */
     private final Map<Digest, Pending> firstPending = new HashMap<>();
@@ -64,7 +64,7 @@ final class RunWriter implements AutoCloseable {
         this.database = database;
         this.seq = seq;
         this.series = series;
-        this.bodies = new Bodies(connection);
+        this.bodies = new ContentCache(connection);
     }
 
     /**
@@ -72,13 +72,13 @@ final class RunWriter implements AutoCloseable {
      *
      * @param item a check id, or {@link Scope#ITSELF}
      */
-    private record Place(int subject, String item) {}
+    private record SlotKey(int subject, String item) {}
 
     /** The value of a slot: a content record, with an optional patch. */
-    private record Held(int slot, int content, Digest digest, byte @Nullable [] patch) {}
+    private record SlotValue(int slot, int content, Digest digest, byte @Nullable [] patch) {}
 
     /** A new value for a slot. */
-    private record Pending(int slot, Digest digest, Digest likeness, byte[] text) {}
+    private record Pending(int slot, Digest digest, Digest similarityKey, byte[] text) {}
 
     /** The summary of a run's findings that goes into its chain entry. */
     record Written(String roster, String contents, long findings) {}
@@ -88,10 +88,10 @@ final class RunWriter implements AutoCloseable {
         MessageDigest contents = Digest.sha256();
         StringBuilder roster = new StringBuilder();
         long[] findings = {0};
-        List<Scope.Told> some = new ArrayList<>();
-        Scope.each(run, told -> {
-            some.add(told);
-            findings[0] += told.findings().size();
+        List<Scope.SubjectResult> some = new ArrayList<>();
+        Scope.each(run, result -> {
+            some.add(result);
+            findings[0] += result.findings().size();
             if (some.size() == SUBJECTS) {
                 write(some, contents, roster);
                 some.clear();
@@ -102,25 +102,25 @@ final class RunWriter implements AutoCloseable {
         return new Written(roster.toString(), Digest.finished(contents).hex(), findings[0]);
     }
 
-    private void write(List<Scope.Told> some, MessageDigest contents, StringBuilder roster)
+    private void write(List<Scope.SubjectResult> some, MessageDigest contents, StringBuilder roster)
             throws SQLException, StoreException {
         held.clear();
         Sql.queryIn(
                 connection,
                 database.latest(seq),
                 some.stream()
-                        .map(told -> subjects.get(told.subject()))
+                        .map(result -> subjects.get(result.subject()))
                         .filter(Objects::nonNull)
                         .toList(),
                 row -> held.put(
-                        new Place(row.getInt(2), row.getString(3)),
-                        new Held(row.getInt(1), row.getInt(4), Digest.read(row.getBytes(5)), row.getBytes(6))));
-        for (Scope.Told told : some) {
-            int subject = subject(told.subject());
-            told.subject().feed(contents, told.durationMillis(), tell(subject, told));
+                        new SlotKey(row.getInt(2), row.getString(3)),
+                        new SlotValue(row.getInt(1), row.getInt(4), Digest.read(row.getBytes(5)), row.getBytes(6))));
+        for (Scope.SubjectResult result : some) {
+            int subject = subject(result.subject());
+            result.subject().feed(contents, result.durationMillis(), writeSubject(subject, result));
             roster.append(roster.isEmpty() ? "" : " ").append(subject);
-            if (told.durationMillis() != 0) {
-                roster.append(':').append(told.durationMillis());
+            if (result.durationMillis() != 0) {
+                roster.append(':').append(result.durationMillis());
             }
             if (pending.size() >= BATCH) {
                 flush();
@@ -157,25 +157,25 @@ final class RunWriter implements AutoCloseable {
         return made;
     }
 
-    private Digest tell(int subject, Scope.Told told) throws SQLException, StoreException {
+    private Digest writeSubject(int subject, Scope.SubjectResult result) throws SQLException, StoreException {
         MessageDigest all = Digest.sha256();
-        byte[] text = told.shell().getBytes(StandardCharsets.UTF_8);
-        Digest shell = Digest.of(text);
+        byte[] text = result.subjectJson().getBytes(StandardCharsets.UTF_8);
+        Digest subjectDigest = Digest.of(text);
         put(
-                new Place(subject, Scope.ITSELF),
-                shell,
+                new SlotKey(subject, Scope.ITSELF),
+                subjectDigest,
                 () -> text,
-                () -> Scope.likeness(told.subject().kind(), ""));
-        all.update(shell.bytes());
-        List<String> items = told.items();
+                () -> Scope.similarityKey(result.subject().kind(), ""));
+        all.update(subjectDigest.bytes());
+        List<String> items = result.items();
         for (int i = 0; i < items.size(); i++) {
-            Finding finding = told.findings().get(i);
+            Finding finding = result.findings().get(i);
             Digest digest = digests.computeIfAbsent(finding, one -> Digest.of(text(one)));
             put(
-                    new Place(subject, items.get(i)),
+                    new SlotKey(subject, items.get(i)),
                     digest,
                     () -> text(finding),
-                    () -> Scope.likeness(finding.check(), finding.fingerprint()));
+                    () -> Scope.similarityKey(finding.check(), finding.fingerprint()));
             all.update(digest.bytes());
         }
         return Digest.finished(all);
@@ -185,22 +185,22 @@ final class RunWriter implements AutoCloseable {
         return JsonParts.finding(finding).getBytes(StandardCharsets.UTF_8);
     }
 
-    private void put(Place place, Digest digest, Supplier<byte[]> text, Supplier<Digest> likeness)
+    private void put(SlotKey slotKey, Digest digest, Supplier<byte[]> text, Supplier<Digest> similarityKey)
             throws SQLException, StoreException {
-        Held now = held.get(place);
+        SlotValue now = held.get(slotKey);
         if (now != null && now.patch == null && now.digest.equals(digest)) {
             return;
         }
         if (now != null && now.patch != null && Digest.of(applied(now)).equals(digest)) {
             return;
         }
-        int slot = now != null ? now.slot : newSlots.computeIfAbsent(place, unused -> ++lastSlot);
-        Pending same =
-                firstPending.computeIfAbsent(digest, first -> new Pending(slot, digest, likeness.get(), text.get()));
-        pending.add(new Pending(slot, digest, same.likeness, same.text));
+        int slot = now != null ? now.slot : newSlots.computeIfAbsent(slotKey, unused -> ++lastSlot);
+        Pending same = firstPending.computeIfAbsent(
+                digest, first -> new Pending(slot, digest, similarityKey.get(), text.get()));
+        pending.add(new Pending(slot, digest, same.similarityKey, same.text));
     }
 
-    private byte[] applied(Held now) throws SQLException, StoreException {
+    private byte[] applied(SlotValue now) throws SQLException, StoreException {
         try {
             return patch.apply(bodies.of(now.content), Objects.requireNonNull(now.patch));
         } catch (DataFormatException e) {
@@ -216,7 +216,7 @@ final class RunWriter implements AutoCloseable {
         }
         try (PreparedStatement insert =
                 connection.prepareStatement("INSERT INTO slot (id, subject, item) VALUES (?, ?, ?)")) {
-            for (Map.Entry<Place, Integer> made : newSlots.entrySet()) {
+            for (Map.Entry<SlotKey, Integer> made : newSlots.entrySet()) {
                 insert.setInt(1, made.getValue());
                 insert.setInt(2, made.getKey().subject);
                 insert.setString(3, made.getKey().item);
@@ -226,8 +226,8 @@ final class RunWriter implements AutoCloseable {
         }
         newSlots.clear();
         lookUp();
-        Map<Digest, Integer> often = new HashMap<>();
-        pending.forEach(one -> often.merge(one.digest, 1, Integer::sum));
+        Map<Digest, Integer> occurrences = new HashMap<>();
+        pending.forEach(one -> occurrences.merge(one.digest, 1, Integer::sum));
         try (PreparedStatement content = connection.prepareStatement(
                         "INSERT INTO content (id, digest, likeness, body) VALUES (?, ?, ?, ?)");
                 PreparedStatement change = connection.prepareStatement(
@@ -236,8 +236,8 @@ final class RunWriter implements AutoCloseable {
                 Integer id = known.get(one.digest);
                 byte[] difference = null;
                 if (id == null) {
-                    Integer base = likenesses.get(one.likeness);
-                    if (base != null && often.getOrDefault(one.digest, 0) < SHARED) {
+                    Integer base = basesBySimilarity.get(one.similarityKey);
+                    if (base != null && occurrences.getOrDefault(one.digest, 0) < SHARING_THRESHOLD) {
                         byte[] made = patch.make(bodies.of(base), one.text);
                         // A record that differs greatly from its base is stored in full, so that others can share it.
                         if (made.length < one.text.length / 2) {
@@ -250,11 +250,11 @@ final class RunWriter implements AutoCloseable {
                     id = ++lastContent;
                     content.setInt(1, id);
                     content.setBytes(2, one.digest.bytes());
-                    content.setBytes(3, one.likeness.bytes());
+                    content.setBytes(3, one.similarityKey.bytes());
                     content.setBytes(4, one.text);
                     content.addBatch();
                     known.put(one.digest, id);
-                    if (likenesses.putIfAbsent(one.likeness, id) == null) {
+                    if (basesBySimilarity.putIfAbsent(one.similarityKey, id) == null) {
                         bodies.put(id, one.text);
                     }
                 }
@@ -287,21 +287,21 @@ final class RunWriter implements AutoCloseable {
                 "SELECT id, digest FROM content WHERE digest",
                 digests,
                 row -> known.put(Digest.read(row.getBytes(2)), row.getInt(1)));
-        List<byte[]> alike = pending.stream()
+        List<byte[]> similarityKeys = pending.stream()
                 .filter(one -> !known.containsKey(one.digest))
-                .map(Pending::likeness)
+                .map(Pending::similarityKey)
                 .distinct()
-                .filter(likeness -> !likenesses.containsKey(likeness))
+                .filter(similarityKey -> !basesBySimilarity.containsKey(similarityKey))
                 .map(Digest::bytes)
                 .toList();
         Sql.queryIn(
                 connection,
                 "SELECT id, likeness FROM content WHERE likeness",
-                alike,
-                row -> likenesses.merge(Digest.read(row.getBytes(2)), row.getInt(1), Math::min));
+                similarityKeys,
+                row -> basesBySimilarity.merge(Digest.read(row.getBytes(2)), row.getInt(1), Math::min));
         bodies.fetch(pending.stream()
-                .filter(one -> !known.containsKey(one.digest) && likenesses.containsKey(one.likeness))
-                .map(one -> Objects.requireNonNull(likenesses.get(one.likeness)))
+                .filter(one -> !known.containsKey(one.digest) && basesBySimilarity.containsKey(one.similarityKey))
+                .map(one -> Objects.requireNonNull(basesBySimilarity.get(one.similarityKey)))
                 .distinct()
                 .toList());
     }

@@ -32,12 +32,12 @@ record Scope(String kind, String name, String identity) {
     static final String ITSELF = "";
 
     /** Adds the subject to the digest of a run. */
-    void feed(MessageDigest digest, long durationMillis, Digest told) {
+    void feed(MessageDigest digest, long durationMillis, Digest result) {
         Digest.feed(digest, kind);
         Digest.feed(digest, name);
         Digest.feed(digest, identity);
         Digest.feed(digest, Long.toString(durationMillis));
-        digest.update(told.bytes());
+        digest.update(result.bytes());
     }
 
     /**
@@ -45,10 +45,10 @@ record Scope(String kind, String name, String identity) {
      *
      * @param subject the node or cluster
      * @param durationMillis the time spent on the node; 0 for a cluster
-     * @param shell the JSON of the subject without its findings
+     * @param subjectJson the JSON of the subject without its findings
      * @param findings the findings, in order
      */
-    record Told(Scope subject, long durationMillis, String shell, List<Finding> findings) {
+    record SubjectResult(Scope subject, long durationMillis, String subjectJson, List<Finding> findings) {
 
         /** Returns the item names of the findings, in order. */
         List<String> items() {
@@ -56,23 +56,23 @@ record Scope(String kind, String name, String identity) {
         }
     }
 
-    interface Taker {
-        void take(Told told) throws SQLException, StoreException;
+    interface ResultConsumer {
+        void accept(SubjectResult result) throws SQLException, StoreException;
     }
 
     /** Passes every node, then every cluster, to the consumer. */
-    static void each(Run run, Taker taker) throws SQLException, StoreException {
+    static void each(Run run, ResultConsumer consumer) throws SQLException, StoreException {
         Set<Scope> seen = new HashSet<>();
         for (NodeResult node : run.nodes()) {
-            taker.take(new Told(
-                    once(new Scope(NODE, node.name(), ""), seen),
+            consumer.accept(new SubjectResult(
+                    unique(new Scope(NODE, node.name(), ""), seen),
                     node.durationMillis(),
                     JsonParts.node(node),
                     node.findings()));
         }
         for (ClusterResult cluster : run.clusters()) {
-            taker.take(new Told(
-                    once(new Scope(CLUSTER, cluster.name(), cluster.id().orElse("")), seen),
+            consumer.accept(new SubjectResult(
+                    unique(new Scope(CLUSTER, cluster.name(), cluster.id().orElse("")), seen),
                     0,
                     JsonParts.cluster(cluster),
                     cluster.findings()));
@@ -80,7 +80,7 @@ record Scope(String kind, String name, String identity) {
     }
 
     /** Makes a subject unique. Two clusters can have the same name and no readable id. */
-    private static Scope once(Scope subject, Set<Scope> seen) {
+    private static Scope unique(Scope subject, Set<Scope> seen) {
         Scope one = subject;
         for (int number = 2; !seen.add(one); number++) {
             one = new Scope(subject.kind, subject.name, subject.identity + "#" + number);
@@ -102,14 +102,14 @@ record Scope(String kind, String name, String identity) {
     /**
      * Returns the item names of a stored subject.
      *
-     * @throws JsonReader.NoReport if the record is invalid
+     * @throws JsonReader.InvalidReportException if the record is invalid
      */
-    static List<String> items(byte[] shell) throws JsonReader.NoReport {
-        return items(JsonParts.checks(new String(shell, StandardCharsets.UTF_8)));
+    static List<String> items(byte[] subjectJson) throws JsonReader.InvalidReportException {
+        return items(JsonParts.checks(new String(subjectJson, StandardCharsets.UTF_8)));
     }
 
     /** Returns the key shared by records that differ only in their measurements. */
-    static Digest likeness(String kind, String what) {
+    static Digest similarityKey(String kind, String what) {
         return Digest.of((kind + "\n" + what).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -86,13 +86,13 @@ public final class SentNotifications {
      */
     public Map<String, String> sent(String series, String channel) throws StoreException {
         return transactions.reading("read", () -> {
-            Map<String, String> told = new LinkedHashMap<>();
+            Map<String, String> states = new LinkedHashMap<>();
             Sql.query(
                     connection,
                     "SELECT name, digest FROM remembered WHERE series = ? AND channel = ? AND name <> ?",
                     List.of(series, channel, CLAIM),
-                    row -> told.put(row.getString(1), row.getString(2)));
-            return told;
+                    row -> states.put(row.getString(1), row.getString(2)));
+            return states;
         });
     }
 
@@ -101,15 +101,16 @@ public final class SentNotifications {
      *
      * @throws StoreException if the database cannot be written
      */
-    public void recordSent(String series, String channel, Map<String, String> told, Instant at) throws StoreException {
+    public void recordSent(String series, String channel, Map<String, String> states, Instant at)
+            throws StoreException {
         Map<String, String> before = sent(series, channel);
         transactions.writing("written", () -> {
             for (String name : before.keySet()) {
-                if (!Objects.equals(before.get(name), told.get(name))) {
+                if (!Objects.equals(before.get(name), states.get(name))) {
                     delete(series, channel, name);
                 }
             }
-            for (Map.Entry<String, String> one : told.entrySet()) {
+            for (Map.Entry<String, String> one : states.entrySet()) {
                 if (!Objects.equals(before.get(one.getKey()), one.getValue())) {
                     Sql.update(
                             connection,
@@ -121,7 +122,7 @@ public final class SentNotifications {
                             at.toEpochMilli());
                 }
             }
-            return told.size();
+            return states.size();
         });
     }
 }

@@ -19,13 +19,13 @@ public final class Shards {
     private final Transactions transactions;
     private final Connection connection;
     private final Entries entries;
-    private final ChainHead witness;
+    private final ChainHead chainHead;
 
-    Shards(Transactions transactions, Entries entries, ChainHead witness) {
+    Shards(Transactions transactions, Entries entries, ChainHead chainHead) {
         this.transactions = transactions;
         this.connection = transactions.connection;
         this.entries = entries;
-        this.witness = witness;
+        this.chainHead = chainHead;
     }
 
     /**
@@ -33,11 +33,11 @@ public final class Shards {
      *
      * @throws StoreException if the database cannot be read
      */
-    public Optional<Unfinished> unfinished(Round round, Instant now) throws StoreException {
+    public Optional<IncompleteRound> unfinished(ShardRound round, Instant now) throws StoreException {
         return transactions.reading(
                 "read",
-                () -> Parts.division(connection, round, now).isEmpty()
-                        ? Parts.before(connection, round, now)
+                () -> ShardParts.division(connection, round, now).isEmpty()
+                        ? ShardParts.before(connection, round, now)
                         : Optional.empty());
     }
 
@@ -45,27 +45,27 @@ public final class Shards {
      * Starts a shard and returns the assignment of hosts to shards. The first shard of the round decides it, because
      * later shards may know different clusters.
      *
-     * @param made computes the assignment if none is stored yet
+     * @param assigner computes the assignment if none is stored yet
      * @throws StoreException if the database cannot be read or written
      */
-    public String begin(Round round, int shard, Instant now, Function<KnownClusters, String> made)
+    public String begin(ShardRound round, int shard, Instant now, Function<KnownClusters, String> assigner)
             throws StoreException {
         if (round.name().isEmpty()) {
             // Results from an earlier round must not be mistaken for this round's.
-            transactions.writing("written", () -> Parts.remove(connection, round, shard));
+            transactions.writing("written", () -> ShardParts.remove(connection, round, shard));
         }
-        List<byte[]> before = transactions.reading("read", () -> Parts.division(connection, round, now));
+        List<byte[]> before = transactions.reading("read", () -> ShardParts.division(connection, round, now));
         if (before.isEmpty()) {
             KnownClusters known =
                     transactions.reading("read", () -> new ClusterReader(connection).read(round.series()));
-            byte[] own = made.apply(known).getBytes(StandardCharsets.UTF_8);
+            byte[] assignment = assigner.apply(known).getBytes(StandardCharsets.UTF_8);
             before = transactions.writing("written", () -> {
-                List<byte[]> other = Parts.division(connection, round, now);
+                List<byte[]> other = ShardParts.division(connection, round, now);
                 if (!other.isEmpty()) {
                     return other;
                 }
-                Parts.divide(connection, round, own, now);
-                return List.of(own);
+                ShardParts.divide(connection, round, assignment, now);
+                return List.of(assignment);
             });
         }
         return new String(before.getFirst(), StandardCharsets.UTF_8);
@@ -77,16 +77,16 @@ public final class Shards {
      * @return the shards that are still missing
      * @throws StoreException if the database cannot be written
      */
-    public List<Integer> addPart(Round round, int shard, Run part, Instant now) throws StoreException {
+    public List<Integer> addPart(ShardRound round, int shard, Run part, Instant now) throws StoreException {
         byte[] packed = PackedRun.pack(part);
         return transactions.writing("written", () -> {
-            Parts.put(connection, round, shard, packed, now);
+            ShardParts.put(connection, round, shard, packed, now);
             return missing(round, now);
         });
     }
 
-    private List<Integer> missing(Round round, Instant now) throws SQLException, StoreException {
-        Set<Integer> present = Parts.present(connection, round, now);
+    private List<Integer> missing(ShardRound round, Instant now) throws SQLException, StoreException {
+        Set<Integer> present = ShardParts.present(connection, round, now);
         return IntStream.rangeClosed(1, round.shards())
                 .filter(shard -> !present.contains(shard))
                 .boxed()
@@ -96,9 +96,9 @@ public final class Shards {
     /**
      * A merged run that was added to the history.
      *
-     * @param trouble the error, if the chain head could not be recorded outside the database
+     * @param chainHeadError the error, if the chain head could not be recorded outside the database
      */
-    public record Joined(Run run, Optional<StoreException> trouble) {}
+    public record Joined(Run run, Optional<StoreException> chainHeadError) {}
 
     /**
      * Merges the shards of a complete round and adds the run exactly once.
@@ -106,30 +106,30 @@ public final class Shards {
      * @return the run; empty if a shard is missing or another shard has already added it
      * @throws StoreException if the database cannot be written, in which case the parts are retained
      */
-    public Optional<Joined> join(Round round, Function<List<Run>, Run> merged, Instant now) throws StoreException {
-        Run[] whole = new Run[1];
-        Optional<Link> added = transactions.writing("written", () -> {
+    public Optional<Joined> join(ShardRound round, Function<List<Run>, Run> merged, Instant now) throws StoreException {
+        Run[] mergedRun = new Run[1];
+        Optional<ChainEntry> added = transactions.writing("written", () -> {
             if (!missing(round, now).isEmpty()) {
                 return Optional.empty();
             }
             PackedRun packed = new PackedRun();
             List<Run> parts = new ArrayList<>();
-            for (byte[] body : Parts.bodies(connection, round)) {
+            for (byte[] body : ShardParts.bodies(connection, round)) {
                 parts.add(packed.unpack(body));
             }
-            whole[0] = merged.apply(parts);
-            Parts.remove(connection, round);
-            return Optional.of(entries.insert(whole[0], Link.Kind.RUN, Optional.empty()));
+            mergedRun[0] = merged.apply(parts);
+            ShardParts.remove(connection, round);
+            return Optional.of(entries.insert(mergedRun[0], ChainEntry.Kind.RUN, Optional.empty()));
         });
         if (added.isEmpty()) {
             return Optional.empty();
         }
         try {
-            witness.note(added.get().seq(), added.get().digest());
-            return Optional.of(new Joined(whole[0], Optional.empty()));
+            chainHead.record(added.get().seq(), added.get().digest());
+            return Optional.of(new Joined(mergedRun[0], Optional.empty()));
         } catch (StoreException e) {
             // The run is stored, so the caller must still receive it.
-            return Optional.of(new Joined(whole[0], Optional.of(e)));
+            return Optional.of(new Joined(mergedRun[0], Optional.of(e)));
         }
     }
 }

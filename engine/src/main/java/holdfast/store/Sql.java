@@ -19,7 +19,7 @@ final class Sql {
 
     /** Consumes one row. */
     interface Row {
-        void take(ResultSet row) throws SQLException, StoreException;
+        void accept(ResultSet row) throws SQLException, StoreException;
     }
 
     /** Passes every row to {@code each}. */
@@ -30,7 +30,7 @@ final class Sql {
             bind(statement, parameters);
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
-                    each.take(rows);
+                    each.accept(rows);
                 }
             }
         }

@@ -37,7 +37,7 @@ record SqliteDatabase(Path file) implements Database {
     public Connection connect() throws StoreException {
         try {
             prepareFile();
-            unpackBeside();
+            chooseLibraryDirectory();
         } catch (IOException e) {
             throw new StoreException(
                     e, "%s cannot be used: %s; choose another file with --store", where(), Reasons.of(e));
@@ -94,14 +94,14 @@ record SqliteDatabase(Path file) implements Database {
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new StoreException("%s is not a regular file; choose another file with --store", where());
         }
-        mustBeOurs(directory);
+        requirePrivate(directory);
     }
 
     /**
      * Rejects a file or directory that other users can write to. They could change approvals or feed SQLite arbitrary
      * data.
      */
-    private void mustBeOurs(Path directory) throws IOException, StoreException {
+    private void requirePrivate(Path directory) throws IOException, StoreException {
         Object owner = Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS);
         Path self = Path.of("/proc/self");
         if (Files.exists(self) && !owner.equals(Files.getAttribute(self, "unix:uid"))) {
@@ -109,18 +109,18 @@ record SqliteDatabase(Path file) implements Database {
                     "%s is owned by another user (%s); choose a file that you own with --store, or use PostgreSQL for a shared history",
                     where(), Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName());
         }
-        if (others(Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS))) {
+        if (isWritableByOthers(Files.getPosixFilePermissions(file, LinkOption.NOFOLLOW_LINKS))) {
             throw new StoreException("%s is writable by other users; run: chmod go-w %s", where(), file);
         }
         boolean sticky = ((Integer) Files.getAttribute(directory, "unix:mode") & 01000) != 0;
-        if (!sticky && others(Files.getPosixFilePermissions(directory))) {
+        if (!sticky && isWritableByOthers(Files.getPosixFilePermissions(directory))) {
             throw new StoreException(
                     "the directory of %s is writable by other users, who could replace the file; run: chmod go-w %s",
                     where(), directory);
         }
     }
 
-    private static boolean others(Set<PosixFilePermission> permissions) {
+    private static boolean isWritableByOthers(Set<PosixFilePermission> permissions) {
         return permissions.contains(PosixFilePermission.GROUP_WRITE)
                 || permissions.contains(PosixFilePermission.OTHERS_WRITE);
     }
@@ -138,13 +138,13 @@ record SqliteDatabase(Path file) implements Database {
     }
 
     /** An upper bound on the size of the driver's native library, in bytes. */
-    private static final long LIBRARY = 8L << 20;
+    private static final long MAX_LIBRARY_SIZE = 8L << 20;
 
     /**
      * Sets the directory where the driver extracts its native library. It must not be world-writable or mounted noexec.
      */
-    private void unpackBeside() throws IOException {
-        unpackBeside(Optional.ofNullable(file.getParent()));
+    private void chooseLibraryDirectory() throws IOException {
+        chooseLibraryDirectory(Optional.ofNullable(file.getParent()));
     }
 
     /**
@@ -152,21 +152,21 @@ record SqliteDatabase(Path file) implements Database {
      *
      * @param preferred a private directory to use if it has enough space
      */
-    static void unpackBeside(Optional<Path> preferred) throws IOException {
+    static void chooseLibraryDirectory(Optional<Path> preferred) throws IOException {
         Path cached =
                 Path.of(System.getProperty("org.sqlite.lib.path", ""), System.getProperty("org.sqlite.lib.name", ""));
         if ((Files.isRegularFile(cached) && Files.isExecutable(cached))
                 || System.getProperty("org.sqlite.tmpdir") != null) {
             return;
         }
-        boolean room = preferred.isPresent()
+        boolean hasSpace = preferred.isPresent()
                 && ExecutableDirectory.isUsable(preferred.get())
-                && Files.getFileStore(preferred.get()).getUsableSpace() > LIBRARY;
+                && Files.getFileStore(preferred.get()).getUsableSpace() > MAX_LIBRARY_SIZE;
         // If the disk is full or the history is read-only, use a private temporary directory instead.
-        Path directory = room
+        Path directory = hasSpace
                 ? preferred.get()
                 : Files.createTempDirectory(ExecutableDirectory.temporary(), "holdfast-", PRIVATE_DIRECTORY);
-        if (!room) {
+        if (!hasSpace) {
             directory.toFile().deleteOnExit();
         }
         System.setProperty("org.sqlite.tmpdir", directory.toString());
@@ -189,8 +189,8 @@ record SqliteDatabase(Path file) implements Database {
     }
 
     @Override
-    public void end(Connection connection, boolean keep) throws SQLException {
-        Database.run(connection, keep ? "COMMIT" : "ROLLBACK");
+    public void end(Connection connection, boolean commit) throws SQLException {
+        Database.run(connection, commit ? "COMMIT" : "ROLLBACK");
     }
 
     @Override
@@ -226,7 +226,7 @@ record SqliteDatabase(Path file) implements Database {
     }
 
     @Override
-    public StoreException explained(SQLException problem, String doing) {
+    public StoreException explained(SQLException problem, String action) {
         int code = problem.getErrorCode() & 0xff;
         String advice;
         if (code == SQLiteErrorCode.SQLITE_BUSY.code || code == SQLiteErrorCode.SQLITE_LOCKED.code) {
@@ -242,6 +242,6 @@ record SqliteDatabase(Path file) implements Database {
         } else {
             advice = "try again, or choose another file with --store";
         }
-        return new StoreException(problem, "%s could not be %s: %s; %s", where(), doing, Sql.reason(problem), advice);
+        return new StoreException(problem, "%s could not be %s: %s; %s", where(), action, Sql.reason(problem), advice);
     }
 }

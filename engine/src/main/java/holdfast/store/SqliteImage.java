@@ -46,7 +46,7 @@ public final class SqliteImage implements AutoCloseable {
     public static SqliteImage open(byte[] file) throws StoreException {
         Connection connection;
         try {
-            SqliteDatabase.unpackBeside(Optional.empty());
+            SqliteDatabase.chooseLibraryDirectory(Optional.empty());
             connection = DriverManager.getConnection("jdbc:sqlite::memory:");
         } catch (SQLException | IOException e) {
             throw new Unavailable(e);
@@ -72,7 +72,7 @@ public final class SqliteImage implements AutoCloseable {
     }
 
     /** Returns the errors found by SQLite's integrity check; empty if the database is intact. */
-    public List<String> damage() throws StoreException {
+    public List<String> integrityErrors() throws StoreException {
         List<String> found = new ArrayList<>();
         each("PRAGMA integrity_check(10)", row -> found.add(String.valueOf(row.getFirst())));
         return found.equals(List.of("ok")) ? List.of() : found;

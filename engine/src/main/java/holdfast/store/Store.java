@@ -25,14 +25,14 @@ public final class Store implements AutoCloseable {
     private final Connection connection;
     private final Transactions transactions;
     private final Entries entries;
-    private final ChainHead witness;
+    private final ChainHead chainHead;
 
-    private Store(Database database, Connection connection, ChainHead witness) {
+    private Store(Database database, Connection connection, ChainHead chainHead) {
         this.database = database;
         this.connection = connection;
         this.transactions = new Transactions(database, connection);
         this.entries = new Entries(database, connection);
-        this.witness = witness;
+        this.chainHead = chainHead;
     }
 
     /**
@@ -74,7 +74,7 @@ public final class Store implements AutoCloseable {
      *
      * @throws StoreException if the record cannot be read
      */
-    public static Optional<String> witnessed(StoreAddress address, Path state) throws StoreException {
+    public static Optional<String> lastWrittenDigest(StoreAddress address, Path state) throws StoreException {
         return new ChainHead(address, state).digest();
     }
 
@@ -92,19 +92,19 @@ public final class Store implements AutoCloseable {
     }
 
     public Shards shards() {
-        return new Shards(transactions, entries, witness);
+        return new Shards(transactions, entries, chainHead);
     }
 
     public Pruner pruner() {
-        return new Pruner(transactions, entries, witness);
+        return new Pruner(transactions, entries, chainHead);
     }
 
     public SentNotifications notifications() {
         return new SentNotifications(transactions);
     }
 
-    public Uses uses() {
-        return new Uses(transactions);
+    public ApiUsageStore uses() {
+        return new ApiUsageStore(transactions);
     }
 
     public ProbeCache probeCache() {
@@ -120,7 +120,7 @@ public final class Store implements AutoCloseable {
      * @throws StoreException if the run cannot be written or already exists, in which case nothing is stored
      */
     public StoredRun add(Run run, Optional<JournalEnd> journal) throws StoreException {
-        return add(run, Link.Kind.RUN, journal);
+        return add(run, ChainEntry.Kind.RUN, journal);
     }
 
     /**
@@ -139,17 +139,17 @@ public final class Store implements AutoCloseable {
                         run.checks(),
                         List.of(),
                         List.of()),
-                Link.Kind.OPERATION,
+                ChainEntry.Kind.OPERATION,
                 journal);
     }
 
-    private StoredRun add(Run run, Link.Kind kind, Optional<JournalEnd> journal) throws StoreException {
-        entries.checked(run.id());
-        Link added = transactions.writing("written", () -> entries.insert(run, kind, journal));
-        witness.note(added.seq(), added.digest());
+    private StoredRun add(Run run, ChainEntry.Kind kind, Optional<JournalEnd> journal) throws StoreException {
+        entries.validateId(run.id());
+        ChainEntry added = transactions.writing("written", () -> entries.insert(run, kind, journal));
+        chainHead.record(added.seq(), added.digest());
         // Build the result from memory, because reading the run back takes longer than writing it.
         return entries.stored(
-                added, run, kind == Link.Kind.RUN ? Optional.of(run.counts()) : Optional.empty(), Map.of());
+                added, run, kind == ChainEntry.Kind.RUN ? Optional.of(run.counts()) : Optional.empty(), Map.of());
     }
 
     /**
@@ -160,8 +160,8 @@ public final class Store implements AutoCloseable {
      */
     public Run read(String id) throws StoreException {
         return transactions.reading("read", () -> {
-            Link link = entries.resolved(id);
-            if (link.kind() != Link.Kind.RUN) {
+            ChainEntry link = entries.resolved(id);
+            if (link.kind() != ChainEntry.Kind.RUN) {
                 throw new StoreException(
                         "run %s ('holdfast %s') has no report; to see what it did, run 'holdfast history %s'",
                         link.run(), link.command(), link.run());
@@ -194,11 +194,11 @@ public final class Store implements AutoCloseable {
      *
      * @throws StoreException if the history cannot be read or the prefix is invalid
      */
-    public List<StoredRun> beginning(String id) throws StoreException {
+    public List<StoredRun> findByPrefix(String id) throws StoreException {
         return transactions.reading("read", () -> {
             Map<String, Approval> approvals = entries.approvals();
             List<StoredRun> runs = new ArrayList<>();
-            for (Link link : entries.begun(id)) {
+            for (ChainEntry link : entries.withPrefix(id)) {
                 runs.add(entries.stored(link, approvals));
             }
             return List.copyOf(runs);
@@ -210,7 +210,7 @@ public final class Store implements AutoCloseable {
      *
      * @throws StoreException if the history cannot be read or the filter refers to a run that does not exist
      */
-    public List<StoredRun> list(Filter filter) throws StoreException {
+    public List<StoredRun> list(RunFilter filter) throws StoreException {
         return transactions.reading("read", () -> {
             StringBuilder where = new StringBuilder("WHERE kind IN ('run', 'operation')");
             List<Object> parameters = new ArrayList<>();
@@ -230,7 +230,8 @@ public final class Store implements AutoCloseable {
             parameters.add(filter.limit());
             Map<String, Approval> approvals = entries.approvals();
             List<StoredRun> runs = new ArrayList<>();
-            Link.each(connection, where.toString(), parameters, link -> runs.add(entries.stored(link, approvals)));
+            ChainEntry.each(
+                    connection, where.toString(), parameters, link -> runs.add(entries.stored(link, approvals)));
             Collections.reverse(runs);
             return List.copyOf(runs);
         });
@@ -256,7 +257,7 @@ public final class Store implements AutoCloseable {
                 where.append(" AND seq < ?");
                 parameters.add(entries.resolved(before.get()).seq());
             }
-            List<Link> found = Link.select(
+            List<ChainEntry> found = ChainEntry.select(
                     connection, where.append(" ORDER BY seq DESC LIMIT 1").toString(), parameters);
             return found.isEmpty()
                     ? Optional.empty()
@@ -275,7 +276,7 @@ public final class Store implements AutoCloseable {
         return transactions.reading("read", () -> {
             long last = upTo.isPresent() ? entries.resolved(upTo.get()).seq() : Integer.MAX_VALUE;
             List<TrendPoint> points = new ArrayList<>();
-            Link.each(
+            ChainEntry.each(
                     connection,
                     "WHERE kind = 'run' AND command = 'scan' AND series = ? AND seq <= ? ORDER BY seq DESC LIMIT ?",
                     List.of(series, last, count),
@@ -299,17 +300,18 @@ public final class Store implements AutoCloseable {
      * @throws StoreException if the run does not exist or has no report
      */
     public Approval approve(String run, String who, String why, Instant at) throws StoreException {
-        Link added = transactions.writing("written", () -> {
-            Link approved = entries.resolved(run);
-            if (approved.kind() != Link.Kind.RUN) {
+        ChainEntry added = transactions.writing("written", () -> {
+            ChainEntry approved = entries.resolved(run);
+            if (approved.kind() != ChainEntry.Kind.RUN) {
                 throw new StoreException(
                         "run %s ('holdfast %s') has no report and cannot be approved",
                         approved.run(), approved.command());
             }
-            return entries.append(Link.Kind.APPROVAL, approved.run(), approved.series(), at, Note.approval(who, why));
+            return entries.append(
+                    ChainEntry.Kind.APPROVAL, approved.run(), approved.series(), at, EntryBodies.approval(who, why));
         });
-        witness.note(added.seq(), added.digest());
-        return Note.approval(added);
+        chainHead.record(added.seq(), added.digest());
+        return EntryBodies.approval(added);
     }
 
     /**
@@ -319,9 +321,9 @@ public final class Store implements AutoCloseable {
      */
     public Optional<Approval> approved(String series) throws StoreException {
         return transactions.reading("read", () -> {
-            List<Link> found = Link.select(
+            List<ChainEntry> found = ChainEntry.select(
                     connection, "WHERE kind = 'approval' AND series = ? ORDER BY seq DESC LIMIT 1", List.of(series));
-            return found.isEmpty() ? Optional.empty() : Optional.of(Note.approval(found.getFirst()));
+            return found.isEmpty() ? Optional.empty() : Optional.of(EntryBodies.approval(found.getFirst()));
         });
     }
 
@@ -331,11 +333,11 @@ public final class Store implements AutoCloseable {
      * @param claims external evidence that must also match
      * @throws StoreException if the history cannot be read
      */
-    public Verification verify(Claims claims) throws StoreException {
-        Optional<String> headDigest = witness.digest();
+    public Verification verify(VerificationInputs claims) throws StoreException {
+        Optional<String> headDigest = chainHead.digest();
         return transactions.reading("verified", () -> {
             try (Verifier verifier = new Verifier(connection)) {
-                return verifier.verify(claims, headDigest, witness.isExclusive());
+                return verifier.verify(claims, headDigest, chainHead.isExclusive());
             }
         });
     }

@@ -86,11 +86,11 @@ public sealed interface StoreAddress {
     }
 
     private static String withoutPassword(String url) throws StoreException {
-        int question = url.indexOf('?');
-        String place = question < 0 ? url : url.substring(0, question);
-        boolean secret = place.indexOf('@') >= 0;
-        if (question >= 0) {
-            for (String parameter : url.substring(question + 1).split("&")) {
+        int queryStart = url.indexOf('?');
+        String base = queryStart < 0 ? url : url.substring(0, queryStart);
+        boolean secret = base.indexOf('@') >= 0;
+        if (queryStart >= 0) {
+            for (String parameter : url.substring(queryStart + 1).split("&")) {
                 secret |= SECRETS.contains(decoded(parameter.split("=", 2)[0]).toLowerCase(Locale.ROOT));
             }
         }

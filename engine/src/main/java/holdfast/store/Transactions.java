@@ -32,15 +32,15 @@ final class Transactions {
         T done() throws SQLException, StoreException;
     }
 
-    <T> T reading(String doing, Work<T> work) throws StoreException {
-        return transaction(false, doing, work);
+    <T> T reading(String action, Work<T> work) throws StoreException {
+        return transaction(false, action, work);
     }
 
-    <T> T writing(String doing, Work<T> work) throws StoreException {
-        return transaction(true, doing, work);
+    <T> T writing(String action, Work<T> work) throws StoreException {
+        return transaction(true, action, work);
     }
 
-    private <T> T transaction(boolean write, String doing, Work<T> work) throws StoreException {
+    private <T> T transaction(boolean write, String action, Work<T> work) throws StoreException {
         try {
             if (write) {
                 database.beginWriting(connection);
@@ -60,7 +60,7 @@ final class Transactions {
                 }
             }
         } catch (SQLException e) {
-            throw database.explained(e, doing);
+            throw database.explained(e, action);
         }
     }
 

@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 /** Recomputes every digest of a store from its rows, in one pass, within one transaction. */
 final class Verifier implements AutoCloseable {
 
-    private static final int MOST_FAULTS = 100;
+    private static final int MAX_FAULTS = 100;
 
     private final Connection connection;
     private final Patch patch = new Patch();
-    private final Bodies bodies;
+    private final ContentCache bodies;
     private final List<Verification.Fault> faults = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
-    private final Map<Long, Note.Removed> removed = new HashMap<>();
+    private final Map<Long, EntryBodies.Removed> removed = new HashMap<>();
     private final Set<String> digests = new HashSet<>();
     private final List<String> later = new ArrayList<>();
     private final Map<Long, String> seriesOf = new HashMap<>();
@@ -43,14 +43,14 @@ final class Verifier implements AutoCloseable {
     private final Map<Integer, Digest> contents = new HashMap<>();
     private final Map<Integer, SubjectState> subjects = new HashMap<>();
     private final Map<Integer, Slot> slots = new HashMap<>();
-    private final Map<String, Series> broken = new LinkedHashMap<>();
+    private final Map<String, CorruptRange> broken = new LinkedHashMap<>();
     private final MessageDigest sha = Digest.sha256();
     private long findings;
     private int strayRows;
 
     Verifier(Connection connection) {
         this.connection = connection;
-        this.bodies = new Bodies(connection);
+        this.bodies = new ContentCache(connection);
     }
 
     private record RunEntry(long seq, String run, String series, String contents, long findings) {}
@@ -75,7 +75,7 @@ final class Verifier implements AutoCloseable {
         private final String series;
         private final Map<String, Slot> slots = new HashMap<>();
         private List<String> items = List.of();
-        private @Nullable Digest told;
+        private @Nullable Digest resultDigest;
         private boolean stale = true;
 
         SubjectState(Scope subject, String series) {
@@ -85,12 +85,12 @@ final class Verifier implements AutoCloseable {
     }
 
     /** A range of consecutive corrupt runs in a series. */
-    private static final class Series {
+    private static final class CorruptRange {
         private final String first;
         private String last;
         private int count = 1;
 
-        Series(String first) {
+        CorruptRange(String first) {
             this.first = first;
             this.last = first;
         }
@@ -99,14 +99,14 @@ final class Verifier implements AutoCloseable {
     /**
      * Verifies the history.
      *
-     * @param witnessed the digest of the last entry that this controller wrote
+     * @param recordedHead the digest of the last entry that this controller wrote
      * @param exclusive whether only this controller writes to the database
      */
-    Verification verify(Claims claims, Optional<String> witnessed, boolean exclusive)
+    Verification verify(VerificationInputs claims, Optional<String> recordedHead, boolean exclusive)
             throws SQLException, StoreException {
-        Chain chain = chain(witnessed);
+        Chain chain = chain(recordedHead);
         contents();
-        places();
+        loadSlots();
         changes();
         new ArrayList<>(broken.keySet()).forEach(this::report);
         if (strayRows > 0) {
@@ -117,11 +117,12 @@ final class Verifier implements AutoCloseable {
         }
         // This controller records its own pruning as the new head, so a pruned head is valid only if another controller
         // can prune.
-        boolean there = witnessed.isPresent() && (chain.witnessed || (!exclusive && digests.contains(witnessed.get())));
-        if (witnessed.isEmpty() && chain.seq > 0) {
+        boolean headFound = recordedHead.isPresent()
+                && (chain.recordedHead || (!exclusive && digests.contains(recordedHead.get())));
+        if (recordedHead.isEmpty() && chain.seq > 0) {
             notes.add("this machine has no record of the last history entry, so truncation cannot be detected");
         }
-        if (there && !later.isEmpty()) {
+        if (headFound && !later.isEmpty()) {
             String what = "found %d %s newer than the last one written by this controller: %s"
                     .formatted(
                             later.size(),
@@ -133,11 +134,11 @@ final class Verifier implements AutoCloseable {
                 notes.add(what + "; confirm that this is expected");
             }
         }
-        if (witnessed.isPresent() && !there) {
+        if (recordedHead.isPresent() && !headFound) {
             fault(
                     "end of history",
                     "the last entry written by this controller (digest %s) is missing: the history was truncated or restored from an older backup"
-                            .formatted(witnessed.get()));
+                            .formatted(recordedHead.get()));
         }
         if (claims.head().isPresent() && !digests.contains(claims.head().get())) {
             fault(
@@ -159,7 +160,7 @@ final class Verifier implements AutoCloseable {
     }
 
     private void fault(String where, String what) {
-        if (faults.size() < MOST_FAULTS) {
+        if (faults.size() < MAX_FAULTS) {
             faults.add(new Verification.Fault(where, what));
         }
     }
@@ -172,14 +173,14 @@ final class Verifier implements AutoCloseable {
         private int prunings;
         private Optional<String> head = Optional.empty();
         private long seq;
-        private String digest = Link.NOTHING_BEFORE;
-        private boolean witnessed;
+        private String digest = ChainEntry.INITIAL_DIGEST;
+        private boolean recordedHead;
     }
 
-    private Chain chain(Optional<String> witnessed) throws SQLException, StoreException {
-        Link.each(connection, "WHERE kind = 'pruning' ORDER BY seq", List.of(), link -> {
+    private Chain chain(Optional<String> recordedHead) throws SQLException, StoreException {
+        ChainEntry.each(connection, "WHERE kind = 'pruning' ORDER BY seq", List.of(), link -> {
             try {
-                for (Note.Removed one : Note.removed(link)) {
+                for (EntryBodies.Removed one : EntryBodies.removed(link)) {
                     if (one.seq() >= link.seq()) {
                         fault(
                                 where(link),
@@ -195,22 +196,22 @@ final class Verifier implements AutoCloseable {
         });
         removed.values().forEach(one -> digests.add(one.digest()));
         Chain chain = new Chain();
-        Link.each(connection, "ORDER BY seq", List.of(), link -> {
+        ChainEntry.each(connection, "ORDER BY seq", List.of(), link -> {
             entry(chain, link);
-            if (chain.witnessed) {
+            if (chain.recordedHead) {
                 later.add(where(link));
             }
-            chain.witnessed |= witnessed.filter(link.digest()::equals).isPresent();
+            chain.recordedHead |= recordedHead.filter(link.digest()::equals).isPresent();
         });
         return chain;
     }
 
-    private void entry(Chain chain, Link link) {
+    private void entry(Chain chain, ChainEntry link) {
         String where = where(link);
         long missing = 0;
         // Bound the loop, because a forged sequence number could be huge.
         for (long seq = chain.seq + 1; seq < link.seq() && missing < 1_000_000; seq++) {
-            Note.Removed one = removed.get(seq);
+            EntryBodies.Removed one = removed.get(seq);
             if (one == null) {
                 missing++;
             } else {
@@ -227,7 +228,7 @@ final class Verifier implements AutoCloseable {
         if (removed.containsKey(link.seq())) {
             fault(where, "the entry was pruned but is present again");
         }
-        if (link.kind() == Link.Kind.OTHER) {
+        if (link.kind() == ChainEntry.Kind.OTHER) {
             fault(where, "the entry type is not supported by this version of holdfast");
         } else if (!link.computed().equals(link.digest())) {
             fault(where, "the entry was modified after it was written: its digest does not match");
@@ -253,7 +254,7 @@ final class Verifier implements AutoCloseable {
         }
     }
 
-    private static String where(Link link) {
+    private static String where(ChainEntry link) {
         String run = Clean.line(link.run(), 80);
         return switch (link.kind()) {
             case RUN, OPERATION -> "run " + run;
@@ -263,11 +264,11 @@ final class Verifier implements AutoCloseable {
         };
     }
 
-    private void claim(Link link) {
+    private void claim(ChainEntry link) {
         try {
             Run.Context context = JsonParts.run(link.body()).context();
             journals.put(link.run(), new JournalClaim(link.journal(), context.operator(), context.controller()));
-        } catch (JsonReader.NoReport e) {
+        } catch (JsonReader.InvalidReportException e) {
             fault(where(link), "the report header cannot be read: " + e.why());
         }
     }
@@ -286,7 +287,7 @@ final class Verifier implements AutoCloseable {
         });
     }
 
-    private void places() throws SQLException, StoreException {
+    private void loadSlots() throws SQLException, StoreException {
         Sql.query(
                 connection,
                 "SELECT id, series, kind, name, identity FROM subject",
@@ -345,19 +346,19 @@ final class Verifier implements AutoCloseable {
                     slot.subject.items = Scope.items(text);
                 }
             }
-        } catch (DataFormatException | JsonReader.NoReport e) {
+        } catch (DataFormatException | JsonReader.InvalidReportException e) {
             slot.digest = null;
         }
     }
 
     private void close(RunEntry run) throws SQLException, StoreException {
-        if (sound(run)) {
+        if (isIntact(run)) {
             report(run.series);
             return;
         }
-        Series series = broken.get(run.series);
+        CorruptRange series = broken.get(run.series);
         if (series == null) {
-            broken.put(run.series, new Series(run.run));
+            broken.put(run.series, new CorruptRange(run.run));
         } else {
             series.last = run.run;
             series.count++;
@@ -365,7 +366,7 @@ final class Verifier implements AutoCloseable {
     }
 
     private void report(String name) {
-        Series series = broken.remove(name);
+        CorruptRange series = broken.remove(name);
         if (series != null) {
             fault(
                     "run " + Clean.line(series.first, 80),
@@ -377,7 +378,7 @@ final class Verifier implements AutoCloseable {
         }
     }
 
-    private boolean sound(RunEntry run) throws SQLException, StoreException {
+    private boolean isIntact(RunEntry run) throws SQLException, StoreException {
         List<String> roster = new ArrayList<>();
         Sql.query(
                 connection,
@@ -386,29 +387,29 @@ final class Verifier implements AutoCloseable {
                 row -> roster.add(row.getString(1)));
         MessageDigest all = Digest.sha256();
         long found = 0;
-        List<RunReader.Seat> seats;
+        List<RunReader.RosterEntry> rosterEntries;
         try {
-            seats = RunReader.seats(roster.isEmpty() ? "?" : roster.getFirst());
+            rosterEntries = RunReader.rosterEntries(roster.isEmpty() ? "?" : roster.getFirst());
         } catch (StoreException e) {
             return false;
         }
-        for (RunReader.Seat seat : seats) {
-            SubjectState state = subjects.get(seat.subject());
-            Digest told = state == null || !state.series.equals(run.series) ? null : told(state);
-            if (state == null || told == null) {
+        for (RunReader.RosterEntry rosterEntry : rosterEntries) {
+            SubjectState state = subjects.get(rosterEntry.subject());
+            Digest resultDigest = state == null || !state.series.equals(run.series) ? null : resultDigest(state);
+            if (state == null || resultDigest == null) {
                 return false;
             }
-            state.subject.feed(all, seat.durationMillis(), told);
+            state.subject.feed(all, rosterEntry.durationMillis(), resultDigest);
             found += state.items.size();
         }
         findings += found;
         return found == run.findings && Digest.finished(all).hex().equals(run.contents);
     }
 
-    private @Nullable Digest told(SubjectState state) {
+    private @Nullable Digest resultDigest(SubjectState state) {
         if (state.stale) {
             state.stale = false;
-            state.told = null;
+            state.resultDigest = null;
             Slot itself = state.slots.get(Scope.ITSELF);
             if (itself == null || itself.digest == null) {
                 return null;
@@ -422,18 +423,18 @@ final class Verifier implements AutoCloseable {
                 }
                 sha.update(slot.digest.bytes());
             }
-            state.told = Digest.finished(sha);
+            state.resultDigest = Digest.finished(sha);
         }
-        return state.told;
+        return state.resultDigest;
     }
 
     // ------------------------------------------------------------------ journals
 
-    private int journals(Claims.Journals claim) {
+    private int journals(VerificationInputs.Journals claim) {
         int intact = 0;
-        List<String> here;
+        List<String> localIds;
         try {
-            here = claim.runs().ids();
+            localIds = claim.runs().ids();
         } catch (JournalException e) {
             fault("journals", e.why());
             return 0;
@@ -446,7 +447,7 @@ final class Verifier implements AutoCloseable {
                 continue;
             }
             String where = "journal of run " + Clean.line(one.getKey(), 80);
-            if (!here.contains(one.getKey())) {
+            if (!localIds.contains(one.getKey())) {
                 fault(where, "not found in %s".formatted(claim.runs().directory()));
                 continue;
             }
@@ -465,12 +466,12 @@ final class Verifier implements AutoCloseable {
         }
         Set<String> pruned = new HashSet<>();
         removed.values().forEach(one -> pruned.add(one.run()));
-        List<String> unknown = here.stream()
+        List<String> unknown = localIds.stream()
                 .filter(id -> !journals.containsKey(id) && !pruned.contains(id))
                 .toList();
         for (String id : unknown) {
             try {
-                if (!claim.runs().unbegun(id)) {
+                if (!claim.runs().neverStarted(id)) {
                     claim.runs().end(id);
                 }
             } catch (JournalException e) {

@@ -35,13 +35,13 @@ public record Snippet(String name, String target, String check, Class<? extends 
      */
     public List<Variable> variables() {
         return Arrays.stream(model.getRecordComponents())
-                .map(component -> new Variable(component.getName(), words(component, component.getGenericType())))
+                .map(component -> new Variable(component.getName(), describe(component, component.getGenericType())))
                 .toList();
     }
 
-    private String words(RecordComponent component, Type type) {
+    private String describe(RecordComponent component, Type type) {
         if (type instanceof ParameterizedType list && list.getRawType().equals(List.class)) {
-            return "list of " + words(component, list.getActualTypeArguments()[0]);
+            return "list of " + describe(component, list.getActualTypeArguments()[0]);
         }
         if (type instanceof Class<?> plain) {
             if (plain == int.class || plain == long.class || plain == Integer.class || plain == Long.class) {
@@ -61,6 +61,6 @@ public record Snippet(String name, String target, String check, Class<? extends 
                         .toLowerCase(Locale.ROOT);
             }
         }
-        throw Values.notAllowed(name, model, component.getName(), type.getTypeName());
+        throw TemplateValues.notAllowed(name, model, component.getName(), type.getTypeName());
     }
 }

@@ -9,7 +9,7 @@ import freemarker.template.TemplateExceptionHandler;
 import holdfast.problem.Problem;
 import holdfast.problem.Problems;
 import holdfast.problem.ProblemsException;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -42,7 +42,7 @@ public final class Templates {
 
     private final Map<String, Template> parsed = new ConcurrentHashMap<>();
     private final ClassLoader loader;
-    private final Map<String, OwnTemplates.Own> own;
+    private final Map<String, CustomTemplates.CustomTemplate> custom;
 
     /**
      * Uses only the built-in templates.
@@ -63,7 +63,7 @@ public final class Templates {
     public Templates(ClassLoader loader, Optional<Path> directory) {
         this.loader = loader;
         Problems problems = new Problems();
-        own = directory.map(path -> OwnTemplates.read(path, problems)).orElse(Map.of());
+        custom = directory.map(path -> CustomTemplates.read(path, problems)).orElse(Map.of());
         problems.throwIfAny();
     }
 
@@ -103,12 +103,12 @@ public final class Templates {
      * @throws IllegalStateException for an error in a built-in template, with template, line and variable
      */
     public String render(String name, Record model) {
-        Map<String, Object> values = Values.of(name, model);
+        Map<String, Object> values = TemplateValues.of(name, model);
         StringWriter text = new StringWriter();
         try {
             parsed(name).process(values, text);
         } catch (TemplateException e) {
-            throw mistake(
+            throw templateError(
                     name, orZero(e.getLineNumber()), orZero(e.getColumnNumber()), e.getMessageWithoutStackTop(), e);
         } catch (IOException e) {
             throw new IllegalStateException("template %s.ftl: %s".formatted(name, e.getMessage()), e);
@@ -122,9 +122,9 @@ public final class Templates {
      * @throws IllegalStateException if the template does not exist
      */
     public String source(String name) {
-        OwnTemplates.Own mine = own.get(name + ".ftl");
-        if (mine != null) {
-            return mine.source();
+        CustomTemplates.CustomTemplate customTemplate = custom.get(name + ".ftl");
+        if (customTemplate != null) {
+            return customTemplate.source();
         }
         if (!NAME.matcher(name).matches()) {
             throw new IllegalStateException("invalid template name: " + name);
@@ -141,7 +141,7 @@ public final class Templates {
 
     /** Returns the custom file that overrides this template. */
     public Optional<Path> replacement(String name) {
-        return Optional.ofNullable(own.get(name + ".ftl")).map(OwnTemplates.Own::file);
+        return Optional.ofNullable(custom.get(name + ".ftl")).map(CustomTemplates.CustomTemplate::file);
     }
 
     /**
@@ -154,27 +154,27 @@ public final class Templates {
     public void verify(Collection<Snippet> known) {
         Problems problems = new Problems();
         List<String> files = known.stream().map(one -> one.name() + ".ftl").toList();
-        own.forEach((file, mine) -> {
+        custom.forEach((file, customTemplate) -> {
             if (!files.contains(file)) {
                 problems.add(
-                        Where.in(mine.file().toString()),
+                        SourceLocation.in(customTemplate.file().toString()),
                         "does not match any built-in template (see 'holdfast templates')%s"
                                 .formatted(Problems.hint(file, files)));
             }
         });
         known.stream()
                 .filter(one -> replacement(one.name()).isPresent())
-                .flatMap(one -> mistakes(one).stream())
+                .flatMap(one -> errors(one).stream())
                 .forEach(one -> problems.add(one.where(), one.message()));
         problems.throwIfAny();
     }
 
     /** Returns all errors in a template that can be found without values. */
-    List<Problem> mistakes(Snippet snippet) {
+    List<Problem> errors(Snippet snippet) {
         Problems problems = new Problems();
         String name = snippet.name();
-        Strict strict = Strict.read(source(name));
-        strict.mistakes().forEach(one -> problems.add(where(name, one.line(), one.column()), one.message()));
+        TemplateSyntax strict = TemplateSyntax.read(source(name));
+        strict.violations().forEach(one -> problems.add(where(name, one.line(), one.column()), one.message()));
         List<String> variables =
                 snippet.variables().stream().map(Snippet.Variable::name).toList();
         strict.uses().stream()
@@ -196,14 +196,14 @@ public final class Templates {
         if (known != null) {
             return known;
         }
-        for (Strict.Mistake one : Strict.read(source(name)).mistakes()) {
-            throw mistake(name, one.line(), one.column(), one.message(), null);
+        for (TemplateSyntax.Violation one : TemplateSyntax.read(source(name)).violations()) {
+            throw templateError(name, one.line(), one.column(), one.message(), null);
         }
         Template template;
         try {
             template = syntax(name);
         } catch (ParseException e) {
-            throw mistake(name, orZero(e.getLineNumber()), orZero(e.getColumnNumber()), e.getEditorMessage(), e);
+            throw templateError(name, orZero(e.getLineNumber()), orZero(e.getColumnNumber()), e.getEditorMessage(), e);
         }
         parsed.put(name, template);
         return template;
@@ -219,12 +219,14 @@ public final class Templates {
         }
     }
 
-    private Where where(String name, int line, int column) {
-        return new Where(replacement(name).map(Path::toString).orElse("templates/" + name + ".ftl"), line, column);
+    private SourceLocation where(String name, int line, int column) {
+        return new SourceLocation(
+                replacement(name).map(Path::toString).orElse("templates/" + name + ".ftl"), line, column);
     }
 
-    private RuntimeException mistake(String name, int line, int column, String message, @Nullable Exception cause) {
-        return own.containsKey(name + ".ftl")
+    private RuntimeException templateError(
+            String name, int line, int column, String message, @Nullable Exception cause) {
+        return custom.containsKey(name + ".ftl")
                 ? new ProblemsException(List.of(new Problem(where(name, line, column), message)))
                 : new IllegalStateException("template %s.ftl, line %d: %s".formatted(name, line, message), cause);
     }

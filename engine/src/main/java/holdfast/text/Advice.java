@@ -8,10 +8,10 @@ import java.util.regex.Pattern;
 /**
  * One step of advice. A command or policy snippet comes last, after a colon or on its own, and can be copied as is.
  *
- * @param say the instruction; empty if the command is self-explanatory
- * @param copy a shell command for the node, a holdfast command or a policy snippet; empty if there is none
+ * @param instruction the instruction; empty if the command is self-explanatory
+ * @param command a shell command for the node, a holdfast command or a policy snippet; empty if there is none
  */
-public record Advice(String say, String copy) {
+public record Advice(String instruction, String command) {
 
     private static final Pattern POLICY = Pattern.compile("[a-z_]+: \\{[^{}]*}");
 

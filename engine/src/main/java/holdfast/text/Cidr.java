@@ -106,13 +106,15 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
 
     /** Whether {@code candidate} is in this network; false across address families. */
     public boolean contains(InetAddress candidate) {
-        byte[] mine = address.getAddress();
-        byte[] theirs = candidate.getAddress();
-        if (mine.length != theirs.length) {
+        byte[] networkBytes = address.getAddress();
+        byte[] candidateBytes = candidate.getAddress();
+        if (networkBytes.length != candidateBytes.length) {
             return false;
         }
-        int shift = mine.length * 8 - prefix;
-        return new BigInteger(1, mine).shiftRight(shift).equals(new BigInteger(1, theirs).shiftRight(shift));
+        int shift = networkBytes.length * 8 - prefix;
+        return new BigInteger(1, networkBytes)
+                .shiftRight(shift)
+                .equals(new BigInteger(1, candidateBytes).shiftRight(shift));
     }
 
     /** Whether {@code other} is entirely within this network; false across address families. */

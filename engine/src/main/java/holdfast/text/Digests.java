@@ -13,7 +13,7 @@ import java.util.HexFormat;
 public final class Digests {
 
     /** Cloning is much faster than a provider lookup, which a scan would do about a hundred times per node. */
-    private static final MessageDigest UNUSED = lookedUp();
+    private static final MessageDigest PROTOTYPE = lookedUp();
 
     private Digests() {}
 
@@ -28,7 +28,7 @@ public final class Digests {
     /** Returns a new, empty message digest. */
     public static MessageDigest newSha256() {
         try {
-            return (MessageDigest) UNUSED.clone();
+            return (MessageDigest) PROTOTYPE.clone();
         } catch (CloneNotSupportedException e) {
             return lookedUp();
         }

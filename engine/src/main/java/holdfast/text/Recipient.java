@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  */
 public record Recipient(String text) implements Printable {
 
-    private static final Pattern RIGHT = Pattern.compile("age1[a-z0-9]{20,200}|[0-9A-F]{40}");
+    private static final Pattern VALID = Pattern.compile("age1[a-z0-9]{20,200}|[0-9A-F]{40}");
 
     /**
      * Validates the text.
@@ -18,18 +18,18 @@ public record Recipient(String text) implements Printable {
      * @throws IllegalArgumentException if it is neither
      */
     public Recipient {
-        if (!RIGHT.matcher(text).matches()) {
+        if (!VALID.matcher(text).matches()) {
             throw new IllegalArgumentException(
                     "not a valid age public key or GPG key fingerprint: " + Clean.line(text, 100));
         }
     }
 
     public static Optional<Recipient> parse(String text) {
-        return RIGHT.matcher(text).matches() ? Optional.of(new Recipient(text)) : Optional.empty();
+        return VALID.matcher(text).matches() ? Optional.of(new Recipient(text)) : Optional.empty();
     }
 
     /** Whether this is an age key rather than a GPG key. */
-    public boolean isOfAge() {
+    public boolean isAgeKey() {
         return text.startsWith("age1");
     }
 }

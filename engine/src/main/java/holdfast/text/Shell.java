@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 public final class Shell {
 
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./:@,+=-]+");
-    private static final Pattern UNSEEN = Pattern.compile("[\\x80-\\xa0\\xad]+");
+    private static final Pattern NON_PRINTING = Pattern.compile("[\\x80-\\xa0\\xad]+");
     private static final Pattern BEYOND_ASCII = Pattern.compile("[^\\x00-\\x7f]+");
 
     private Shell() {}
@@ -40,7 +40,7 @@ public final class Shell {
      * ß and à are decoded as Latin-1.
      */
     public static String visible(String quoted) {
-        return UNSEEN.matcher(quoted).replaceAll(found -> {
+        return NON_PRINTING.matcher(quoted).replaceAll(found -> {
             StringBuilder octal = new StringBuilder();
             for (byte part : found.group().getBytes(StandardCharsets.UTF_8)) {
                 octal.append("\\%03o".formatted(part & 0xff));

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 public record UnitArgument(String before, Optional<String> credential) {
 
     /** The maximum argument length in characters. A line in a unit can be up to 1 MiB. */
-    private static final int LONGEST = 1024;
+    private static final int MAX_LENGTH = 1024;
 
     private static final Pattern CREDENTIAL = Pattern.compile("[a-z0-9][a-z0-9._-]{0,60}");
 
@@ -30,7 +30,7 @@ public record UnitArgument(String before, Optional<String> credential) {
                     "invalid credential name '%s': use lowercase letters, digits, dots and hyphens"
                             .formatted(Clean.line(credential.get(), 80)));
         }
-        if (before.length() > LONGEST
+        if (before.length() > MAX_LENGTH
                 || before.codePoints()
                         .anyMatch(point -> Character.isISOControl(point)
                                 || Character.getType(point) == Character.SURROGATE

@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
  * is returned.
  *
  * @param path relative to {@code /api2/json}
- * @param why a description of the request, for messages
+ * @param description a description of the request, for messages
  */
-public record ApiCall(String path, String why) {
+public record ApiCall(String path, String description) {
 
     private static final Pattern PATH = Pattern.compile("/[A-Za-z0-9/._-]{0,200}");
     private static final Pattern STATUS = Pattern.compile("(?m)^HTTP/1\\.[01] (\\d{3})([^\\r\\n]{0,120})");
@@ -34,7 +34,7 @@ public record ApiCall(String path, String why) {
     /** A request that every valid token may make. */
     public static final ApiCall VERSION = new ApiCall("/version", "/version (allowed for any valid token)");
 
-    private record Guarded(String path, String privilege, String at) {}
+    private record ProtectedEndpoint(String path, String privilege, String at) {}
 
     /**
      * Returns a request that must fail with 403, because the token lacks its privilege.
@@ -44,9 +44,9 @@ public record ApiCall(String path, String why) {
      */
     public static Optional<ApiCall> forbidden(Permissions permissions, Principal token, String node) {
         return List.of(
-                        new Guarded("/cluster/status", "Sys.Audit", "/"),
-                        new Guarded("/nodes/" + node + "/syslog", "Sys.Syslog", "/nodes/" + node),
-                        new Guarded("/nodes/" + node + "/apt/update", "Sys.Modify", "/nodes/" + node))
+                        new ProtectedEndpoint("/cluster/status", "Sys.Audit", "/"),
+                        new ProtectedEndpoint("/nodes/" + node + "/syslog", "Sys.Syslog", "/nodes/" + node),
+                        new ProtectedEndpoint("/nodes/" + node + "/apt/update", "Sys.Modify", "/nodes/" + node))
                 .stream()
                 .filter(call -> !permissions.at(token, call.at()).has(call.privilege()))
                 .findFirst()
@@ -63,7 +63,7 @@ public record ApiCall(String path, String why) {
     /**
      * The script that makes the request.
      *
-     * @param token as returned by {@link holdfast.access.UserConfig#own}
+     * @param token as returned by {@link holdfast.access.UserConfig#nativeForm}
      * @param port the API port
      */
     public String script(Principal token, Secret secret, int port) {
@@ -104,10 +104,10 @@ public record ApiCall(String path, String why) {
      *
      * @param code 200: authorized; 401: not authenticated; 403: authenticated, but not authorized
      */
-    public record Status(int code, String words) {
+    public record Status(int code, String reasonPhrase) {
         @Override
         public String toString() {
-            return words.isEmpty() ? Integer.toString(code) : code + " " + words;
+            return reasonPhrase.isEmpty() ? Integer.toString(code) : code + " " + reasonPhrase;
         }
     }
 }

@@ -25,7 +25,7 @@ public record AuthenticationLog(int wrongSecrets, List<String> expired) {
             echo end
             """,
             Duration.ofSeconds(15),
-            output -> output.ok() ? parse(output.stdout()) : Reading.unknown("journalctl: %s", output.complaint()));
+            output -> output.ok() ? parse(output.stdout()) : Reading.unknown("journalctl: %s", output.errorMessage()));
 
     public AuthenticationLog {
         expired = List.copyOf(expired);

@@ -1,8 +1,8 @@
 package holdfast.token;
 
 import holdfast.access.AccessFiles;
-import holdfast.access.Answer;
 import holdfast.access.ClusterAccess;
+import holdfast.access.PermissionDecision;
 import holdfast.access.Permissions;
 import holdfast.access.Principal;
 import holdfast.access.Pveum;
@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 public final class Diagnosis {
 
     /** With a larger offset, a valid ticket or certificate can appear invalid. */
-    private static final double CLOCK_MILLIS = 60_000;
+    private static final double MAX_CLOCK_OFFSET_MILLIS = 60_000;
 
     /** The result of one step. */
     public enum State {
@@ -72,30 +72,30 @@ public final class Diagnosis {
      *
      * @param privilege a privilege that the token should have on the path
      */
-    public record Question(Principal token, Optional<String> privilege, Optional<String> path) {}
+    public record Query(Principal token, Optional<String> privilege, Optional<String> path) {}
 
     /**
      * The data collected from one member.
      *
      * @param called the API's response to a request with the token's secret, if a secret was given
      */
-    public record Told(Reading<Source> source, Optional<Reading<ApiCall.Status>> called) {}
+    public record MemberData(Reading<Source> source, Optional<Reading<ApiCall.Status>> called) {}
 
-    private final Question question;
+    private final Query query;
     private final Reading<ClusterAccess> access;
-    private final Map<String, Told> members;
+    private final Map<String, MemberData> members;
     private final Set<String> own;
     private final int port;
     private final Instant now;
 
     private Diagnosis(
-            Question question,
+            Query query,
             Reading<ClusterAccess> access,
-            Map<String, Told> members,
+            Map<String, MemberData> members,
             Set<String> own,
             int port,
             Instant now) {
-        this.question = question;
+        this.query = query;
         this.access = access;
         this.members = new LinkedHashMap<>(members);
         this.own = Set.copyOf(own);
@@ -104,12 +104,12 @@ public final class Diagnosis {
     }
 
     /** The probes that a diagnosis requires. */
-    public static List<Probe<?>> probes(Question question, int port) {
+    public static List<Probe<?>> probes(Query query, int port) {
         return List.of(
                 ApiEndpoint.probe(port),
                 Services.PROBE,
                 AuthenticationLog.PROBE,
-                Trace.probe(question.token()),
+                Trace.probe(query.token()),
                 new Probe.Clock());
     }
 
@@ -119,13 +119,13 @@ public final class Diagnosis {
      * @param own the nodes' own addresses; denied requests from them are holdfast's verification requests, not problems
      */
     public static List<Step> of(
-            Question question,
+            Query query,
             Reading<ClusterAccess> access,
-            Map<String, Told> members,
+            Map<String, MemberData> members,
             Set<String> own,
             int port,
             Instant now) {
-        Diagnosis diagnosis = new Diagnosis(question, access, members, own, port, now);
+        Diagnosis diagnosis = new Diagnosis(query, access, members, own, port, now);
         return Stream.of(
                         diagnosis.api(),
                         diagnosis.services(),
@@ -139,49 +139,49 @@ public final class Diagnosis {
                 .toList();
     }
 
-    private <T> Reading<T> read(Told member, Probe<T> probe) {
+    private <T> Reading<T> read(MemberData member, Probe<T> probe) {
         return member.source().then(probe::read);
     }
 
     /** A step's observations on all members: problems, unknowns and everything else. */
     private static final class Findings {
-        final List<String> wrong = new ArrayList<>();
+        final List<String> failed = new ArrayList<>();
         final List<String> unknown = new ArrayList<>();
-        final List<String> right = new ArrayList<>();
+        final List<String> passed = new ArrayList<>();
 
-        Step step(String name, String fine, String... next) {
-            List<String> evidence = Stream.of(wrong, unknown, right)
+        Step step(String name, String summary, String... next) {
+            List<String> evidence = Stream.of(failed, unknown, passed)
                     .flatMap(List::stream)
                     .map(line -> Clean.line(line, 300))
                     .toList();
-            if (!wrong.isEmpty()) {
-                return new Step(name, State.WRONG, Clean.line(wrong.get(0), 300), evidence, List.of(next));
+            if (!failed.isEmpty()) {
+                return new Step(name, State.WRONG, Clean.line(failed.get(0), 300), evidence, List.of(next));
             }
             return unknown.isEmpty()
-                    ? new Step(name, State.RIGHT, fine, evidence, List.of())
+                    ? new Step(name, State.RIGHT, summary, evidence, List.of())
                     : new Step(name, State.UNKNOWN, Clean.line(unknown.get(0), 300), evidence, List.of(next));
         }
     }
 
     private Step api() {
         Findings findings = new Findings();
-        members.forEach((node, told) -> {
-            switch (read(told, ApiEndpoint.probe(port))) {
+        members.forEach((node, data) -> {
+            switch (read(data, ApiEndpoint.probe(port))) {
                 case Reading.Unknown<ApiEndpoint>(var why) -> findings.unknown.add(node + ": " + why);
                 case Reading.Known<ApiEndpoint>(var api) -> {
                     if (api.listeners().isEmpty()) {
-                        findings.wrong.add("%s: nothing is listening on port %d".formatted(node, port));
+                        findings.failed.add("%s: nothing is listening on port %d".formatted(node, port));
                     } else if (api.chain().isEmpty()) {
-                        findings.wrong.add("%s: port %d accepts connections, but the TLS handshake failed%s"
-                                .formatted(node, port, api.complaint().isEmpty() ? "" : ": " + api.complaint()));
+                        findings.failed.add("%s: port %d accepts connections, but the TLS handshake failed%s"
+                                .formatted(node, port, api.error().isEmpty() ? "" : ": " + api.error()));
                     } else if (api.status().isEmpty()) {
-                        findings.wrong.add(
+                        findings.failed.add(
                                 "%s: TLS works on port %d, but there was no HTTP response".formatted(node, port));
                     } else if (!api.status().get().startsWith("200")) {
-                        findings.wrong.add("%s: the request for the realm list returned %s instead of 200"
+                        findings.failed.add("%s: the request for the realm list returned %s instead of 200"
                                 .formatted(node, api.status().get()));
                     } else {
-                        findings.right.add("%s: the unauthenticated request for the realm list returned %s"
+                        findings.passed.add("%s: the unauthenticated request for the realm list returned %s"
                                 .formatted(node, api.status().get()));
                     }
                 }
@@ -196,12 +196,12 @@ public final class Diagnosis {
 
     private Step services() {
         Findings findings = new Findings();
-        members.forEach((node, told) -> {
-            switch (read(told, Services.PROBE)) {
+        members.forEach((node, data) -> {
+            switch (read(data, Services.PROBE)) {
                 case Reading.Unknown<Services>(var why) -> findings.unknown.add(node + ": " + why);
                 case Reading.Known<Services>(var services) ->
                     services.states()
-                            .forEach((unit, state) -> (state.equals("active") ? findings.right : findings.wrong)
+                            .forEach((unit, state) -> (state.equals("active") ? findings.passed : findings.failed)
                                     .add("%s: %s is %s".formatted(node, unit, state)));
             }
         });
@@ -221,7 +221,7 @@ public final class Diagnosis {
     }
 
     private String quoted() {
-        return Shell.quote(question.token().id());
+        return Shell.quote(query.token().id());
     }
 
     private static String day(long epoch) {
@@ -234,33 +234,33 @@ public final class Diagnosis {
         }
         AccessFiles files = known().get().files();
         UserConfig config = files.config();
-        Principal token = question.token();
+        Principal token = query.token();
         Findings findings = new Findings();
         List<String> next = new ArrayList<>();
         Optional<User> user = config.user(token.owner());
         Optional<Token> record = config.token(token.id());
         long seconds = now.getEpochSecond();
         if (user.isEmpty()) {
-            findings.wrong.add("user %s does not exist".formatted(token.owner()));
+            findings.failed.add("user %s does not exist".formatted(token.owner()));
             next.add("pveum user list");
         } else if (!user.get().enabled()) {
-            findings.wrong.add("user %s is disabled, so all of its tokens are rejected".formatted(token.owner()));
+            findings.failed.add("user %s is disabled, so all of its tokens are rejected".formatted(token.owner()));
             next.add("pveum user modify %s --enable 1".formatted(Shell.quote(token.owner())));
         } else if (user.get().isExpired(seconds)) {
-            findings.wrong.add("user %s expired on %s, so all of its tokens are rejected"
+            findings.failed.add("user %s expired on %s, so all of its tokens are rejected"
                     .formatted(token.owner(), day(user.get().expires())));
             next.add("pveum user modify %s --expire 0".formatted(Shell.quote(token.owner())));
         }
         if (user.isPresent() && record.isEmpty()) {
             List<String> others =
                     config.tokensOf(token.owner()).stream().map(Token::name).toList();
-            findings.wrong.add("%s has no token named %s; existing tokens: %s"
+            findings.failed.add("%s has no token named %s; existing tokens: %s"
                     .formatted(
                             token.owner(), token.tokenName(), others.isEmpty() ? "none" : String.join(", ", others)));
             next.add("holdfast token create " + quoted());
         }
         record.filter(one -> one.isExpired(seconds)).ifPresent(one -> {
-            findings.wrong.add("the token expired on %s%s"
+            findings.failed.add("the token expired on %s%s"
                     .formatted(
                             day(one.expires()),
                             one.expires() < 1_200_000_000L
@@ -269,7 +269,7 @@ public final class Diagnosis {
             next.add("holdfast token rotate " + quoted());
         });
         record.ifPresent(one -> {
-            findings.right.add("user.cfg line %d: privilege separation %s, expires %s"
+            findings.passed.add("user.cfg line %d: privilege separation %s, expires %s"
                     .formatted(
                             one.line(),
                             one.separated() ? "on" : "off",
@@ -279,14 +279,14 @@ public final class Diagnosis {
                     findings.unknown.add("cannot determine whether the token has a secret: " + why);
                 case Reading.Known<java.util.SortedSet<String>>(var ids) -> {
                     if (!ids.contains(token.id())) {
-                        findings.wrong.add("token.cfg has no secret for the token, so it cannot authenticate");
+                        findings.failed.add("token.cfg has no secret for the token, so it cannot authenticate");
                         next.add("holdfast token rotate " + quoted());
                     }
                 }
             }
         });
         if (!known().get().others().isEmpty()) {
-            findings.wrong.add("the access files on %s differ from those on %s"
+            findings.failed.add("the access files on %s differ from those on %s"
                     .formatted(
                             String.join(", ", known().get().others().keySet()),
                             String.join(", ", known().get().consistentMembers())));
@@ -297,13 +297,13 @@ public final class Diagnosis {
     }
 
     /** Whether the token's record has no known problem. */
-    private boolean recordIsRight() {
+    private boolean isRecordValid() {
         return record().state() != State.WRONG;
     }
 
     private Step authentication() {
         if (record().state() == State.WRONG
-                && members.values().stream().allMatch(told -> told.called().isEmpty())) {
+                && members.values().stream().allMatch(data -> data.called().isEmpty())) {
             return new Step(
                     "authentication",
                     State.SKIPPED,
@@ -312,47 +312,47 @@ public final class Diagnosis {
                     List.of());
         }
         Findings findings = new Findings();
-        List<Trace.Call> letIn = new ArrayList<>();
+        List<Trace.Call> authenticated = new ArrayList<>();
         List<String> unread = new ArrayList<>();
         boolean called = false;
         boolean refused = false;
         int wrongSecrets = 0;
-        for (Map.Entry<String, Told> member : members.entrySet()) {
+        for (Map.Entry<String, MemberData> member : members.entrySet()) {
             String node = member.getKey();
-            Told told = member.getValue();
-            if (told.called().isPresent()) {
+            MemberData data = member.getValue();
+            if (data.called().isPresent()) {
                 called = true;
-                switch (told.called().get()) {
+                switch (data.called().get()) {
                     case Reading.Unknown<ApiCall.Status>(var why) -> findings.unknown.add(node + ": " + why);
                     case Reading.Known<ApiCall.Status>(var status) -> {
                         refused |= status.code() == 401;
-                        (status.code() == 200 || status.code() == 403 ? findings.right : findings.wrong)
+                        (status.code() == 200 || status.code() == 403 ? findings.passed : findings.failed)
                                 .add("%s: a request with the given secret returned %s".formatted(node, status));
                     }
                 }
             }
-            switch (read(told, Trace.probe(question.token()))) {
-                case Reading.Known<Trace>(var trace) -> letIn.addAll(trace.calls());
+            switch (read(data, Trace.probe(query.token()))) {
+                case Reading.Known<Trace>(var trace) -> authenticated.addAll(trace.calls());
                 case Reading.Unknown<Trace>(var why) -> unread.add("%s: %s".formatted(node, why));
             }
-            if (read(told, AuthenticationLog.PROBE) instanceof Reading.Known<AuthenticationLog>(var log)) {
+            if (read(data, AuthenticationLog.PROBE) instanceof Reading.Known<AuthenticationLog>(var log)) {
                 wrongSecrets += log.wrongSecrets();
-                if (log.expired().contains(question.token().tokenName())) {
+                if (log.expired().contains(query.token().tokenName())) {
                     // The log omits the user, so do not blame a valid token for another one with the same name.
-                    (recordIsRight() ? findings.right : findings.wrong)
+                    (isRecordValid() ? findings.passed : findings.failed)
                             .add("%s: the journal shows that an expired token named '%s' was rejected (user not logged)"
-                                    .formatted(node, question.token().tokenName()));
+                                    .formatted(node, query.token().tokenName()));
                 }
             }
         }
         // After a real request, unreadable logs do not affect the result.
-        (called ? findings.right : findings.unknown).addAll(unread);
-        letIn.sort(java.util.Comparator.comparing(Trace.Call::at));
-        if (!letIn.isEmpty()) {
-            Trace.Call last = letIn.get(letIn.size() - 1);
-            findings.right.add(
+        (called ? findings.passed : findings.unknown).addAll(unread);
+        authenticated.sort(java.util.Comparator.comparing(Trace.Call::at));
+        if (!authenticated.isEmpty()) {
+            Trace.Call last = authenticated.get(authenticated.size() - 1);
+            findings.passed.add(
                     "the access log has %s with the token, the last at %s from %s, so the secret was valid then"
-                            .formatted(Plural.count(letIn.size(), "request"), last.at(), last.address()));
+                            .formatted(Plural.count(authenticated.size(), "request"), last.at(), last.address()));
         } else if (!called) {
             findings.unknown.add(
                     "the token is not in the access log: it was either not used or always rejected (rejected requests are logged without a name)");
@@ -360,7 +360,7 @@ public final class Diagnosis {
         if (wrongSecrets > 0) {
             String line = "%s with a wrong secret in the last day; the log does not identify the token"
                     .formatted(Plural.count(wrongSecrets, "rejected request"));
-            (letIn.isEmpty() && !called ? findings.unknown : findings.right).add(line);
+            (authenticated.isEmpty() && !called ? findings.unknown : findings.passed).add(line);
         }
         return findings.step(
                 "authentication",
@@ -371,7 +371,7 @@ public final class Diagnosis {
                         ? "test the secret: holdfast token diagnose %s --secret-from FILE".formatted(quoted())
                         : !refused
                                 ? "holdfast scan --checks 'pveproxy.*'"
-                                : recordIsRight()
+                                : isRecordValid()
                                         ? "the secret does not match; get a new one: holdfast token rotate " + quoted()
                                         : "fix the previous step first: the token is rejected regardless of its secret");
     }
@@ -380,10 +380,10 @@ public final class Diagnosis {
         Findings findings = new Findings();
         Map<String, Integer> refused = new TreeMap<>();
         int count = 0;
-        for (Told told : members.values()) {
-            if (read(told, Trace.probe(question.token())) instanceof Reading.Known<Trace>(var trace)) {
+        for (MemberData data : members.values()) {
+            if (read(data, Trace.probe(query.token())) instanceof Reading.Known<Trace>(var trace)) {
                 for (Trace.Call call : trace.calls()) {
-                    if (call.status() == 403 && !Rotation.isOwn(call.address(), own)) {
+                    if (call.status() == 403 && !Rotation.isNodeAddress(call.address(), own)) {
                         count++;
                         refused.merge(call.request().replaceAll("\\?.*", ""), 1, Integer::sum);
                     }
@@ -393,31 +393,31 @@ public final class Diagnosis {
         refused.entrySet().stream()
                 .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
                 .limit(5)
-                .forEach(entry -> findings.right.add(
+                .forEach(entry -> findings.passed.add(
                         "%s denied with 403: %s".formatted(Plural.count(entry.getValue(), "request"), entry.getKey())));
-        if (question.privilege().isPresent() && question.path().isPresent()) {
+        if (query.privilege().isPresent() && query.path().isPresent()) {
             if (known().isEmpty()) {
                 return unread("authorization");
             }
-            Answer answer = Answer.of(
+            PermissionDecision decision = PermissionDecision.of(
                     new Permissions(known().get().files().config()),
-                    question.token(),
-                    question.privilege().get(),
-                    question.path().get(),
+                    query.token(),
+                    query.privilege().get(),
+                    query.path().get(),
                     now.getEpochSecond());
-            (answer.allowed() ? findings.right : findings.wrong).add(0, answer.because());
-            answer.reasons().forEach(findings.right::add);
+            (decision.allowed() ? findings.passed : findings.failed).add(0, decision.because());
+            decision.reasons().forEach(findings.passed::add);
             return findings.step(
                     "authorization",
-                    answer.because(),
+                    decision.because(),
                     "holdfast access matrix --subject %s".formatted(quoted()),
                     "pveum user token permissions %s %s"
                             .formatted(
-                                    Shell.quote(question.token().owner()),
-                                    Shell.quote(question.token().tokenName())));
+                                    Shell.quote(query.token().owner()),
+                                    Shell.quote(query.token().tokenName())));
         }
         if (count > 0) {
-            findings.wrong.add("the secret is valid, but the token lacks a permission: %s denied with 403"
+            findings.failed.add("the secret is valid, but the token lacks a permission: %s denied with 403"
                     .formatted(Plural.count(count, "request")));
             return findings.step(
                     "authorization",
@@ -434,7 +434,7 @@ public final class Diagnosis {
     }
 
     private Step path() {
-        Optional<String> path = question.path();
+        Optional<String> path = query.path();
         if (path.isEmpty()) {
             return new Step("path", State.SKIPPED, "no --path was given", List.of(), List.of());
         }
@@ -445,22 +445,22 @@ public final class Diagnosis {
         String text = path.get();
         Findings findings = new Findings();
         if (text.matches("/vms/\\d{1,9}") && !files.mayHaveGuest(Integer.parseInt(text.substring(5)))) {
-            findings.wrong.add("guest %s does not exist in this cluster".formatted(text.substring(5)));
+            findings.failed.add("guest %s does not exist in this cluster".formatted(text.substring(5)));
         } else if (text.startsWith("/storage/")
                 && files.storages() instanceof Reading.Known<java.util.SortedSet<String>>(var storages)
                 && !storages.contains(text.substring(9))) {
-            findings.wrong.add("storage %s does not exist in this cluster".formatted(text.substring(9)));
+            findings.failed.add("storage %s does not exist in this cluster".formatted(text.substring(9)));
         } else if (text.startsWith("/pool/") && !files.config().pools().containsKey(text.substring(6))) {
-            findings.wrong.add("pool %s does not exist in this cluster".formatted(text.substring(6)));
+            findings.failed.add("pool %s does not exist in this cluster".formatted(text.substring(6)));
         } else if (text.startsWith("/access/realms")) {
-            findings.wrong.add("the path for realms is /access/realm, not /access/realms");
+            findings.failed.add("the path for realms is /access/realm, not /access/realms");
         }
         return findings.step("path", "%s exists".formatted(text), "pvesh get /cluster/resources");
     }
 
     private Step separation() {
         Optional<Token> token = known().flatMap(
-                        access -> access.files().config().token(question.token().id()));
+                        access -> access.files().config().token(query.token().id()));
         if (known().isEmpty()) {
             return unread("privilege separation");
         }
@@ -481,23 +481,24 @@ public final class Diagnosis {
                     List.of());
         }
         List<Grant> own = config.grants().stream()
-                .filter(grant -> grant.subject().equals(question.token()))
+                .filter(grant -> grant.subject().equals(query.token()))
                 .toList();
         if (own.isEmpty()) {
-            findings.wrong.add("the token has privilege separation but no ACL entries, so it has no permissions");
+            findings.failed.add("the token has privilege separation but no ACL entries, so it has no permissions");
             next.add("pveum acl modify PATH --tokens %s --roles ROLE".formatted(quoted()));
         }
         for (Grant grant : own) {
             Set<String> lost = new TreeSet<>(
                     config.role(grant.role()).map(UserConfig.Role::privileges).orElseGet(TreeSet::new));
             lost.removeAll(
-                    permissions.at(question.token(), grant.path()).privileges().keySet());
+                    permissions.at(query.token(), grant.path()).privileges().keySet());
             if (lost.isEmpty()) {
-                findings.right.add("%s (user.cfg line %d) is fully effective".formatted(grant.words(), grant.line()));
+                findings.passed.add(
+                        "%s (user.cfg line %d) is fully effective".formatted(grant.description(), grant.line()));
             } else {
-                findings.wrong.add("%s (user.cfg line %d) does not grant %s, which user %s lacks on that path"
+                findings.failed.add("%s (user.cfg line %d) does not grant %s, which user %s lacks on that path"
                         .formatted(
-                                grant.words(),
+                                grant.description(),
                                 grant.line(),
                                 String.join(", ", lost),
                                 token.get().user()));
@@ -513,11 +514,11 @@ public final class Diagnosis {
 
     private Step clock() {
         Findings findings = new Findings();
-        members.forEach((node, told) -> {
-            switch (read(told, new Probe.Clock())) {
+        members.forEach((node, data) -> {
+            switch (read(data, new Probe.Clock())) {
                 case Reading.Unknown<ClockOffset>(var why) -> findings.unknown.add(node + ": " + why);
                 case Reading.Known<ClockOffset>(var offset) ->
-                    (Math.abs(offset.millis()) > CLOCK_MILLIS ? findings.wrong : findings.right)
+                    (Math.abs(offset.millis()) > MAX_CLOCK_OFFSET_MILLIS ? findings.failed : findings.passed)
                             .add("%s: the clock differs from this machine's by %.1f s"
                                     .formatted(node, offset.millis() / 1000));
             }
@@ -527,12 +528,12 @@ public final class Diagnosis {
 
     private Step certificate() {
         Findings findings = new Findings();
-        members.forEach((node, told) -> {
-            if (read(told, ApiEndpoint.probe(port)) instanceof Reading.Known<ApiEndpoint>(var api)
+        members.forEach((node, data) -> {
+            if (read(data, ApiEndpoint.probe(port)) instanceof Reading.Known<ApiEndpoint>(var api)
                     && !api.chain().isEmpty()) {
                 Certificates.Certificate leaf = api.chain().get(0);
                 long days = leaf.daysLeft(now);
-                (days < 0 ? findings.wrong : findings.right)
+                (days < 0 ? findings.failed : findings.passed)
                         .add("%s: the certificate on port %d %s"
                                 .formatted(
                                         node,

@@ -49,7 +49,7 @@ public final class Rotation {
     }
 
     /** The token's replacement, if a rotation has been started. */
-    public static Optional<Token> begun(UserConfig config, Token token) {
+    public static Optional<Token> pendingSuccessor(UserConfig config, Token token) {
         return config.tokensOf(token.user()).stream()
                 .filter(other ->
                         other.note().replaces().filter(token.name()::equals).isPresent())
@@ -92,13 +92,13 @@ public final class Rotation {
     private static final int INTERVALS = 3;
 
     /** The clocks and logs of several members are not more precise than this. */
-    private static final Duration SHORTEST = Duration.ofMinutes(2);
+    private static final Duration MIN_WAIT = Duration.ofMinutes(2);
 
     /**
      * A request seen on only one day may recur weekly, at any hour. A few consecutive requests do not establish an
      * interval.
      */
-    private static final Duration ONCE = Duration.ofDays(8);
+    private static final Duration IRREGULAR_WAIT = Duration.ofDays(8);
 
     private static final Duration DAY = Duration.ofDays(1);
 
@@ -114,35 +114,37 @@ public final class Rotation {
      * one, and each type of request with the old token must have been absent for several of its usual intervals.
      * Nothing else distinguishes clients behind one address.
      *
-     * @param own the nodes' own addresses, the source of verification requests, which do not count as use
+     * @param nodeAddresses the nodes' own addresses, the source of verification requests, which do not count as use
      */
-    public static Readiness readiness(TokenCalls calls, Token old, Token successor, Set<String> own) {
-        if (calls.cut()) {
+    public static Readiness readiness(TokenCalls calls, Token old, Token successor, Set<String> nodeAddresses) {
+        if (calls.truncated()) {
             // The dropped rows may include the old token: any client can fill the log with varied requests.
             return new Readiness(
                     false,
                     "cannot determine whether %s is still in use: the access log has too many distinct requests"
                             .formatted(old.id()));
         }
-        List<TokenCalls.Kind> moved = calls.calls().stream()
-                .filter(kind -> kind.token().equals(successor.id()) && !isProof(kind, own))
+        List<TokenCalls.RequestSeries> moved = calls.calls().stream()
+                .filter(kind -> kind.token().equals(successor.id()) && !isVerification(kind, nodeAddresses))
                 .toList();
-        Optional<Instant> began = moved.stream().map(TokenCalls.Kind::first).min(Instant::compareTo);
+        Optional<Instant> began =
+                moved.stream().map(TokenCalls.RequestSeries::first).min(Instant::compareTo);
         if (began.isEmpty()) {
             return new Readiness(false, "the access log shows no use of %s yet".formatted(successor.id()));
         }
         Instant last = moved.stream()
-                .map(TokenCalls.Kind::last)
+                .map(TokenCalls.RequestSeries::last)
                 .max(Instant::compareTo)
                 .orElseThrow();
-        List<TokenCalls.Kind> left = calls.calls().stream()
+        List<TokenCalls.RequestSeries> left = calls.calls().stream()
                 .filter(kind -> kind.token().equals(old.id()))
-                .filter(kind -> !isProof(kind, own) || kind.last().isAfter(began.get()))
+                .filter(kind ->
+                        !isVerification(kind, nodeAddresses) || kind.last().isAfter(began.get()))
                 .toList();
         Set<String> addresses = new TreeSet<>();
         left.stream()
-                .map(TokenCalls.Kind::address)
-                .filter(address -> !isOwn(address, own))
+                .map(TokenCalls.RequestSeries::address)
+                .filter(address -> !isNodeAddress(address, nodeAddresses))
                 .forEach(addresses::add);
         moved.forEach(kind -> addresses.remove(kind.address()));
         if (!addresses.isEmpty()) {
@@ -161,7 +163,7 @@ public final class Rotation {
                                         successor.id(),
                                         last,
                                         old.id(),
-                                        callers(kind, left, own),
+                                        callers(kind, left, nodeAddresses),
                                         kind.request(),
                                         kind.last(),
                                         kind.times() == 1
@@ -180,15 +182,16 @@ public final class Rotation {
     }
 
     /** A member that forwards a call logs the client's address; the member that receives it logs the first member's. */
-    private static String callers(TokenCalls.Kind kind, List<TokenCalls.Kind> all, Set<String> own) {
-        if (!own.contains(kind.address())) {
+    private static String callers(
+            TokenCalls.RequestSeries kind, List<TokenCalls.RequestSeries> all, Set<String> nodeAddresses) {
+        if (!nodeAddresses.contains(kind.address())) {
             return kind.address();
         }
         List<String> clients = all.stream()
-                .filter(other -> !isOwn(other.address(), own)
+                .filter(other -> !isNodeAddress(other.address(), nodeAddresses)
                         && other.request().equals(kind.request())
-                        && !other.last().isBefore(kind.last().minus(SHORTEST)))
-                .map(TokenCalls.Kind::address)
+                        && !other.last().isBefore(kind.last().minus(MIN_WAIT)))
+                .map(TokenCalls.RequestSeries::address)
                 .sorted()
                 .toList();
         return clients.isEmpty()
@@ -197,23 +200,24 @@ public final class Rotation {
     }
 
     /** The time after which this type of request is no longer expected with the old token. */
-    private static Instant quietFrom(TokenCalls.Kind kind) {
-        Duration quiet = isRegular(kind) ? kind.longest().multipliedBy(INTERVALS) : ONCE;
-        return kind.last().plus(quiet.compareTo(SHORTEST) > 0 ? quiet : SHORTEST);
+    private static Instant quietFrom(TokenCalls.RequestSeries kind) {
+        Duration quiet = isRegular(kind) ? kind.longest().multipliedBy(INTERVALS) : IRREGULAR_WAIT;
+        return kind.last().plus(quiet.compareTo(MIN_WAIT) > 0 ? quiet : MIN_WAIT);
     }
 
     /** Whether the request was observed for long enough to predict its interval. */
-    private static boolean isRegular(TokenCalls.Kind kind) {
+    private static boolean isRegular(TokenCalls.RequestSeries kind) {
         return Duration.between(kind.first(), kind.last()).compareTo(DAY) >= 0;
     }
 
     /** Whether this may be holdfast's own verification request. Its denied requests are not counted anyway. */
-    private static boolean isProof(TokenCalls.Kind kind, Set<String> own) {
-        return isOwn(kind.address(), own) && kind.request().endsWith("/json" + ApiCall.VERSION.path());
+    private static boolean isVerification(TokenCalls.RequestSeries kind, Set<String> nodeAddresses) {
+        return isNodeAddress(kind.address(), nodeAddresses)
+                && kind.request().endsWith("/json" + ApiCall.VERSION.path());
     }
 
     /** Whether the address belongs to a node. holdfast's own requests come from such addresses. */
-    static boolean isOwn(String address, Set<String> own) {
-        return address.startsWith("127.") || address.equals("::1") || own.contains(address);
+    static boolean isNodeAddress(String address, Set<String> nodeAddresses) {
+        return address.startsWith("127.") || address.equals("::1") || nodeAddresses.contains(address);
     }
 }

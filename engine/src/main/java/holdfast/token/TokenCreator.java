@@ -11,8 +11,8 @@ import holdfast.node.Secret;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.problem.Problems;
-import holdfast.token.TokenOperator.Fresh;
 import holdfast.token.TokenOperator.Member;
+import holdfast.token.TokenOperator.WritableMember;
 import holdfast.yaml.Json;
 import holdfast.yaml.Value;
 import java.io.IOException;
@@ -37,8 +37,8 @@ public final class TokenCreator {
      * @param secret its secret, for the sink
      * @param verified one line for each verification
      */
-    public record Made(Principal token, Secret secret, List<String> verified) {
-        public Made {
+    public record CreatedToken(Principal token, Secret secret, List<String> verified) {
+        public CreatedToken {
             verified = List.copyOf(verified);
         }
     }
@@ -50,11 +50,11 @@ public final class TokenCreator {
          *
          * @throws IOException if delivery failed
          */
-        void hand(Principal token, Secret secret) throws IOException;
+        void deliver(Principal token, Secret secret) throws IOException;
     }
 
     /** Builds a request from the current configuration. */
-    public interface Requested {
+    public interface RequestFactory {
         /**
          * Builds the request.
          *
@@ -69,18 +69,19 @@ public final class TokenCreator {
      *
      * @param port the API port
      */
-    public Made make(Requested requested, int port, Sink sink) throws TokenException, InterruptedException {
-        Fresh fresh = operator.fresh();
-        TokenRequest request = requested.from(fresh.files().config());
-        Permissions permissions = new Permissions(fresh.files().config());
+    public CreatedToken create(RequestFactory requested, int port, Sink sink)
+            throws TokenException, InterruptedException {
+        WritableMember state = operator.findWritableMember();
+        TokenRequest request = requested.from(state.files().config());
+        Permissions permissions = new Permissions(state.files().config());
         long now = operator.now().getEpochSecond();
-        List<String> against = new ArrayList<>(request.against(permissions, now));
-        against.addAll(request.against(fresh.files().knownTokenPolicy(), now));
+        List<String> against = new ArrayList<>(request.objections(permissions, now));
+        against.addAll(request.objections(state.files().knownTokenPolicy(), now));
         if (!against.isEmpty()) {
             throw TokenException.refused(String.join("; ", against));
         }
         Principal token = request.token();
-        Principal own = fresh.files().config().own(token);
+        Principal own = state.files().config().nativeForm(token);
         String add = Pveum.add(own, request.expires(), request.separated(), request.note());
         List<String> grants = request.separated() ? Pveum.grants(own, request.grants()) : List.of();
         List<Entry.CommandChange> commands = new ArrayList<>();
@@ -89,37 +90,36 @@ public final class TokenCreator {
                 add + " >/dev/null",
                 "create token " + token.id(),
                 // The token may have been revoked since; the undo then has nothing to do.
-                "! %s || %s".formatted(Pveum.there(own), Pveum.remove(own)),
+                "! %s || %s".formatted(Pveum.exists(own), Pveum.remove(own)),
                 List.of()));
         grants.forEach(
                 grant -> commands.add(new Entry.CommandChange(grant, "add an ACL entry for the token", "", List.of())));
-        operator.record("token.create", fresh.executor(), commands);
+        operator.record("token.create", state.executor(), commands);
         Secret secret = null;
         List<String> withdrawals = new ArrayList<>();
         try {
-            secret = secret(TokenOperator.run(fresh.executor(), add), token);
+            secret = secret(TokenOperator.run(state.executor(), add), token);
             for (int i = 0; i < grants.size(); i++) {
                 UserConfig.Grant grant = request.grants().get(i);
                 withdrawals.add(0, Pveum.withdraw(grant.path(), own, grant.role()));
-                TokenOperator.run(fresh.executor(), grants.get(i));
+                TokenOperator.run(state.executor(), grants.get(i));
             }
-            List<String> verified = proved(fresh, token, secret, request, port);
-            sink.hand(token, secret);
+            List<String> verified = verify(state, token, secret, request, port);
+            sink.deliver(token, secret);
             operator.finished(Entry.State.APPLIED, "created " + token.id());
-            return new Made(token, secret, verified);
+            return new CreatedToken(token, secret, verified);
         } catch (TokenException | NodeException e) {
             String why = e instanceof TokenException known ? known.why() : ((NodeException) e).why();
-            throw removedAgain(fresh.executor(), own, withdrawals, secret != null, why);
+            throw rollBack(state.executor(), own, withdrawals, secret != null, why);
         } catch (IOException e) {
-            throw removedAgain(
-                    fresh.executor(), own, withdrawals, true, "failed to deliver the secret: " + e.getMessage());
+            throw rollBack(state.executor(), own, withdrawals, true, "failed to deliver the secret: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw removedAgain(fresh.executor(), own, withdrawals, secret != null, "interrupted");
+            throw rollBack(state.executor(), own, withdrawals, secret != null, "interrupted");
         }
     }
 
-    private TokenException removedAgain(
+    private TokenException rollBack(
             Member executor, Principal token, List<String> withdrawals, boolean made, String why) {
         // A token whose secret was never delivered must be removed, even after an interrupt.
         boolean interrupted = Thread.interrupted();
@@ -133,13 +133,13 @@ public final class TokenCreator {
             }
             try {
                 // If the command's output was lost, the token may exist anyway.
-                boolean there = made
+                boolean exists = made
                         || holds(
                                 executor,
                                 config -> config.tokens().keySet().stream()
-                                        .anyMatch(id ->
-                                                config.own(Principal.token(id)).equals(token)));
-                if (there) {
+                                        .anyMatch(id -> config.nativeForm(Principal.token(id))
+                                                .equals(token)));
+                if (exists) {
                     TokenOperator.run(executor, Pveum.remove(token));
                 }
                 operator.finished(Entry.State.ROLLED_BACK, why);
@@ -182,9 +182,9 @@ public final class TokenCreator {
     }
 
     /** Makes one request that must succeed and one that must be denied, on every reachable member. */
-    private List<String> proved(Fresh fresh, Principal token, Secret secret, TokenRequest request, int port)
+    private List<String> verify(WritableMember state, Principal token, Secret secret, TokenRequest request, int port)
             throws TokenException, NodeException, InterruptedException {
-        Member executor = fresh.executor();
+        Member executor = state.executor();
         Source source = executor.session().read(AccessFiles.PROBE.commands().toList());
         if (!(AccessFiles.PROBE.read(source) instanceof Reading.Known<AccessFiles>(var files))) {
             throw new TokenException(true, "the new token could not be read back on " + executor.name());
@@ -200,17 +200,17 @@ public final class TokenCreator {
                             && one.role().equals(grant.role())
                             && one.propagate() == grant.propagate())) {
                 throw new TokenException(
-                        true, "the ACL entry %s is missing after it was added".formatted(grant.words()));
+                        true, "the ACL entry %s is missing after it was added".formatted(grant.description()));
             }
         }
-        Principal own = files.config().own(token);
+        Principal own = files.config().nativeForm(token);
         List<String> verified = new ArrayList<>();
         verified.add("status 200 for %s on %s"
                 .formatted(ApiCall.VERSION.path(), expect(executor, own, secret, ApiCall.VERSION, port, 200)));
-        Optional<ApiCall> forbidden = ApiCall.forbidden(permissions, token, fresh.nodeName());
+        Optional<ApiCall> forbidden = ApiCall.forbidden(permissions, token, state.nodeName());
         if (forbidden.isPresent()) {
             expect(executor, own, secret, forbidden.get(), port, 403);
-            verified.add("status 403 for " + forbidden.get().why());
+            verified.add("status 403 for " + forbidden.get().description());
         } else {
             Secret wrong = Secret.of(UUID.randomUUID().toString().toCharArray());
             expect(executor, own, wrong, ApiCall.VERSION, port, 401);
@@ -227,15 +227,15 @@ public final class TokenCreator {
     private String expect(Member executor, Principal token, Secret secret, ApiCall call, int port, int code)
             throws TokenException, InterruptedException {
         List<String> wrong = new ArrayList<>();
-        List<String> right = new ArrayList<>();
-        List<String> mute = new ArrayList<>();
+        List<String> matching = new ArrayList<>();
+        List<String> unresponsive = new ArrayList<>();
         operator.call(token, secret, call, port).forEach((node, reading) -> {
             switch (reading) {
                 case Reading.Unknown<ApiCall.Status>(var why) ->
-                    (node.equals(executor.name()) ? wrong : mute).add(node + ": " + why);
+                    (node.equals(executor.name()) ? wrong : unresponsive).add(node + ": " + why);
                 case Reading.Known<ApiCall.Status>(var status) -> {
                     if (status.code() == code) {
-                        right.add(node);
+                        matching.add(node);
                     } else {
                         wrong.add("%s returned %s".formatted(node, status));
                     }
@@ -248,6 +248,7 @@ public final class TokenCreator {
                     "the request for %s did not return status %d: %s"
                             .formatted(call.path(), code, String.join("; ", wrong)));
         }
-        return String.join(", ", right) + (mute.isEmpty() ? "" : "; no response from " + String.join("; ", mute));
+        return String.join(", ", matching)
+                + (unresponsive.isEmpty() ? "" : "; no response from " + String.join("; ", unresponsive));
     }
 }

@@ -16,9 +16,9 @@ import holdfast.probe.Source;
 import holdfast.quorum.MemberState;
 import holdfast.quorum.QuorumAssessment;
 import holdfast.run.Progress;
+import holdfast.session.Parallel;
 import holdfast.session.RootSession;
 import holdfast.session.Sessions;
-import holdfast.session.SideBySide;
 import holdfast.text.Clean;
 import holdfast.text.Shell;
 import java.time.Clock;
@@ -52,7 +52,7 @@ public final class TokenOperator implements AutoCloseable {
     static final int OUTPUT = 256 * 1024;
 
     /** The number of members queried concurrently. Each task has its own timeouts. */
-    private static final int SIDE_BY_SIDE = 32;
+    private static final int PARALLELISM = 32;
 
     /** Matches a token secret, so that a command that fails after printing one does not leak it into a message. */
     private static final Pattern SECRET = Pattern.compile("(?i)[0-9a-f]{8}-(?:[0-9a-f]{4}-){3}[0-9a-f]{12}");
@@ -65,15 +65,15 @@ public final class TokenOperator implements AutoCloseable {
 
     private final String cluster;
     private final List<Member> members;
-    private final Map<String, String> unreached;
+    private final Map<String, String> unreachable;
     private final Clock time;
     private final Recorder journal;
 
     private TokenOperator(
-            String cluster, List<Member> members, Map<String, String> unreached, Clock time, Recorder journal) {
+            String cluster, List<Member> members, Map<String, String> unreachable, Clock time, Recorder journal) {
         this.cluster = cluster;
         this.members = List.copyOf(members);
-        this.unreached = unreached;
+        this.unreachable = unreachable;
         this.time = time;
         this.journal = journal;
     }
@@ -82,16 +82,16 @@ public final class TokenOperator implements AutoCloseable {
      * Logs in to all members.
      *
      * @param cluster the cluster's name in the journal
-     * @param assignments its members; {@link #unreached} lists the unreachable ones
+     * @param assignments its members; {@link #unreachable} lists the unreachable ones
      * @param journal records every change before it is made
      * @throws TokenException if no member is reachable
      */
     public static TokenOperator open(
             Sessions sessions, String cluster, List<Assignment> assignments, Progress progress, Recorder journal)
             throws TokenException, InterruptedException {
-        Map<String, String> unreached = new LinkedHashMap<>();
+        Map<String, String> unreachable = new LinkedHashMap<>();
         List<Member> members = new ArrayList<>();
-        List<Reading<RootSession>> opened = SideBySide.map(SIDE_BY_SIDE, assignments, assignment -> {
+        List<Reading<RootSession>> opened = Parallel.map(PARALLELISM, assignments, assignment -> {
             try {
                 RootSession session = sessions.openUrgently(
                         assignment.target(),
@@ -106,24 +106,25 @@ public final class TokenOperator implements AutoCloseable {
             switch (opened.get(i)) {
                 case Reading.Known<RootSession>(var session) -> members.add(new Member(assignments.get(i), session));
                 case Reading.Unknown<RootSession>(var why) ->
-                    unreached.put(assignments.get(i).target().name(), why);
+                    unreachable.put(assignments.get(i).target().name(), why);
             }
         }
         if (members.isEmpty()) {
-            throw new TokenException(false, "no member of %s is reachable: %s".formatted(cluster, words(unreached)));
+            throw new TokenException(
+                    false, "no member of %s is reachable: %s".formatted(cluster, describe(unreachable)));
         }
-        return new TokenOperator(cluster, members, unreached, sessions.time(), journal);
+        return new TokenOperator(cluster, members, unreachable, sessions.time(), journal);
     }
 
-    private static String words(Map<String, String> why) {
+    private static String describe(Map<String, String> why) {
         return why.entrySet().stream()
                 .map(entry -> entry.getKey() + ": " + entry.getValue())
                 .collect(Collectors.joining("; "));
     }
 
     /** The unreachable members, with the reasons. */
-    public Map<String, String> unreached() {
-        return Collections.unmodifiableMap(unreached);
+    public Map<String, String> unreachable() {
+        return Collections.unmodifiableMap(unreachable);
     }
 
     Instant now() {
@@ -136,10 +137,10 @@ public final class TokenOperator implements AutoCloseable {
     }
 
     /** The executing member's current access files and node name. */
-    record Fresh(Member executor, AccessFiles files, String nodeName) {}
+    record WritableMember(Member executor, AccessFiles files, String nodeName) {}
 
     /** Reads the first writable member, or fails with the reason for each member. */
-    Fresh fresh() throws TokenException {
+    WritableMember findWritableMember() throws TokenException {
         List<String> why = new ArrayList<>();
         for (Member member : members) {
             try {
@@ -156,12 +157,13 @@ public final class TokenOperator implements AutoCloseable {
                     why.add(member.name() + ": " + reason);
                 } else if (state instanceof Reading.Known<MemberState>(var known)
                         && files instanceof Reading.Known<AccessFiles>(var access)) {
-                    Optional<String> shut =
+                    Optional<String> readOnlyReason =
                             known.clustered() ? QuorumAssessment.againstWriting(known) : Optional.empty();
-                    if (shut.isEmpty()) {
-                        return new Fresh(member, access, known.membership().nodeName());
+                    if (readOnlyReason.isEmpty()) {
+                        return new WritableMember(
+                                member, access, known.membership().nodeName());
                     }
-                    why.add(member.name() + ": " + shut.get());
+                    why.add(member.name() + ": " + readOnlyReason.get());
                 }
             } catch (NodeException e) {
                 why.add(member.name() + ": " + e.why());
@@ -205,21 +207,23 @@ public final class TokenOperator implements AutoCloseable {
      * leave the node, because they quote those lines, whatever they contain.
      */
     static String run(Member member, String command) throws NodeException, TokenException {
-        String said = Clean.line(command.replaceFirst("^LC_ALL=\\S+ ", ""), 300);
-        RootSession.Answer answer = member.session().run("""
+        String logLine = Clean.line(command.replaceFirst("^LC_ALL=\\S+ ", ""), 300);
+        RootSession.ScriptResult response =
+                member.session().run("""
                 said=$(%s 2>&1)
                 status=$?
                 printf '%%s\\n' "$said" | grep -av '^user config - '
                 [ "$status" = 0 ] || exit "$status"
                 # The command has succeeded even if syslog rejects the line.
                 logger -t holdfast %s || :
-                """.formatted(command, Shell.quote(said)), COMMAND, OUTPUT);
-        if (!answer.ok()) {
+                """.formatted(command, Shell.quote(logLine)), COMMAND, OUTPUT);
+        if (!response.ok()) {
             throw new TokenException(
                     false,
-                    "%s failed on %s: %s".formatted(said, member.name(), Clean.line(complaint(answer.output()), 400)));
+                    "%s failed on %s: %s"
+                            .formatted(logLine, member.name(), Clean.line(errorMessage(response.output()), 400)));
         }
-        return answer.output();
+        return response.output();
     }
 
     private static String withoutSecrets(String output) {
@@ -227,7 +231,7 @@ public final class TokenOperator implements AutoCloseable {
     }
 
     /** pveum prints repeated messages while it waits for a lock. The last lines give the cause. */
-    private static String complaint(String output) {
+    private static String errorMessage(String output) {
         return withoutSecrets(output)
                 .lines()
                 .map(String::strip)
@@ -240,23 +244,23 @@ public final class TokenOperator implements AutoCloseable {
     /**
      * Makes the request on every member.
      *
-     * @param token as returned by {@link UserConfig#own}
+     * @param token as returned by {@link UserConfig#nativeForm}
      */
     public Map<String, Reading<ApiCall.Status>> call(Principal token, Secret secret, ApiCall call, int port)
             throws InterruptedException {
         String script = call.script(token, secret, port);
         return onEach(member -> true, member -> {
             try {
-                RootSession.Answer answer = member.session().run(script, CALL, OUTPUT);
-                return ApiCall.status(answer.output())
+                RootSession.ScriptResult response = member.session().run(script, CALL, OUTPUT);
+                return ApiCall.status(response.output())
                         .<Reading<ApiCall.Status>>map(Reading::known)
                         .orElseGet(() -> Reading.unknown(
                                 "the API did not respond%s",
-                                answer.output().isBlank()
+                                response.output().isBlank()
                                         ? ""
                                         : ": "
                                                 + Clean.line(
-                                                        withoutSecrets(answer.output())
+                                                        withoutSecrets(response.output())
                                                                 .strip(),
                                                         200)));
             } catch (NodeException e) {
@@ -268,25 +272,25 @@ public final class TokenOperator implements AutoCloseable {
     /** Runs the work on the selected members in parallel, and returns the results by member name. */
     <T> Map<String, Reading<T>> onEach(Predicate<Member> selected, Function<Member, Reading<T>> work)
             throws InterruptedException {
-        List<Member> asked = members.stream().filter(selected).toList();
-        List<Reading<T>> results = SideBySide.map(SIDE_BY_SIDE, asked, work::apply);
+        List<Member> targets = members.stream().filter(selected).toList();
+        List<Reading<T>> results = Parallel.map(PARALLELISM, targets, work::apply);
         Map<String, Reading<T>> all = new LinkedHashMap<>();
-        for (int i = 0; i < asked.size(); i++) {
-            all.put(asked.get(i).name(), results.get(i));
+        for (int i = 0; i < targets.size(); i++) {
+            all.put(targets.get(i).name(), results.get(i));
         }
         return all;
     }
 
     /** Changes the comment of a token. */
     public void comment(Principal token, String comment) throws TokenException {
-        Fresh fresh = fresh();
-        String command = Pveum.comment(fresh.files().config().own(token), comment);
+        WritableMember findWritableMember = findWritableMember();
+        String command = Pveum.comment(findWritableMember.files().config().nativeForm(token), comment);
         record(
                 "token.comment",
-                fresh.executor(),
+                findWritableMember.executor(),
                 List.of(new Entry.CommandChange(command, "update the token's comment", "", List.of())));
         try {
-            run(fresh.executor(), command);
+            run(findWritableMember.executor(), command);
             finished(Entry.State.APPLIED, "updated the comment of " + token.id());
         } catch (NodeException e) {
             finished(Entry.State.UNCONFIRMED, e.why());

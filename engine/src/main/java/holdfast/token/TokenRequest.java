@@ -43,7 +43,7 @@ public record TokenRequest(
      *
      * @param now seconds since 1970
      */
-    public List<String> against(Permissions permissions, long now) {
+    public List<String> objections(Permissions permissions, long now) {
         UserConfig config = permissions.config();
         List<String> why = new ArrayList<>();
         Optional<User> user = config.user(token.owner());
@@ -97,7 +97,7 @@ public record TokenRequest(
      *
      * @param now seconds since 1970
      */
-    public List<String> against(TokenPolicy policy, long now) {
+    public List<String> objections(TokenPolicy policy, long now) {
         List<String> why = new ArrayList<>();
         List<String> settings = policy.againstExpiry(0, expires, now);
         if (!settings.isEmpty()) {

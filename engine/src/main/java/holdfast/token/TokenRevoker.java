@@ -10,8 +10,8 @@ import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.proxmox.Membership;
 import holdfast.session.RootSession;
-import holdfast.token.TokenOperator.Fresh;
 import holdfast.token.TokenOperator.Member;
+import holdfast.token.TokenOperator.WritableMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -36,11 +36,15 @@ public final class TokenRevoker {
      *
      * @param took the duration of the pveum command
      * @param since each node's time at that moment, in its log format
-     * @param unseen the members that could not be checked, with the reasons
-     * @param left why the token's now ineffective ACL entries remain in the file, if they do
+     * @param unverified the members that could not be checked, with the reasons
+     * @param cleanupError why the token's now ineffective ACL entries remain in the file, if they do
      */
     public record Revoked(
-            Token token, Duration took, Map<String, String> since, Map<String, String> unseen, Optional<String> left) {}
+            Token token,
+            Duration took,
+            Map<String, String> since,
+            Map<String, String> unverified,
+            Optional<String> cleanupError) {}
 
     /**
      * Removes a token and verifies on every member that it is gone. Proxmox VE then ignores its ACL entries and drops
@@ -51,22 +55,22 @@ public final class TokenRevoker {
      * @param purpose the operation's name in the journal
      */
     public Revoked revoke(Principal token, String purpose) throws TokenException, InterruptedException {
-        Fresh fresh = operator.fresh();
+        WritableMember fresh = operator.findWritableMember();
         Token before = fresh.files()
                 .config()
                 .token(token.id())
                 .orElseThrow(() -> TokenException.refused("no such token: " + token.id()));
         List<Entry.CommandChange> commands = new ArrayList<>();
-        String remove = Pveum.remove(fresh.files().config().own(token));
+        String remove = Pveum.remove(fresh.files().config().nativeForm(token));
         commands.add(new Entry.CommandChange(remove, "revoke token " + token.id(), "", List.of()));
         List<String> withdrawals = fresh.files().config().grants().stream()
                 .filter(grant -> grant.subject().equals(token))
                 .map(grant ->
-                        Pveum.withdraw(grant.path(), fresh.files().config().own(token), grant.role()))
+                        Pveum.withdraw(grant.path(), fresh.files().config().nativeForm(token), grant.role()))
                 .toList();
         if (!withdrawals.isEmpty()) {
             commands.add(new Entry.CommandChange(
-                    Pveum.WRITE_ANEW, "rewrite user.cfg without the token's ACL entries", "", List.of()));
+                    Pveum.REWRITE_CONFIG, "rewrite user.cfg without the token's ACL entries", "", List.of()));
         }
         operator.record(purpose, fresh.executor(), commands);
         long start = System.nanoTime();
@@ -83,10 +87,10 @@ public final class TokenRevoker {
         }
         Duration took = Duration.ofNanos(System.nanoTime() - start);
         Map<String, String> since = new LinkedHashMap<>();
-        Map<String, String> unseen = new LinkedHashMap<>(operator.unreached());
-        operator.onEach(member -> true, member -> look(member, token)).forEach((name, reading) -> {
+        Map<String, String> unverified = new LinkedHashMap<>(operator.unreachable());
+        operator.onEach(member -> true, member -> verifyRemoval(member, token)).forEach((name, reading) -> {
             switch (reading) {
-                case Reading.Unknown<String>(var why) -> unseen.put(name, why);
+                case Reading.Unknown<String>(var why) -> unverified.put(name, why);
                 case Reading.Known<String>(var clock) -> since.put(name, clock);
             }
         });
@@ -105,9 +109,9 @@ public final class TokenRevoker {
                                             ? ""
                                             : "; to remove its permissions, run: " + withdrawals.get(0)));
         }
-        Optional<String> left = withdrawals.isEmpty() ? Optional.empty() : dropEntries(fresh.executor());
+        Optional<String> cleanupError = withdrawals.isEmpty() ? Optional.empty() : dropEntries(fresh.executor());
         operator.finished(Entry.State.APPLIED, "revoked " + token.id());
-        return new Revoked(before, took, since, unseen, left);
+        return new Revoked(before, took, since, unverified, cleanupError);
     }
 
     /**
@@ -117,7 +121,7 @@ public final class TokenRevoker {
      */
     private Optional<String> dropEntries(Member executor) {
         try {
-            TokenOperator.run(executor, Pveum.WRITE_ANEW);
+            TokenOperator.run(executor, Pveum.REWRITE_CONFIG);
             return Optional.empty();
         } catch (TokenException e) {
             return Optional.of(e.why());
@@ -127,7 +131,7 @@ public final class TokenRevoker {
     }
 
     /** Returns the node's time if the token is gone on that node, or an empty string if it still exists. */
-    private Reading<String> look(Member member, Principal token) {
+    private Reading<String> verifyRemoval(Member member, Principal token) {
         try {
             Source source = member.session()
                     .read(Stream.of(AccessFiles.PROBE, Membership.PROBE)
@@ -143,7 +147,7 @@ public final class TokenRevoker {
                     if (!gone) {
                         yield Reading.known("");
                     }
-                    RootSession.Answer clock = member.session()
+                    RootSession.ScriptResult clock = member.session()
                             .run("date '+%d/%m/%Y:%H:%M:%S %Y%m%d%H%M%S'", TokenOperator.READ, TokenOperator.OUTPUT);
                     yield Reading.known(clock.output().strip());
                 }

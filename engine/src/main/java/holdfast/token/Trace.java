@@ -23,9 +23,9 @@ import java.util.regex.Pattern;
  *
  * @param calls oldest first; only the latest if the limit was exceeded
  * @param tasks oldest first
- * @param cut whether the limit was reached
+ * @param truncated whether the limit was reached
  */
-public record Trace(List<Call> calls, List<Task> tasks, boolean cut) {
+public record Trace(List<Call> calls, List<Task> tasks, boolean truncated) {
 
     /**
      * An API request.
@@ -44,7 +44,7 @@ public record Trace(List<Call> calls, List<Task> tasks, boolean cut) {
      */
     public record Task(Instant at, String node, String type, String subject, String status) {}
 
-    private static final int KEPT = 2000;
+    private static final int MAX_LINES = 2000;
 
     private static final String SHELL = ScriptFile.beside(Trace.class, "trace.sh");
 
@@ -67,10 +67,10 @@ public record Trace(List<Call> calls, List<Task> tasks, boolean cut) {
     public static Probe<Trace> probe(Principal who) {
         return Probe.any(
                 "token.trace",
-                "export id=" + Shell.quote(who.id()) + " latin1=" + Shell.quoteLatin1(who.id()) + "\nKEPT=" + KEPT
+                "export id=" + Shell.quote(who.id()) + " latin1=" + Shell.quoteLatin1(who.id()) + "\nKEPT=" + MAX_LINES
                         + "\n" + SHELL,
                 Duration.ofSeconds(30),
-                output -> output.ok() ? parse(output.stdout()) : Reading.unknown("%s", output.complaint()));
+                output -> output.ok() ? parse(output.stdout()) : Reading.unknown("%s", output.errorMessage()));
     }
 
     static Reading<Trace> parse(String text) {
@@ -108,7 +108,7 @@ public record Trace(List<Call> calls, List<Task> tasks, boolean cut) {
         calls.sort(Comparator.comparing(Call::at));
         tasks.sort(Comparator.comparing(Task::at));
         return ended
-                ? Reading.known(new Trace(calls, tasks, calls.size() >= KEPT || tasks.size() >= KEPT))
+                ? Reading.known(new Trace(calls, tasks, calls.size() >= MAX_LINES || tasks.size() >= MAX_LINES))
                 : Reading.unknown("the log output is incomplete");
     }
 }

@@ -53,7 +53,7 @@ public final class Confusables {
                 return Optional.of(new Found(
                         matcher.start(group),
                         "%s %s (copied from a web page?): %s requires a regular space"
-                                .formatted(named(matcher.group(group).codePointAt(0)), place.words, where)));
+                                .formatted(named(matcher.group(group).codePointAt(0)), place.description, where)));
             }
         }
         return Optional.empty();
@@ -68,10 +68,10 @@ public final class Confusables {
         VALUE("after the ="),
         WORD("between two words");
 
-        private final String words;
+        private final String description;
 
-        Place(String words) {
-            this.words = words;
+        Place(String description) {
+            this.description = description;
         }
     }
 

@@ -1,7 +1,7 @@
 package holdfast.yaml;
 
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.yaml.Value.Entry;
 import holdfast.yaml.Value.Kind;
 import holdfast.yaml.Value.Mapping;
@@ -46,7 +46,7 @@ public final class Json {
         int before = problems.size();
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             if (parser.nextToken() == null) {
-                problems.add(Where.in(file), "the document is empty; expected a JSON object");
+                problems.add(SourceLocation.in(file), "the document is empty; expected a JSON object");
                 return Optional.empty();
             }
             Value value = value(parser);
@@ -62,13 +62,13 @@ public final class Json {
     }
 
     private Value value(JsonParser parser) {
-        Where where = where(parser.currentTokenLocation());
+        SourceLocation where = where(parser.currentTokenLocation());
         JsonToken token = parser.currentToken();
         return switch (token) {
             case START_OBJECT -> {
                 Map<String, Entry> entries = new LinkedHashMap<>();
                 while (parser.nextToken() != JsonToken.END_OBJECT) {
-                    Where keyWhere = where(parser.currentTokenLocation());
+                    SourceLocation keyWhere = where(parser.currentTokenLocation());
                     String key = parser.currentName();
                     parser.nextToken();
                     if (entries.put(key, new Entry(keyWhere, value(parser))) != null) {
@@ -96,9 +96,9 @@ public final class Json {
         };
     }
 
-    private Where where(@Nullable TokenStreamLocation at) {
+    private SourceLocation where(@Nullable TokenStreamLocation at) {
         return at == null
-                ? Where.in(file)
-                : new Where(file, Math.max(1, at.getLineNr()), Math.max(1, at.getColumnNr()));
+                ? SourceLocation.in(file)
+                : new SourceLocation(file, Math.max(1, at.getLineNr()), Math.max(1, at.getColumnNr()));
     }
 }

@@ -1,7 +1,7 @@
 package holdfast.yaml;
 
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -26,7 +26,7 @@ public final class TextFile {
 
     /** Returns the file's text, or empty after adding a problem. */
     public static Optional<String> read(Path file, Problems problems) {
-        Where where = Where.in(file.toString());
+        SourceLocation where = SourceLocation.in(file.toString());
         try {
             if (Files.exists(file) && !Files.isRegularFile(file)) {
                 problems.add(where, "not a regular file");
@@ -79,13 +79,14 @@ public final class TextFile {
     }
 
     /** Returns the location just after the given start of a file. */
-    private static Where end(String file, String before) {
+    private static SourceLocation end(String file, String before) {
         int line = (int) before.chars().filter(character -> character == '\n').count();
-        return new Where(file, line + 1, before.length() - before.lastIndexOf('\n'));
+        return new SourceLocation(file, line + 1, before.length() - before.lastIndexOf('\n'));
     }
 
     /** Like {@link #parse(Path, String, Problems)}, but allows duplicate keys in YAML maps. */
-    public static Optional<Value> parse(Path file, String text, Problems problems, BiConsumer<Where, String> repeated) {
+    public static Optional<Value> parse(
+            Path file, String text, Problems problems, BiConsumer<SourceLocation, String> repeated) {
         String name = file.toString();
         return name.endsWith(".json") ? Json.read(name, text, problems) : Yaml.read(name, text, problems, repeated);
     }

@@ -1,6 +1,6 @@
 package holdfast.yaml;
 
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.Optional;
 /** A value in a document, with its location. */
 public sealed interface Value {
 
-    Where where();
+    SourceLocation where();
 
     /** Describes the value's type for messages. */
     String what();
@@ -39,14 +39,14 @@ public sealed interface Value {
      *
      * @param text the text as written, without quotes
      */
-    record Scalar(Where where, String text, Kind kind) implements Value {
+    record Scalar(SourceLocation where, String text, Kind kind) implements Value {
         @Override
         public String what() {
             return kind.what;
         }
     }
 
-    record Sequence(Where where, List<Value> items) implements Value {
+    record Sequence(SourceLocation where, List<Value> items) implements Value {
         public Sequence {
             items = List.copyOf(items);
         }
@@ -62,7 +62,7 @@ public sealed interface Value {
      *
      * @param entries the entries by key, in document order
      */
-    record Mapping(Where where, Map<String, Entry> entries) implements Value {
+    record Mapping(SourceLocation where, Map<String, Entry> entries) implements Value {
         public Mapping {
             entries = Collections.unmodifiableMap(new LinkedHashMap<>(entries));
         }
@@ -82,9 +82,10 @@ public sealed interface Value {
             over.entries.forEach((key, entry) -> merged.merge(
                     key,
                     entry,
-                    (mine, theirs) -> mine.value() instanceof Mapping lower && theirs.value() instanceof Mapping upper
-                            ? new Entry(theirs.where(), lower.merge(upper))
-                            : theirs));
+                    (mine, otherValue) ->
+                            mine.value() instanceof Mapping lower && otherValue.value() instanceof Mapping upper
+                                    ? new Entry(otherValue.where(), lower.merge(upper))
+                                    : otherValue));
             return new Mapping(over.where, merged);
         }
     }
@@ -94,7 +95,7 @@ public sealed interface Value {
      *
      * @param where the location of the key
      */
-    record Entry(Where where, Value value) {}
+    record Entry(SourceLocation where, Value value) {}
 
     /** Whether the value is empty, as in {@code key:} with nothing after it. */
     default boolean isNull() {

@@ -1,7 +1,7 @@
 package holdfast.yaml;
 
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.yaml.Value.Entry;
 import holdfast.yaml.Value.Kind;
 import holdfast.yaml.Value.Mapping;
@@ -40,19 +40,19 @@ public final class Yaml {
     private static final int MAX_VALUES = 200_000;
     private static final String GLOBAL_TAG = "Global tag is not allowed: ";
     private static final String TAB = "tabs are not allowed here: YAML requires spaces";
-    private static final String UNFOLDS = "the aliases in this document expand to more than " + MAX_VALUES
+    private static final String ALIAS_LIMIT_MESSAGE = "the aliases in this document expand to more than " + MAX_VALUES
             + " values: replace them with explicit values";
 
-    private final Where start;
+    private final SourceLocation start;
     private final Problems problems;
-    private final BiConsumer<Where, String> repeated;
+    private final BiConsumer<SourceLocation, String> repeated;
     private final Set<Node> open = Collections.newSetFromMap(new IdentityHashMap<>());
     private int values;
     private String body = "";
     /** The lines of the body, split lazily for error messages. */
     private List<String> lines = List.of();
 
-    private Yaml(Where start, Problems problems, BiConsumer<Where, String> repeated) {
+    private Yaml(SourceLocation start, Problems problems, BiConsumer<SourceLocation, String> repeated) {
         this.start = start;
         this.problems = problems;
         this.repeated = repeated;
@@ -60,11 +60,11 @@ public final class Yaml {
 
     /** Returns the document's value, or empty after adding at least one problem. An empty document is a null scalar. */
     public static Optional<Value> read(String file, String text, Problems problems) {
-        return read(new Where(file, 1, 1), text, problems);
+        return read(new SourceLocation(file, 1, 1), text, problems);
     }
 
     /** Like {@link #read(String, String, Problems)}, for text that starts in the middle of a file. */
-    public static Optional<Value> read(Where start, String text, Problems problems) {
+    public static Optional<Value> read(SourceLocation start, String text, Problems problems) {
         return new Yaml(start, problems, problems::add).document(text);
     }
 
@@ -75,13 +75,13 @@ public final class Yaml {
      * @param repeated receives the location of each overriding key and a message
      */
     public static Optional<Value> read(
-            String file, String text, Problems problems, BiConsumer<Where, String> repeated) {
-        return new Yaml(new Where(file, 1, 1), problems, repeated).document(text);
+            String file, String text, Problems problems, BiConsumer<SourceLocation, String> repeated) {
+        return new Yaml(new SourceLocation(file, 1, 1), problems, repeated).document(text);
     }
 
     private Optional<Value> document(String text) {
         if (text.length() > MAX_LENGTH) {
-            problems.add(Where.in(start.file()), "longer than " + MAX_LENGTH + " characters: split the file");
+            problems.add(SourceLocation.in(start.file()), "longer than " + MAX_LENGTH + " characters: split the file");
             return Optional.empty();
         }
         LoaderOptions options = new LoaderOptions();
@@ -95,8 +95,8 @@ public final class Yaml {
             root = new org.yaml.snakeyaml.Yaml(new SafeConstructor(options)).compose(new StringReader(body));
         } catch (MarkedYAMLException e) {
             Mark mark = e.getProblemMark() == null ? e.getContextMark() : e.getProblemMark();
-            if (mark == null || !confused(e.getContextMark(), mark)) {
-                problems.add(mark == null ? Where.in(start.file()) : where(mark), explain(e, body, mark));
+            if (mark == null || !reportConfusable(e.getContextMark(), mark)) {
+                problems.add(mark == null ? SourceLocation.in(start.file()) : where(mark), explain(e, body, mark));
             }
             return Optional.empty();
         } catch (ReaderException e) {
@@ -111,7 +111,7 @@ public final class Yaml {
             // The parser's other exceptions (depth, numbers in directives) have no location.
             String message = String.valueOf(e.getMessage());
             problems.add(
-                    Where.in(start.file()),
+                    SourceLocation.in(start.file()),
                     message.contains("Nesting Depth")
                             ? "nested deeper than " + MAX_DEPTH + " levels"
                             : "not valid YAML: " + message);
@@ -124,14 +124,14 @@ public final class Yaml {
         try {
             Value value = value(root);
             return problems.size() == before ? Optional.of(value) : Optional.empty();
-        } catch (TooMany e) {
-            problems.add(Where.in(start.file()), UNFOLDS);
+        } catch (TooManyValuesException e) {
+            problems.add(SourceLocation.in(start.file()), ALIAS_LIMIT_MESSAGE);
             return Optional.empty();
         }
     }
 
     /** Reports a look-alike space or quote that explains the parse error, and returns whether there is one. */
-    private boolean confused(@Nullable Mark from, Mark to) {
+    private boolean reportConfusable(@Nullable Mark from, Mark to) {
         // A line without a real separator continues on the next line, where the parser then fails.
         int first = Math.min(from == null ? to.getLine() : from.getLine(), to.getLine() - 1);
         for (int line = Math.max(Math.max(first, to.getLine() - 3), 0); line <= to.getLine(); line++) {
@@ -181,9 +181,9 @@ public final class Yaml {
 
     private Value value(Node node) {
         if (++values > MAX_VALUES) {
-            throw new TooMany();
+            throw new TooManyValuesException();
         }
-        Where where = where(node.getStartMark());
+        SourceLocation where = where(node.getStartMark());
         if (node instanceof ScalarNode scalar) {
             return new Scalar(where, text(scalar), kind(scalar, where));
         }
@@ -217,11 +217,11 @@ public final class Yaml {
         return Confusables.strip(text);
     }
 
-    private Mapping mapping(MappingNode node, Where where) {
+    private Mapping mapping(MappingNode node, SourceLocation where) {
         Map<String, Entry> entries = new LinkedHashMap<>();
         List<Mapping> inherited = new ArrayList<>();
         for (NodeTuple tuple : node.getValue()) {
-            Where keyWhere = where(tuple.getKeyNode().getStartMark());
+            SourceLocation keyWhere = where(tuple.getKeyNode().getStartMark());
             Value value = value(tuple.getValueNode());
             if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
                 problems.add(keyWhere, "a key must be plain text, not a list or map");
@@ -248,7 +248,7 @@ public final class Yaml {
         for (Mapping parent : inherited) {
             parent.entries().forEach((key, entry) -> {
                 if (++values > MAX_VALUES) {
-                    throw new TooMany();
+                    throw new TooManyValuesException();
                 }
                 entries.putIfAbsent(key, entry);
             });
@@ -268,7 +268,7 @@ public final class Yaml {
         return found;
     }
 
-    private Kind kind(ScalarNode node, Where where) {
+    private Kind kind(ScalarNode node, SourceLocation where) {
         return switch (node.getTag().getValue()) {
             case "tag:yaml.org,2002:bool" -> Kind.BOOL;
             case "tag:yaml.org,2002:int" -> Kind.INT;
@@ -288,7 +288,7 @@ public final class Yaml {
         };
     }
 
-    private void checkTag(Node node, Where where) {
+    private void checkTag(Node node, SourceLocation where) {
         Tag tag = node.getTag();
         if (!tag.equals(Tag.MAP)
                 && !tag.equals(Tag.SEQ)
@@ -298,22 +298,22 @@ public final class Yaml {
         }
     }
 
-    private void refuse(Node node, Where where) {
+    private void refuse(Node node, SourceLocation where) {
         String tag = node.getTag().getValue().replace("tag:yaml.org,2002:", "!!");
         problems.add(where, "the tag " + tag + " is not supported: remove it");
     }
 
-    private Where where(Mark mark) {
+    private SourceLocation where(Mark mark) {
         return where(mark.getLine(), mark.getColumn());
     }
 
-    private Where where(int line, int column) {
-        return new Where(start.file(), start.line() + line, (line == 0 ? start.column() : 1) + column);
+    private SourceLocation where(int line, int column) {
+        return new SourceLocation(start.file(), start.line() + line, (line == 0 ? start.column() : 1) + column);
     }
 
     /** Aborts parsing when the limit on values is exceeded. */
-    private static final class TooMany extends RuntimeException {
-        TooMany() {
+    private static final class TooManyValuesException extends RuntimeException {
+        TooManyValuesException() {
             super(null, null, false, false);
         }
     }

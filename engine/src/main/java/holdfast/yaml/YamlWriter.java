@@ -12,12 +12,13 @@ import java.util.regex.Pattern;
 public final class YamlWriter {
 
     /** The parser limits keys to 1024 characters, and an escape takes at most ten. */
-    private static final int LONGEST_KEY = 100;
+    private static final int MAX_KEY_LENGTH = 100;
 
     /** Strings that need no quotes: never a number, a boolean, null or a YAML indicator. */
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z/][A-Za-z0-9/._@!-]*|\\d{4}-\\d{2}-\\d{2}");
 
-    private static final Pattern WORDS = Pattern.compile("true|false|yes|no|on|off|null|y|n", Pattern.CASE_INSENSITIVE);
+    private static final Pattern RESERVED_WORDS =
+            Pattern.compile("true|false|yes|no|on|off|null|y|n", Pattern.CASE_INSENSITIVE);
 
     private final StringBuilder out = new StringBuilder();
 
@@ -99,15 +100,15 @@ public final class YamlWriter {
     }
 
     private static String key(Object key) {
-        if (!(key instanceof String text) || text.length() > LONGEST_KEY) {
+        if (!(key instanceof String text) || text.length() > MAX_KEY_LENGTH) {
             throw new IllegalArgumentException(
-                    "a key must be a string of at most %d characters".formatted(LONGEST_KEY));
+                    "a key must be a string of at most %d characters".formatted(MAX_KEY_LENGTH));
         }
         return text(text);
     }
 
     private static String text(String text) {
-        if (PLAIN.matcher(text).matches() && !WORDS.matcher(text).matches()) {
+        if (PLAIN.matcher(text).matches() && !RESERVED_WORDS.matcher(text).matches()) {
             return text;
         }
         StringBuilder quoted = new StringBuilder("\"");

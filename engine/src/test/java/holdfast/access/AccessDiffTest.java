@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.access.AccessDiff.Difference;
 import holdfast.access.AccessDiff.Kind;
-import holdfast.access.AccessDiff.What;
+import holdfast.access.AccessDiff.ObjectType;
 import holdfast.policy.Policies;
 import holdfast.policy.Policy;
 import holdfast.policy.PolicyKeys;
@@ -117,36 +117,48 @@ final class AccessDiffTest {
     void eachAdditionIsOneDifference() {
         assertThat(changed("user:ci@pve:1:0::::::\n", "user:ci@pve:1:0::::::\nuser:eve@pve:1:0::::::\n"))
                 .containsExactly(
-                        new Difference(Kind.MORE, What.USER, "eve@pve", "", "enabled, never expires", 5, false));
+                        new Difference(Kind.MORE, ObjectType.USER, "eve@pve", "", "enabled, never expires", 5, false));
         assertThat(changed("acl:1:/:@admins:", "acl:1:/:@admins,carol@pve:"))
                 .containsExactly(new Difference(
-                        Kind.MORE, What.ACL, "Administrator on / for carol@pve", "", "propagated", 11, true));
+                        Kind.MORE, ObjectType.ACL, "Administrator on / for carol@pve", "", "propagated", 11, true));
         assertThat(changed("group:admins:alice@pve:", "group:admins:alice@pve,ci@pve:"))
                 .containsExactly(
-                        new Difference(Kind.MORE, What.MEMBER, "ci@pve in @admins", "", "group member", 7, true));
+                        new Difference(Kind.MORE, ObjectType.MEMBER, "ci@pve in @admins", "", "group member", 7, true));
         assertThat(changed("token:alice@pve!laptop:0:0::", "token:alice@pve!laptop:0:0::\ntoken:ci@pve!second:0:1::"))
                 .containsExactly(new Difference(
-                        Kind.MORE, What.TOKEN, "ci@pve!second", "", "privilege separation, never expires", 7, false));
+                        Kind.MORE,
+                        ObjectType.TOKEN,
+                        "ci@pve!second",
+                        "",
+                        "privilege separation, never expires",
+                        7,
+                        false));
         assertThat(changed("role:Backup:", "role:Own:Sys.Modify:\nrole:Backup:"))
-                .containsExactly(new Difference(Kind.MORE, What.ROLE, "Own", "", "Sys.Modify", 10, true));
+                .containsExactly(new Difference(Kind.MORE, ObjectType.ROLE, "Own", "", "Sys.Modify", 10, true));
         assertThat(changed("group:admins:", "group:new::\ngroup:admins:"))
-                .containsExactly(new Difference(Kind.MORE, What.GROUP, "new", "", "no members", 7, false));
+                .containsExactly(new Difference(Kind.MORE, ObjectType.GROUP, "new", "", "no members", 7, false));
     }
 
     @Test
     void removalsAreReported() {
         assertThat(changed("acl:0:/vms/100:ci@pve!deploy:Backup:\n", ""))
                 .containsExactly(new Difference(
-                        Kind.LESS, What.ACL, "Backup on /vms/100 for ci@pve!deploy", "not propagated", "", 0, false));
+                        Kind.LESS,
+                        ObjectType.ACL,
+                        "Backup on /vms/100 for ci@pve!deploy",
+                        "not propagated",
+                        "",
+                        0,
+                        false));
         assertThat(changed("gone@pve", ""))
-                .containsExactly(
-                        new Difference(Kind.LESS, What.MEMBER, "gone@pve in @operators", "group member", "", 0, false));
+                .containsExactly(new Difference(
+                        Kind.LESS, ObjectType.MEMBER, "gone@pve in @operators", "group member", "", 0, false));
         assertThat(changed("user:carol@pve:0:1893499200:::::left:\n", ""))
                 .containsExactly(new Difference(
-                        Kind.LESS, What.USER, "carol@pve", "disabled, expires 2030-01-01", "", 0, false));
+                        Kind.LESS, ObjectType.USER, "carol@pve", "disabled, expires 2030-01-01", "", 0, false));
         assertThat(changed("role:Backup:", "role:Other:"))
                 .extracting(Difference::what)
-                .containsExactlyInAnyOrder(What.ROLE, What.ROLE, What.ACL);
+                .containsExactlyInAnyOrder(ObjectType.ROLE, ObjectType.ROLE, ObjectType.ACL);
     }
 
     @Test
@@ -168,7 +180,7 @@ final class AccessDiffTest {
         assertThat(changed("user:carol@pve:0:", "user:carol@pve:1:"))
                 .containsExactly(new Difference(
                         Kind.OTHERWISE,
-                        What.USER,
+                        ObjectType.USER,
                         "carol@pve",
                         "disabled, expires 2030-01-01",
                         "enabled, expires 2030-01-01",
@@ -177,7 +189,7 @@ final class AccessDiffTest {
         assertThat(changed("token:ci@pve!deploy:1893456000:1", "token:ci@pve!deploy:0:0"))
                 .containsExactly(new Difference(
                         Kind.OTHERWISE,
-                        What.TOKEN,
+                        ObjectType.TOKEN,
                         "ci@pve!deploy",
                         "privilege separation, expires 2030-01-01",
                         "no privilege separation, never expires",
@@ -186,7 +198,7 @@ final class AccessDiffTest {
         assertThat(changed("acl:0:/vms/100", "acl:1:/vms/100"))
                 .containsExactly(new Difference(
                         Kind.OTHERWISE,
-                        What.ACL,
+                        ObjectType.ACL,
                         "Backup on /vms/100 for ci@pve!deploy",
                         "not propagated",
                         "propagated",
@@ -195,7 +207,7 @@ final class AccessDiffTest {
         assertThat(changed("role:Backup:VM.Backup,", "role:Backup:VM.Backup,Permissions.Modify,"))
                 .containsExactly(new Difference(
                         Kind.OTHERWISE,
-                        What.ROLE,
+                        ObjectType.ROLE,
                         "Backup",
                         "Datastore.AllocateSpace, VM.Backup",
                         "Datastore.AllocateSpace, Permissions.Modify, VM.Backup",
@@ -221,8 +233,8 @@ final class AccessDiffTest {
     void rootExistsImplicitly() {
         assertThat(changed("user:root@pam:1:0::::::\n", "")).isEmpty();
         assertThat(changed("user:root@pam:1:", "user:root@pam:0:")).hasSize(1);
-        AccessList silent = new AccessList(Optional.empty(), List.of(), List.of(), List.of(), List.of(), List.of());
-        assertThat(AccessDiff.of(silent, config("user:root@pam:0:0::::::"))).isEmpty();
+        AccessList empty = new AccessList(Optional.empty(), List.of(), List.of(), List.of(), List.of(), List.of());
+        assertThat(AccessDiff.of(empty, config("user:root@pam:0:0::::::"))).isEmpty();
     }
 
     @Test

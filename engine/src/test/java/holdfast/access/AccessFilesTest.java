@@ -36,7 +36,7 @@ final class AccessFilesTest {
     Path root;
 
     @BeforeEach
-    void aNode() throws IOException {
+    void createNode() throws IOException {
         write("etc/pve/local", "");
         write("etc/passwd", "root:x:0:0:root:/root:/bin/bash\n");
         write("var/lib/dpkg/status", """
@@ -151,9 +151,9 @@ final class AccessFilesTest {
         AccessFiles files = read(AccessFiles.PROBE);
 
         assertThat(files.config().users().keySet()).containsExactly("odd@pve", "old@pve", "root@pam");
-        assertThat(files.config().user("old@pve").orElseThrow().oldKeys()).isTrue();
-        assertThat(files.config().user("odd@pve").orElseThrow().oldKeys()).isTrue();
-        assertThat(files.config().user("root@pam").orElseThrow().oldKeys()).isFalse();
+        assertThat(files.config().user("old@pve").orElseThrow().legacyKeys()).isTrue();
+        assertThat(files.config().user("odd@pve").orElseThrow().legacyKeys()).isTrue();
+        assertThat(files.config().user("root@pam").orElseThrow().legacyKeys()).isFalse();
         assertThat(files.config().token("root@pam!ci").orElseThrow().note().owner())
                 .hasValue("ops");
         assertThat(files.config().dropped())
@@ -229,13 +229,13 @@ final class AccessFilesTest {
                 .satisfies(group -> assertThat(group.members()).containsExactly("j\u00f8rn@pve", "\u00e5se@corp"));
         assertThat(new Permissions(files.config()).isAdministrator(Principal.user("\u00e5se@corp")))
                 .isTrue();
-        assertThat(files.config().ownNames()).containsExactly(java.util.Map.entry("\u00e5se@", "\u00c3\u00a5se@"));
+        assertThat(files.config().nativeNames()).containsExactly(java.util.Map.entry("\u00e5se@", "\u00c3\u00a5se@"));
         assertThat(files.factors()
                         .then(factors ->
                                 Reading.known(factors.of("j\u00e6rn@pve").active())))
                 .isEqualTo(Reading.known(true));
         assertThat(files.passwords()).isEqualTo(Reading.known(new java.util.TreeSet<>(List.of("j\u00e6rn@pve"))));
-        assertThat(files.strangers()).isEqualTo(Reading.known(new java.util.TreeSet<>(List.of("lee@pam"))));
+        assertThat(files.withoutLinuxAccount()).isEqualTo(Reading.known(new java.util.TreeSet<>(List.of("lee@pam"))));
     }
 
     @Test
@@ -328,10 +328,10 @@ final class AccessFilesTest {
                 .formatted(address, who, day, status);
     }
 
-    private void packed(String file, String text) throws IOException {
+    private void writeGzip(String file, String text) throws IOException {
         write(file, "");
-        try (OutputStream packed = new GZIPOutputStream(Files.newOutputStream(root.resolve(file)))) {
-            packed.write(text.getBytes(StandardCharsets.UTF_8));
+        try (OutputStream writeGzip = new GZIPOutputStream(Files.newOutputStream(root.resolve(file)))) {
+            writeGzip.write(text.getBytes(StandardCharsets.UTF_8));
         }
     }
 
@@ -350,7 +350,7 @@ final class AccessFilesTest {
                         + "nonsense\n"
                         + call("::ffff:1.2.3.4", "a\tb@pve", 22, 200)
                         + call("::ffff:1.2.3.4", "x@pve", 99, 200));
-        packed(LOG + ".2.gz", call("10.0.0.1", "root@pam", 20, 200));
+        writeGzip(LOG + ".2.gz", call("10.0.0.1", "root@pam", 20, 200));
         AccessLog log = read(AccessLog.PROBE);
         assertThat(log.uses())
                 .containsExactlyInAnyOrder(
@@ -370,19 +370,19 @@ final class AccessFilesTest {
         write(LOG, call("10.0.0.1", "a@pve", 22, 200));
         write(LOG + ".1", call("10.0.0.1", "a@pve", 21, 200));
         write(LOG + "-20261120", call("10.0.0.1", "a@pve", 20, 200));
-        packed(LOG + "-20261119.gz", call("10.0.0.1", "a@pve", 19, 200));
+        writeGzip(LOG + "-20261119.gz", call("10.0.0.1", "a@pve", 19, 200));
         assertThat(read(AccessLog.PROBE).uses()).extracting(AccessLog.Use::day).hasSize(4);
     }
 
     @Test
     void logIsCompleteUntilOldestFileIsRotatedOut() throws Exception {
         write(LOG, "");
-        assertThat(read(AccessLog.PROBE).whole()).isFalse();
+        assertThat(read(AccessLog.PROBE).complete()).isFalse();
         write("etc/logrotate.d/pve", "/var/log/pveproxy/access.log {\n        rotate 2\n\tdaily\n}\n");
         write(LOG + ".1", call("10.0.0.1", "a@pve", 21, 200));
-        assertThat(read(AccessLog.PROBE).whole()).isTrue();
-        packed(LOG + ".2.gz", call("10.0.0.1", "a@pve", 20, 200));
-        assertThat(read(AccessLog.PROBE).whole()).isFalse();
+        assertThat(read(AccessLog.PROBE).complete()).isTrue();
+        writeGzip(LOG + ".2.gz", call("10.0.0.1", "a@pve", 20, 200));
+        assertThat(read(AccessLog.PROBE).complete()).isFalse();
     }
 
     @Test
@@ -407,10 +407,10 @@ final class AccessFilesTest {
         write("etc/logrotate.d/pve", "rotate 7\n");
         write(LOG, call("10.0.0.1", "a@pve", 22, 200).repeat(2));
         write(LOG + ".1", call("10.0.0.1", "b@pve", 21, 200).repeat(9));
-        packed(LOG + ".2.gz", call("10.0.0.1", "c@pve", 20, 200));
+        writeGzip(LOG + ".2.gz", call("10.0.0.1", "c@pve", 20, 200));
         assertThat(limited().lastUse()).containsOnlyKeys("a@pve", "b@pve");
         assertThat(limited().since()).hasValue(LocalDate.of(2026, 11, 21));
-        assertThat(limited().whole()).isFalse();
+        assertThat(limited().complete()).isFalse();
         write(LOG, call("10.0.0.1", "a@pve", 21, 200).repeat(30) + call("10.0.0.1", "a@pve", 22, 200));
         assertThat(limited().lastUse()).containsOnlyKeys("a@pve");
         assertThat(limited().uses()).contains(use("a@pve", "10.0.0.1", 22, 1, 0));
@@ -505,7 +505,7 @@ final class AccessFilesTest {
                 String end = LogCount.end(known);
                 String now = count(end);
                 gone += now.contains("continued\t") ? 1 : 0;
-                known = known.isEmpty() ? now : LogCount.together(known, now);
+                known = known.isEmpty() ? now : LogCount.merge(known, now);
                 AccessLog all = known(AccessLog.parse(count("")));
                 AccessLog both = known(AccessLog.parse(known));
                 assertThat(both.uses())
@@ -516,7 +516,7 @@ final class AccessFilesTest {
                 assertThat(both.days()).isEqualTo(all.days());
             }
             if (!yesterday.isEmpty()) {
-                packed(LOG + "." + (20 - day) + ".gz", yesterday);
+                writeGzip(LOG + "." + (20 - day) + ".gz", yesterday);
                 dated(LOG + "." + (20 - day) + ".gz", day - 1);
             }
             Files.move(root.resolve(LOG), root.resolve(LOG + ".1"), StandardCopyOption.REPLACE_EXISTING);
@@ -538,7 +538,7 @@ final class AccessFilesTest {
         assertThat(count(LogCount.end(first))).startsWith("continued").doesNotContain("use\t");
         Files.writeString(root.resolve(LOG), call("10.0.0.2", "b@pve", 21, 200).repeat(9));
         String then = count(LogCount.end(first));
-        assertThat(LogCount.together(first, then))
+        assertThat(LogCount.merge(first, then))
                 .isEqualTo(then)
                 .contains("b@pve")
                 .doesNotContain("a@pve");

@@ -37,7 +37,7 @@ final class AccessMatrixTest {
             Set<Principal> may = Stream.concat(
                             config.users().keySet().stream().map(Principal::user),
                             config.tokens().keySet().stream().map(Principal::token))
-                    .filter(subject -> Answer.of(permissions, subject, privilege, path, NOW)
+                    .filter(subject -> PermissionDecision.of(permissions, subject, privilege, path, NOW)
                             .allowed())
                     .collect(Collectors.toSet());
             AccessMatrix matrix =
@@ -119,7 +119,7 @@ final class AccessMatrixTest {
                                         : " (" + row.state().label() + ")",
                                 row.role(),
                                 row.path(),
-                                row.how()))
+                                row.origin()))
                 .toList();
     }
 
@@ -177,7 +177,7 @@ final class AccessMatrixTest {
         }
         AccessMatrix matrix = matrix(String.join("\n", lines), EVERYTHING);
         assertThat(matrix.rows()).hasSize(15_001);
-        assertThat(matrix.cut()).isFalse();
+        assertThat(matrix.truncated()).isFalse();
     }
 
     /** A group with a thousand members and ten thousand entries would produce ten million rows. */
@@ -197,9 +197,9 @@ final class AccessMatrixTest {
         AccessMatrix all = matrix(text, EVERYTHING);
         AccessMatrix none = matrix(text, new Query(subject -> true, List.of(), Optional.of("Sys.Modify")));
         assertThat(all.rows()).hasSize(AccessMatrix.ROWS);
-        assertThat(all.cut()).isTrue();
+        assertThat(all.truncated()).isTrue();
         assertThat(none.rows()).extracting(Row::subject).containsExactly(Principal.user("root@pam"));
-        assertThat(none.cut()).isTrue();
+        assertThat(none.truncated()).isTrue();
     }
 
     /**
@@ -211,14 +211,14 @@ final class AccessMatrixTest {
         AccessMatrix one = matrix(
                 "user:u1@pve:1:0::::::\ngroup:%1$s:u1@pve::\nacl:1:/storage/%1$s:@%1$s:PVEAuditor:\n".formatted(name),
                 EVERYTHING);
-        assertThat(one.cut()).isFalse();
+        assertThat(one.truncated()).isFalse();
         assertThat(one.rows()).extracting(Row::path).contains("/storage/" + name);
         StringBuilder many = new StringBuilder("group:" + "g".repeat(100_000) + ":");
         for (int i = 0; i < 1000; i++) {
             many.append("u%d@pve,".formatted(i));
         }
         many.append("::\nacl:1:/vms:@").append("g".repeat(100_000)).append(":PVEVMUser:\n");
-        assertThat(matrix(many.toString(), EVERYTHING).cut()).isTrue();
+        assertThat(matrix(many.toString(), EVERYTHING).truncated()).isTrue();
     }
 
     /** Sibling paths without their own entries have the same permissions, so they are looked up once. */
@@ -235,7 +235,7 @@ final class AccessMatrixTest {
                 IntStream.range(100, 5100).mapToObj(guest -> "/vms/" + guest).toList();
         AccessMatrix matrix =
                 matrix(String.join("\n", lines), new Query(subject -> true, guests, Optional.of("VM.PowerMgmt")));
-        assertThat(matrix.cut()).isFalse();
+        assertThat(matrix.truncated()).isFalse();
         assertThat(matrix.rows().stream().collect(Collectors.groupingBy(Row::subject, Collectors.counting())))
                 .isEqualTo(Map.of(
                         Principal.user("u7@pve"), 5000L,

@@ -2,8 +2,8 @@ package holdfast.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.memory.Memory;
-import holdfast.memory.Memory.Days;
+import holdfast.memory.ApiUsageHistory;
+import holdfast.memory.ApiUsageHistory.DateRange;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,82 +25,84 @@ final class ApiUseTest {
     }
 
     /** Returns a member's log that starts on the given day. */
-    private static AccessLog log(int since, boolean whole, AccessLog.Use... uses) {
+    private static AccessLog log(int since, boolean complete, AccessLog.Use... uses) {
         return new AccessLog(
                 List.of(uses),
                 List.of(),
                 new TreeSet<>(Set.of(day(since))),
                 Optional.of(day(since)),
-                whole,
-                /* cut= */ false);
+                complete,
+                /* truncated= */ false);
     }
 
-    private static Memory scan(Memory before, int today, AccessLog... members) {
-        return new ApiUse(AccessLog.together(List.of(members)), /* complete= */ true, Set.of("root@pam"), day(today))
+    private static ApiUsageHistory scan(ApiUsageHistory before, int today, AccessLog... members) {
+        return new ApiUse(AccessLog.merge(List.of(members)), /* complete= */ true, Set.of("root@pam"), day(today))
                 .after(before);
     }
 
     @Test
     void consecutiveScansAccumulateHistory() {
-        Memory memory = scan(Memory.NONE, 8, log(1, false, use("ann@pve", "192.0.2.1", 3)));
+        ApiUsageHistory memory = scan(ApiUsageHistory.NONE, 8, log(1, false, use("ann@pve", "192.0.2.1", 3)));
         memory = scan(memory, 15, log(8, false, use("ann@pve", "192.0.2.2", 9), use("bob@pve", "192.0.2.2", 9)));
         memory = scan(memory, 22, log(15, false));
-        assertThat(memory.told()).contains(new Days(day(1), day(22)));
+        assertThat(memory.coverage()).contains(new DateRange(day(1), day(22)));
         assertThat(memory.lastUse("ann@pve")).contains(day(9));
         assertThat(memory.usesOf("ann@pve"))
-                .containsEntry("192.0.2.1", new Days(day(3), day(3)))
-                .containsEntry("192.0.2.2", new Days(day(9), day(9)));
-        assertThat(memory.found()).containsEntry("root@pam", new Days(day(8), day(22)));
+                .containsEntry("192.0.2.1", new DateRange(day(3), day(3)))
+                .containsEntry("192.0.2.2", new DateRange(day(9), day(9)));
+        assertThat(memory.found()).containsEntry("root@pam", new DateRange(day(8), day(22)));
     }
 
     @Test
     void gapBetweenScansResetsCoverage() {
-        Memory memory = scan(Memory.NONE, 8, log(1, false, use("ann@pve", "192.0.2.1", 3)));
+        ApiUsageHistory memory = scan(ApiUsageHistory.NONE, 8, log(1, false, use("ann@pve", "192.0.2.1", 3)));
         memory = scan(memory, 20, log(13, false));
-        assertThat(memory.told()).contains(new Days(day(13), day(20)));
+        assertThat(memory.coverage()).contains(new DateRange(day(13), day(20)));
         assertThat(memory.lastUse("ann@pve")).contains(day(3));
     }
 
     @Test
     void shortestLogDeterminesCoverageUnlessNodeIsNew() {
-        assertThat(scan(Memory.NONE, 8, log(1, false), log(5, false)).told()).contains(new Days(day(5), day(8)));
-        assertThat(scan(Memory.NONE, 8, log(1, false), log(5, true)).told()).contains(new Days(day(1), day(8)));
-        Memory memory = scan(Memory.NONE, 8, log(1, false));
-        assertThat(scan(memory, 15, log(8, false), log(14, true)).told()).contains(new Days(day(1), day(15)));
+        assertThat(scan(ApiUsageHistory.NONE, 8, log(1, false), log(5, false)).coverage())
+                .contains(new DateRange(day(5), day(8)));
+        assertThat(scan(ApiUsageHistory.NONE, 8, log(1, false), log(5, true)).coverage())
+                .contains(new DateRange(day(1), day(8)));
+        ApiUsageHistory memory = scan(ApiUsageHistory.NONE, 8, log(1, false));
+        assertThat(scan(memory, 15, log(8, false), log(14, true)).coverage()).contains(new DateRange(day(1), day(15)));
     }
 
     /** A log that starts again may have been truncated. */
     @Test
     void emptyLogsDoNotExtendCoverage() {
         AccessLog empty =
-                new AccessLog(List.of(), List.of(), new TreeSet<>(), Optional.empty(), /* whole= */ true, false);
-        Memory memory = scan(scan(Memory.NONE, 1, empty), 30, empty);
-        assertThat(scan(memory, 60, log(59, true)).told()).contains(new Days(day(59), day(60)));
+                new AccessLog(List.of(), List.of(), new TreeSet<>(), Optional.empty(), /* complete= */ true, false);
+        ApiUsageHistory memory = scan(scan(ApiUsageHistory.NONE, 1, empty), 30, empty);
+        assertThat(scan(memory, 60, log(59, true)).coverage()).contains(new DateRange(day(59), day(60)));
     }
 
     @Test
     void recreatedAccountIsNew() {
-        Memory memory = new ApiUse(log(1, false), /* complete= */ true, Set.of("root@pam", "ann@pve"), day(8))
-                .after(scan(Memory.NONE, 1, log(1, false)));
+        ApiUsageHistory memory = new ApiUse(log(1, false), /* complete= */ true, Set.of("root@pam", "ann@pve"), day(8))
+                .after(scan(ApiUsageHistory.NONE, 1, log(1, false)));
         memory = scan(memory, 15, log(8, false));
         memory = new ApiUse(log(15, false), /* complete= */ true, Set.of("root@pam", "ann@pve"), day(22)).after(memory);
         assertThat(memory.newSince("ann@pve")).contains(day(22));
-        assertThat(memory.found()).containsEntry("root@pam", new Days(day(1), day(22)));
+        assertThat(memory.found()).containsEntry("root@pam", new DateRange(day(1), day(22)));
     }
 
     @Test
     void partialScanAddsUsesButNoCoverage() {
-        Memory memory = scan(Memory.NONE, 8, log(1, false));
+        ApiUsageHistory memory = scan(ApiUsageHistory.NONE, 8, log(1, false));
         memory = new ApiUse(log(8, false, use("ann@pve", "192.0.2.1", 9)), /* complete= */ false, Set.of(), day(10))
                 .after(memory);
-        assertThat(memory.told()).contains(new Days(day(1), day(8)));
+        assertThat(memory.coverage()).contains(new DateRange(day(1), day(8)));
         assertThat(memory.lastUse("ann@pve")).contains(day(9));
     }
 
     @Test
     void rejectedAndFutureRequestsAreNotUses() {
-        Memory memory = scan(
-                Memory.NONE,
+        ApiUsageHistory memory = scan(
+                ApiUsageHistory.NONE,
                 8,
                 log(
                         1,
@@ -113,7 +115,7 @@ final class ApiUseTest {
 
     @Test
     void accountCreatedLaterIsNew() {
-        Memory memory = scan(Memory.NONE, 8, log(1, false));
+        ApiUsageHistory memory = scan(ApiUsageHistory.NONE, 8, log(1, false));
         memory = new ApiUse(log(8, false), /* complete= */ true, Set.of("root@pam", "new@pve"), day(12)).after(memory);
         assertThat(memory.newSince("root@pam")).isEmpty();
         assertThat(memory.newSince("gone@pve")).isEmpty();
@@ -126,7 +128,7 @@ final class ApiUseTest {
         for (int i = 1; i <= 100; i++) {
             uses.add(use("ann@pve", "2001:db8::" + i, i));
         }
-        Memory memory = scan(Memory.NONE, 100, log(1, false, uses.toArray(AccessLog.Use[]::new)));
+        ApiUsageHistory memory = scan(ApiUsageHistory.NONE, 100, log(1, false, uses.toArray(AccessLog.Use[]::new)));
         assertThat(memory.usesOf("ann@pve")).hasSize(32).containsKeys("2001:db8::1", "2001:db8::100");
         assertThat(scan(memory, 600, log(599, false)).used()).isEmpty();
     }

@@ -68,12 +68,12 @@ final class PermissionsTest {
         JsonNode listed = JsonMapper.builder().build().readTree(recorded(release + "/pveum-role-list.txt"));
         assertThat(listed.size()).isEqualTo(config.roles().size());
         for (JsonNode role : listed) {
-            UserConfig.Role ours = config.role(role.get("roleid").asString()).orElseThrow();
-            assertThat(String.join(",", ours.privileges()))
-                    .as(ours.name())
+            UserConfig.Role parsed = config.role(role.get("roleid").asString()).orElseThrow();
+            assertThat(String.join(",", parsed.privileges()))
+                    .as(parsed.name())
                     .isEqualTo(role.get("privs").asString());
-            assertThat(ours.builtIn())
-                    .as(ours.name())
+            assertThat(parsed.builtIn())
+                    .as(parsed.name())
                     .isEqualTo(role.get("special").asInt() == 1);
         }
     }
@@ -81,11 +81,11 @@ final class PermissionsTest {
     @Test
     void referenceModelAgreesOnEveryPath() {
         Property.tries(1000).forAll(Gen.longs(), seed -> {
-            SlowAccess slow = new SlowAccess(seed);
+            ReferencePermissions slow = new ReferencePermissions(seed);
             String file = slow.userConfig();
             Permissions permissions = new Permissions(UserConfig.parse(file, Privileges.PVE_8));
-            for (String who : SlowAccess.subjects()) {
-                for (String path : SlowAccess.paths()) {
+            for (String who : ReferencePermissions.subjects()) {
+                for (String path : ReferencePermissions.paths()) {
                     assertThat(permissions
                                     .at(Principal.parse(who).orElseThrow(), path)
                                     .privileges())
@@ -99,18 +99,18 @@ final class PermissionsTest {
     @Test
     void accessDecisionMatchesEffectivePrivileges() {
         Property.tries(200).forAll(Gen.longs(), seed -> {
-            SlowAccess slow = new SlowAccess(seed);
+            ReferencePermissions slow = new ReferencePermissions(seed);
             String file = slow.userConfig();
             Permissions permissions = new Permissions(UserConfig.parse(file, Privileges.PVE_8));
-            for (String who : SlowAccess.subjects()) {
-                for (String path : SlowAccess.paths()) {
+            for (String who : ReferencePermissions.subjects()) {
+                for (String path : ReferencePermissions.paths()) {
                     for (String privilege : java.util.List.of("VM.Audit", "VM.Console", "Permissions.Modify")) {
-                        Answer answer =
-                                Answer.of(permissions, Principal.parse(who).orElseThrow(), privilege, path, 1000);
-                        assertThat(answer.allowed())
+                        PermissionDecision decision = PermissionDecision.of(
+                                permissions, Principal.parse(who).orElseThrow(), privilege, path, 1000);
+                        assertThat(decision.allowed())
                                 .as("%s %s on %s with%n%s", who, privilege, path, file)
                                 .isEqualTo(slow.privileges(who, path).containsKey(privilege));
-                        assertThat(answer.reasons()).isNotEmpty();
+                        assertThat(decision.reasons()).isNotEmpty();
                     }
                 }
             }
@@ -128,9 +128,10 @@ final class PermissionsTest {
                 "token:ci@pve!ansible:0:0::",
                 "group:ops:ci@pve::",
                 "acl:1:/:@ops:Administrator:");
-        Answer answer = Answer.of(permissions, Principal.token("ci@pve!ansible"), "Sys.Modify", "/nodes/pve1", 0);
-        assertThat(answer.allowed()).isTrue();
-        assertThat(answer.reasons())
+        PermissionDecision decision =
+                PermissionDecision.of(permissions, Principal.token("ci@pve!ansible"), "Sys.Modify", "/nodes/pve1", 0);
+        assertThat(decision.allowed()).isTrue();
+        assertThat(decision.reasons())
                 .containsExactly(
                         "the token has no privilege separation, so it has all permissions of ci@pve",
                         "ci@pve: Administrator on / (user.cfg line 4, via @ops)");
@@ -140,10 +141,11 @@ final class PermissionsTest {
     void tokenOfUserWithoutPermissionsIsDenied() {
         Permissions permissions =
                 of("user:svc@pve:1:0::::::", "token:svc@pve!t1:0:1::", "acl:1:/vms:svc@pve!t1:PVEVMAdmin:");
-        Answer answer = Answer.of(permissions, Principal.token("svc@pve!t1"), "VM.PowerMgmt", "/vms/100", 0);
-        assertThat(answer.allowed()).isFalse();
-        assertThat(answer.because()).isEqualTo("user svc@pve lacks VM.PowerMgmt on /vms/100");
-        assertThat(answer.reasons()).contains("user svc@pve: no role applies on /vms/100");
+        PermissionDecision decision =
+                PermissionDecision.of(permissions, Principal.token("svc@pve!t1"), "VM.PowerMgmt", "/vms/100", 0);
+        assertThat(decision.allowed()).isFalse();
+        assertThat(decision.because()).isEqualTo("user svc@pve lacks VM.PowerMgmt on /vms/100");
+        assertThat(decision.reasons()).contains("user svc@pve: no role applies on /vms/100");
     }
 
     @Test
@@ -154,16 +156,16 @@ final class PermissionsTest {
                 "user:c@pve:1:0::::::",
                 "token:c@pve!old:500:0::",
                 "acl:1:/:a@pve,b@pve,c@pve:Administrator:");
-        assertThat(Answer.of(permissions, Principal.user("a@pve"), "Sys.Audit", "/", 1000)
+        assertThat(PermissionDecision.of(permissions, Principal.user("a@pve"), "Sys.Audit", "/", 1000)
                         .because())
                 .isEqualTo("user a@pve is disabled");
-        assertThat(Answer.of(permissions, Principal.user("b@pve"), "Sys.Audit", "/", 1000)
+        assertThat(PermissionDecision.of(permissions, Principal.user("b@pve"), "Sys.Audit", "/", 1000)
                         .because())
                 .isEqualTo("user b@pve expired on 1970-01-01");
-        assertThat(Answer.of(permissions, Principal.token("c@pve!old"), "Sys.Audit", "/", 1000)
+        assertThat(PermissionDecision.of(permissions, Principal.token("c@pve!old"), "Sys.Audit", "/", 1000)
                         .because())
                 .isEqualTo("the token expired on 1970-01-01");
-        assertThat(Answer.of(permissions, Principal.user("b@pve"), "Sys.Audit", "/", 500)
+        assertThat(PermissionDecision.of(permissions, Principal.user("b@pve"), "Sys.Audit", "/", 500)
                         .allowed())
                 .as("still valid in the second of expiry: expire < now")
                 .isTrue();
@@ -175,9 +177,10 @@ final class PermissionsTest {
                 of("user:a@pve:1:0::::::", "acl:1:/vms:a@pve:NoAccess:", "acl:1:/vms/100:a@pve:PVEVMUser:");
         assertThat(permissions.at(Principal.user("a@pve"), "/vms/100").has("VM.Console"))
                 .isTrue();
-        Answer answer = Answer.of(permissions, Principal.user("a@pve"), "VM.Console", "/vms/101", 0);
-        assertThat(answer.allowed()).isFalse();
-        assertThat(answer.reasons()).contains("a@pve: blocked by NoAccess on /vms (user.cfg line 2)");
+        PermissionDecision decision =
+                PermissionDecision.of(permissions, Principal.user("a@pve"), "VM.Console", "/vms/101", 0);
+        assertThat(decision.allowed()).isFalse();
+        assertThat(decision.reasons()).contains("a@pve: blocked by NoAccess on /vms (user.cfg line 2)");
     }
 
     @Test
@@ -187,7 +190,7 @@ final class PermissionsTest {
                 "group:ops:a@pve::",
                 "acl:1:/vms:@ops:PVEVMAdmin:",
                 "acl:1:/vms:a@pve:PVEAuditor:");
-        assertThat(Answer.of(permissions, Principal.user("a@pve"), "VM.Allocate", "/vms/100", 0)
+        assertThat(PermissionDecision.of(permissions, Principal.user("a@pve"), "VM.Allocate", "/vms/100", 0)
                         .reasons())
                 .anyMatch(reason ->
                         reason.contains("PVEVMAdmin on /vms for @ops on user.cfg line 3 would grant the privilege"));

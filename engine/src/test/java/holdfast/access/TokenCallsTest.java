@@ -65,7 +65,7 @@ final class TokenCallsTest {
 
         assertThat(read("a").calls())
                 .containsExactlyInAnyOrder(
-                        new TokenCalls.Kind(
+                        new TokenCalls.RequestSeries(
                                 "ci@pve!a",
                                 "192.0.2.9",
                                 "GET /api*/json/nodes/pve*/qemu/*",
@@ -73,7 +73,7 @@ final class TokenCallsTest {
                                 Instant.parse("2028-02-28T22:00:00Z"),
                                 Instant.parse("2028-03-01T00:00:00Z"),
                                 Duration.ofHours(25)),
-                        new TokenCalls.Kind(
+                        new TokenCalls.RequestSeries(
                                 "ci@pve!a-r2",
                                 "192.0.2.9",
                                 "GET /api*/json/version",
@@ -86,9 +86,9 @@ final class TokenCallsTest {
     @Test
     void callsSeenBySeveralMembersAreMerged() {
         Instant noon = Instant.parse("2026-11-16T12:00:00Z");
-        TokenCalls.Kind early = new TokenCalls.Kind(
+        TokenCalls.RequestSeries early = new TokenCalls.RequestSeries(
                 "ci@pve!a", "192.0.2.9", "GET /", 5, noon, noon.plusSeconds(60), Duration.ofSeconds(20));
-        TokenCalls.Kind late = new TokenCalls.Kind(
+        TokenCalls.RequestSeries late = new TokenCalls.RequestSeries(
                 "ci@pve!a",
                 "192.0.2.9",
                 "GET /",
@@ -96,14 +96,14 @@ final class TokenCallsTest {
                 noon.plusSeconds(600),
                 noon.plusSeconds(610),
                 Duration.ofSeconds(10));
-        TokenCalls together = TokenCalls.together(List.of(
+        TokenCalls together = TokenCalls.merge(List.of(
                 new TokenCalls(List.of(late), false, noon),
                 new TokenCalls(List.of(early), true, noon.minusSeconds(5))));
 
-        assertThat(together.cut()).isTrue();
+        assertThat(together.truncated()).isTrue();
         assertThat(together.now()).isEqualTo(noon.minusSeconds(5));
         assertThat(together.calls())
-                .containsExactly(new TokenCalls.Kind(
+                .containsExactly(new TokenCalls.RequestSeries(
                         "ci@pve!a", "192.0.2.9", "GET /", 7, noon, noon.plusSeconds(610), Duration.ofMinutes(9)));
     }
 }

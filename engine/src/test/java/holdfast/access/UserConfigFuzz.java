@@ -28,7 +28,7 @@ public final class UserConfigFuzz {
 
     private static void check(UserConfig config) {
         require(config.user(UserConfig.ROOT).isPresent(), "root@pam always exists");
-        require(config.user("old@pve").orElseThrow().oldKeys(), "legacy keys are detected");
+        require(config.user("old@pve").orElseThrow().legacyKeys(), "legacy keys are detected");
         require(!config.toString().contains(KEY), "legacy keys are not disclosed");
         for (UserConfig.Token token : config.tokens().values()) {
             require(config.user(token.user()).isPresent(), "each token's user exists");

@@ -188,7 +188,7 @@ final class UserConfigTest {
     @Test
     void truncatedFileNeverThrows() {
         Property.tries(200).forAll(Gen.longs(), seed -> {
-            String text = new SlowAccess(seed).userConfig();
+            String text = new ReferencePermissions(seed).userConfig();
             for (int end = 0; end < text.length(); end += 7) {
                 UserConfig.parse(text.substring(0, end), Privileges.PVE_8);
             }

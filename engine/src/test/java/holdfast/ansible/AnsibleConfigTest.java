@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
-import holdfast.inventory.Surroundings;
+import holdfast.inventory.InventoryContext;
 import holdfast.problem.Problems;
 import holdfast.text.Names;
 import java.io.IOException;
@@ -184,7 +184,7 @@ final class AnsibleConfigTest {
                 List.of(hosts.toString()),
                 List.of(),
                 List.of(),
-                new Surroundings(dir, name -> Optional.empty(), config, new Vault(List.of())));
+                new InventoryContext(dir, name -> Optional.empty(), config, new Vault(List.of())));
 
         assertThat(inventory.hosts()).extracting(Host::name).containsExactly("pve1");
         assertThat(inventory.notices()).anyMatch(notice -> notice.startsWith("hash_behaviour = merge"));
@@ -225,7 +225,7 @@ final class AnsibleConfigTest {
             paths.add(Files.writeString(dir.resolve("c" + i + ".cfg"), texts.get(i))
                     .toString());
         }
-        List<String> answers = AnsibleJudge.ask(dir, "/ansible/configured.py", paths, Map.of());
+        List<String> answers = AnsibleOracle.query(dir, "/ansible/configured.py", paths, Map.of());
 
         for (int i = 0; i < texts.size(); i++) {
             JsonNode expected = new JsonMapper().readTree(answers.get(i));

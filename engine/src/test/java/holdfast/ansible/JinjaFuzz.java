@@ -24,7 +24,7 @@ public final class JinjaFuzz {
                             name -> Optional.of("value").filter(value1 -> name.equals("FLEET_USER")))
                     .evaluate(text, LIMIT);
             Fuzzing.require(value.length() <= LIMIT + text.length(), "the output is within the length limit");
-        } catch (NotOpened e) {
+        } catch (UnreadableValueException e) {
             Fuzzing.require(e.getMessage() != null, "a rejection has a reason");
         }
     }

@@ -41,7 +41,7 @@ final class JinjaTest {
         return vars;
     }
 
-    private static String evaluate(String template) throws NotOpened {
+    private static String evaluate(String template) throws UnreadableValueException {
         return new Jinja(
                         name -> VARS.containsKey(name) ? VARS.get(name) : Jinja.undefined(name),
                         name -> Optional.ofNullable(ENVIRONMENT.get(name)))
@@ -66,7 +66,7 @@ final class JinjaTest {
                 "{{ (gone | d(nothing)) | d('x', boolean=True) }}; x",
                 "no template {x}; no template {x}",
             })
-    void variablesAndEnvironmentLookupsAreEvaluated(String template, String text) throws NotOpened {
+    void variablesAndEnvironmentLookupsAreEvaluated(String template, String text) throws UnreadableValueException {
         assertThat(evaluate(template)).isEqualTo(text);
     }
 
@@ -95,14 +95,14 @@ final class JinjaTest {
             })
     void unsupportedTemplateIsRejectedWithReason(String template, String why) {
         assertThatThrownBy(() -> evaluate(template))
-                .isInstanceOf(NotOpened.class)
+                .isInstanceOf(UnreadableValueException.class)
                 .hasMessageStartingWith(why);
     }
 
     @Test
     void excessiveNestingIsRejected() {
         assertThatThrownBy(() -> evaluate("{{ " + "(".repeat(100_000) + "user }}"))
-                .isInstanceOf(NotOpened.class)
+                .isInstanceOf(UnreadableValueException.class)
                 .hasMessageContaining("nested too deeply");
     }
 
@@ -114,28 +114,28 @@ final class JinjaTest {
         Random random = new Random(20261218);
         List<String> templates =
                 Stream.generate(() -> template(random)).limit(600).toList();
-        List<String> questions = new ArrayList<>();
+        List<String> queries = new ArrayList<>();
         for (String template : templates) {
-            questions.add(mapper.writeValueAsString(Map.of("vars", VARS, "template", template)));
+            queries.add(mapper.writeValueAsString(Map.of("vars", VARS, "template", template)));
         }
-        List<String> answers = AnsibleJudge.ask(dir, "/ansible/templated.py", questions, ENVIRONMENT);
+        List<String> results = AnsibleOracle.query(dir, "/ansible/templated.py", queries, ENVIRONMENT);
 
         int evaluated = 0;
         for (int i = 0; i < templates.size(); i++) {
-            JsonNode answer = mapper.readTree(answers.get(i));
+            JsonNode result = mapper.readTree(results.get(i));
             Optional<String> text;
             try {
                 text = Optional.of(evaluate(templates.get(i)));
                 evaluated++;
-            } catch (NotOpened e) {
+            } catch (UnreadableValueException e) {
                 text = Optional.empty();
             }
             assertThat(text)
                     .as(templates.get(i))
                     .isEqualTo(
-                            answer.isEmpty()
+                            result.isEmpty()
                                     ? Optional.empty()
-                                    : Optional.of(answer.get(0).asString()));
+                                    : Optional.of(result.get(0).asString()));
         }
         assertThat(evaluated).isGreaterThan(templates.size() / 3);
     }

@@ -20,7 +20,7 @@ final class VaultPasswordTest {
     private Path directory;
 
     @Test
-    void passwordIsFileContentOrScriptOutput() throws IOException, NotOpened {
+    void passwordIsFileContentOrScriptOutput() throws IOException, UnreadableValueException {
         Path file = Files.writeString(directory.resolve("password"), "correct horse\n");
 
         assertThat(VaultPassword.read(file).reveal()).isEqualTo("correct horse");
@@ -40,13 +40,13 @@ final class VaultPasswordTest {
         Duration limit = Duration.ofSeconds(script.contains("sleep") ? 1 : 60);
 
         assertThatThrownBy(() -> VaultPassword.read(program, "default", limit))
-                .isInstanceOf(NotOpened.class)
+                .isInstanceOf(UnreadableValueException.class)
                 .hasMessage(why);
     }
 
     /** For example, an agent that the script started. It exits when the test directory is deleted. */
     @Test
-    void backgroundProcessOfScriptDoesNotBlock() throws IOException, NotOpened {
+    void backgroundProcessOfScriptDoesNotBlock() throws IOException, UnreadableValueException {
         Path program = program("echo secret\nwhile [ -e \"$0\" ]; do sleep 0.2; done &\nsleep 0.5");
 
         assertThat(VaultPassword.read(program, "default", Duration.ofSeconds(20))

@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class VaultTest {
 
     /** Created by {@code ansible-vault encrypt_string}, indented as in YAML. */
-    private static final String SEALED = """
+    private static final String ENCRYPTED = """
         $ANSIBLE_VAULT;1.1;AES256
                   63333938353037376430396636343936363837333530363834326666323165626336356461383338
                   6335643762663364626464383737316365316331316537300a626430626432626465373933343564
@@ -31,21 +31,21 @@ final class VaultTest {
         """;
 
     @Test
-    void correctPasswordDecrypts() throws NotOpened {
+    void correctPasswordDecrypts() throws UnreadableValueException {
         Vault vault = new Vault(List.of(secret("wrong"), secret("correct horse")));
 
-        assertThat(vault.open(SEALED).reveal()).isEqualTo("192.0.2.77");
-        assertThat(vault.open(SEALED.replaceAll("\\s+", "\r\n")).reveal()).isEqualTo("192.0.2.77");
+        assertThat(vault.open(ENCRYPTED).reveal()).isEqualTo("192.0.2.77");
+        assertThat(vault.open(ENCRYPTED.replaceAll("\\s+", "\r\n")).reveal()).isEqualTo("192.0.2.77");
     }
 
     @Test
     void missingOrWrongPasswordIsReported() {
-        assertThatThrownBy(() -> new Vault(List.of()).open(SEALED))
+        assertThatThrownBy(() -> new Vault(List.of()).open(ENCRYPTED))
                 .hasMessage("is encrypted with ansible-vault: specify the password file with --vault-password-file");
-        assertThatThrownBy(() -> new Vault(List.of(secret("wrong"))).open(SEALED))
+        assertThatThrownBy(() -> new Vault(List.of(secret("wrong"))).open(ENCRYPTED))
                 .hasMessage("cannot be decrypted: incorrect vault password");
-        assertThatThrownBy(
-                        () -> new Vault(List.of(secret("wrong"))).open(SEALED.replace("1.1;AES256", "1.2;AES256;prod")))
+        assertThatThrownBy(() ->
+                        new Vault(List.of(secret("wrong"))).open(ENCRYPTED.replace("1.1;AES256", "1.2;AES256;prod")))
                 .hasMessageEndingWith("incorrect vault password (vault ID prod)");
     }
 
@@ -59,22 +59,23 @@ final class VaultTest {
                 "$ANSIBLE_VAULT;1.0;AES 3031 | is encrypted with the unsupported cipher AES: re-encrypt it with ansible-vault rekey",
                 "hunter2 | is marked as encrypted but has no valid ansible-vault header",
             })
-    void corruptDataIsReportedWithoutItsContent(String sealed, String why) {
-        assertThatThrownBy(() -> new Vault(List.of(secret("x"))).open(sealed))
-                .isInstanceOf(NotOpened.class)
+    void corruptDataIsReportedWithoutItsContent(String encrypted, String why) {
+        assertThatThrownBy(() -> new Vault(List.of(secret("x"))).open(encrypted))
+                .isInstanceOf(UnreadableValueException.class)
                 .hasMessage(why);
     }
 
     @Test
     void modifiedCiphertextIsRejected() {
-        assertThatThrownBy(() -> new Vault(List.of(secret("correct horse"))).open(SEALED.replace("3330", "3331")))
-                .isInstanceOf(NotOpened.class)
+        assertThatThrownBy(() -> new Vault(List.of(secret("correct horse"))).open(ENCRYPTED.replace("3330", "3331")))
+                .isInstanceOf(UnreadableValueException.class)
                 .hasMessageContaining("incorrect vault password");
     }
 
     @Test
     @Tag("ansible")
-    void everythingAnsibleEncryptsIsDecrypted(@TempDir Path dir) throws IOException, InterruptedException, NotOpened {
+    void everythingAnsibleEncryptsIsDecrypted(@TempDir Path dir)
+            throws IOException, InterruptedException, UnreadableValueException {
         JsonMapper mapper = new JsonMapper();
         Random random = new Random(20261218);
         List<Map<String, String>> cases = new ArrayList<>();
@@ -84,14 +85,14 @@ final class VaultTest {
                     "password", "pä$ " + random.nextInt(1000),
                     "label", i % 2 == 0 ? "" : "prod"));
         }
-        List<String> questions = cases.stream().map(mapper::writeValueAsString).toList();
+        List<String> queries = cases.stream().map(mapper::writeValueAsString).toList();
 
-        List<String> answers = AnsibleJudge.ask(dir, "/ansible/sealed.py", questions, Map.of());
+        List<String> results = AnsibleOracle.query(dir, "/ansible/sealed.py", queries, Map.of());
 
         for (int i = 0; i < cases.size(); i++) {
-            String sealed = mapper.readTree(answers.get(i)).asString();
+            String encrypted = mapper.readTree(results.get(i)).asString();
             assertThat(new Vault(List.of(secret(String.valueOf(cases.get(i).get("password")))))
-                            .open(sealed)
+                            .open(encrypted)
                             .reveal())
                     .isEqualTo(cases.get(i).get("text"));
         }

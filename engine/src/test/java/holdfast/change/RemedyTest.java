@@ -12,7 +12,7 @@ final class RemedyTest {
 
     private record NoValues() {}
 
-    private record Shout() implements Edit {
+    private record UpperCaseEdit() implements Edit {
         @Override
         public String apply(Optional<String> current) {
             return current.orElse("").toUpperCase(java.util.Locale.ROOT);
@@ -40,14 +40,14 @@ final class RemedyTest {
 
     @Test
     void validationFollowsItsEdit() {
-        assertThat(Remedy.steps(RELOAD, VALID, new Change.EditFile("/etc/live", new Shout(), true))
+        assertThat(Remedy.steps(RELOAD, VALID, new Change.EditFile("/etc/live", new UpperCaseEdit(), true))
                         .advice())
                 .containsExactly("in /etc/live: write it in capitals", "x -t && systemctl reload x");
     }
 
     @Test
     void manualCommandOmitsGuards() {
-        assertThat(Remedy.steps(run("has token x || pveum …").byHand("pveum …")).advice())
+        assertThat(Remedy.steps(run("has token x || pveum …").manual("pveum …")).advice())
                 .containsExactly("pveum …");
     }
 

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.discovery.Comparison.Candidate;
 import holdfast.discovery.Comparison.Inside;
-import holdfast.discovery.Comparison.NotAsked;
+import holdfast.discovery.Comparison.MembershipStatus;
 import holdfast.discovery.Comparison.NotInCluster;
 import holdfast.discovery.Comparison.NotInInventory;
+import holdfast.discovery.Comparison.NotSelected;
 import holdfast.discovery.Comparison.Outside;
 import holdfast.discovery.Comparison.Reason;
-import holdfast.discovery.Comparison.Silent;
-import holdfast.discovery.Comparison.Standing;
 import holdfast.discovery.Comparison.Unclear;
+import holdfast.discovery.Comparison.Unreachable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,16 +23,16 @@ import org.junit.jupiter.api.Test;
 /** Differences between an inventory and its clusters. */
 class ComparisonTest {
 
-    private static final Standing NOT_ASKED = new NotAsked();
-    private static final Standing SILENT = new Silent();
-    private static final Standing ALONE = new Outside(true);
+    private static final MembershipStatus NOT_QUERIED = new NotSelected();
+    private static final MembershipStatus UNREACHABLE = new Unreachable();
+    private static final MembershipStatus STANDALONE = new Outside(true);
 
-    private static Candidate host(String name, String address, String group, Standing standing) {
-        return new Candidate(name, List.of(address), List.of("all", group), standing);
+    private static Candidate host(String name, String address, String group, MembershipStatus membership) {
+        return new Candidate(name, List.of(address), List.of("all", group), membership);
     }
 
     /** Returns a cluster member that lists the given {@code NAME=ADDRESS} entries. */
-    private static Standing in(String cluster, String node, long version, String... members) {
+    private static MembershipStatus in(String cluster, String node, long version, String... members) {
         Map<String, List<String>> listed = new LinkedHashMap<>();
         for (String member : members) {
             String[] parts = member.split("=", 2);
@@ -49,9 +49,9 @@ class ComparisonTest {
         return found.missing().stream().map(NotInInventory::member).toList();
     }
 
-    private static List<String> strangers(Comparison found) {
-        return found.strangers().stream()
-                .map(stranger -> stranger.host() + " " + stranger.reason().label())
+    private static List<String> nonMembers(Comparison found) {
+        return found.notInCluster().stream()
+                .map(nonMember -> nonMember.host() + " " + nonMember.reason().label())
                 .toList();
     }
 
@@ -80,11 +80,11 @@ class ComparisonTest {
     void unreadHostMatchesByNameOrAddress() {
         Comparison found = compare(
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 2, "pve1", "PVE2", "pve3=2001:db8::3", "pve4")),
-                host("pve2.example.com", "pve2.example.com", "lab", NOT_ASKED),
-                host("third", "2001:0db8:0::3", "lab", SILENT),
+                host("pve2.example.com", "pve2.example.com", "lab", NOT_QUERIED),
+                host("third", "2001:0db8:0::3", "lab", UNREACHABLE),
                 host("pve4", "198.51.100.4", "lab", new Unclear("timed out")));
         assertThat(missing(found)).isEmpty();
-        assertThat(strangers(found)).isEmpty();
+        assertThat(nonMembers(found)).isEmpty();
         assertThat(found.unknown()).containsExactly(new Comparison.Unknown("pve4", "timed out"));
     }
 
@@ -98,14 +98,14 @@ class ComparisonTest {
 
     @Test
     void clustersWithSameNamesAreKeptApart() {
-        Standing one =
+        MembershipStatus one =
                 new Inside("a", "lab", Optional.of("a"), "pve1", 2, Map.of("pve1", List.of(), "pve2", List.of()));
-        Standing two =
+        MembershipStatus two =
                 new Inside("b", "lab", Optional.of("b"), "pve1", 2, Map.of("pve1", List.of(), "pve2", List.of()));
         Comparison found = compare(
                 host("a1", "192.0.2.1", "a", one),
                 host("b1", "198.51.100.1", "b", two),
-                new Candidate("pve2", List.of("198.51.100.2"), List.of("all", "b"), SILENT));
+                new Candidate("pve2", List.of("198.51.100.2"), List.of("all", "b"), UNREACHABLE));
         assertThat(found.missing())
                 .singleElement()
                 .satisfies(member -> assertThat(member.clusterId())
@@ -117,10 +117,10 @@ class ComparisonTest {
     void unreachableHostThatNoClusterListsIsReported() {
         Comparison found = compare(
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 2, "pve1")),
-                host("old", "192.0.2.9", "lab", SILENT),
-                host("elsewhere", "192.0.2.8", "other", SILENT));
-        assertThat(strangers(found)).contains("old unlisted");
-        assertThat(found.strangers().get(0).message()).contains("cluster lab", "group lab");
+                host("old", "192.0.2.9", "lab", UNREACHABLE),
+                host("elsewhere", "192.0.2.8", "other", UNREACHABLE));
+        assertThat(nonMembers(found)).contains("old unlisted");
+        assertThat(found.notInCluster().get(0).message()).contains("cluster lab", "group lab");
     }
 
     @Test
@@ -128,8 +128,8 @@ class ComparisonTest {
         Comparison found = compare(
                 host("a1", "192.0.2.1", "dc", in("a", "a1", 1, "a1")),
                 host("b1", "192.0.2.2", "dc", in("b", "b1", 1, "b1")),
-                host("c", "192.0.2.3", "dc", SILENT),
-                host("d", "192.0.2.4", "dc", ALONE));
+                host("c", "192.0.2.3", "dc", UNREACHABLE),
+                host("d", "192.0.2.4", "dc", STANDALONE));
         assertThat(found.differs()).isFalse();
     }
 
@@ -139,19 +139,19 @@ class ComparisonTest {
         Comparison found = compare(
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 2, all)),
                 host("pve2", "192.0.2.2", "lab", in("lab", "pve2", 2, all)),
-                host("pve3", "192.0.2.3", "lab", ALONE),
+                host("pve3", "192.0.2.3", "lab", STANDALONE),
                 host("witness", "192.0.2.4", "lab", new Outside(false)),
-                host("spare", "192.0.2.5", "spares", ALONE));
-        assertThat(strangers(found)).containsExactly("pve3 standalone");
+                host("spare", "192.0.2.5", "spares", STANDALONE));
+        assertThat(nonMembers(found)).containsExactly("pve3 standalone");
     }
 
     @Test
     void reinstalledMemberIsReported() {
         Comparison found = compare(
                 host("pve1", "192.0.2.1", "x", in("lab", "pve1", 2, "pve1", "pve2=192.0.2.2")),
-                host("pve2", "192.0.2.2", "y", ALONE));
-        assertThat(strangers(found)).containsExactly("pve2 standalone");
-        assertThat(found.strangers().get(0).message()).contains("lists a member with its address");
+                host("pve2", "192.0.2.2", "y", STANDALONE));
+        assertThat(nonMembers(found)).containsExactly("pve2 standalone");
+        assertThat(found.notInCluster().get(0).message()).contains("lists a member with its address");
         assertThat(missing(found)).isEmpty();
     }
 
@@ -162,10 +162,10 @@ class ComparisonTest {
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 2, all)),
                 host("pve2", "192.0.2.2", "lab", in("lab", "pve2", 2, all)),
                 host("pve3", "192.0.2.3", "lab", in("edge", "pve3", 2, "pve3")));
-        assertThat(found.strangers()).singleElement().satisfies(stranger -> {
-            assertThat(stranger.reason()).isEqualTo(Reason.OTHER_CLUSTER);
-            assertThat(stranger.cluster()).isEqualTo("lab");
-            assertThat(stranger.message()).contains("in cluster edge", "the 2 other hosts in group lab");
+        assertThat(found.notInCluster()).singleElement().satisfies(nonMember -> {
+            assertThat(nonMember.reason()).isEqualTo(Reason.OTHER_CLUSTER);
+            assertThat(nonMember.cluster()).isEqualTo("lab");
+            assertThat(nonMember.message()).contains("in cluster edge", "the 2 other hosts in group lab");
         });
     }
 
@@ -176,7 +176,7 @@ class ComparisonTest {
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 4, now)),
                 host("pve2", "192.0.2.2", "lab", in("lab", "pve2", 4, now)),
                 host("pve3", "192.0.2.3", "lab", in("lab", "pve3", 3, "pve1", "pve2", "pve3", "pve4")));
-        assertThat(found.strangers())
+        assertThat(found.notInCluster())
                 .singleElement()
                 .isEqualTo(
                         new NotInCluster(
@@ -194,7 +194,7 @@ class ComparisonTest {
                 host("pve1", "192.0.2.1", "lab", in("lab", "pve1", 6, "pve1")),
                 host("pve2", "192.0.2.2", "lab", in("lab", "pve2", 4, old)),
                 host("pve3", "192.0.2.3", "lab", in("lab", "pve3", 4, old)));
-        assertThat(strangers(found)).containsExactly("pve2 removed", "pve3 removed");
+        assertThat(nonMembers(found)).containsExactly("pve2 removed", "pve3 removed");
     }
 
     @Test
@@ -215,7 +215,7 @@ class ComparisonTest {
                 host("pve2", "192.0.2.2", "lab", in("lab", "pve2", 2, all)),
                 host("pve3", "192.0.2.4", "lab", in("lab", "pve3", 2, all)),
                 host("liar", "192.0.2.3", "lab", in("lab", "liar", 999, many)));
-        assertThat(strangers(found)).isEmpty();
+        assertThat(nonMembers(found)).isEmpty();
         assertThat(found.missing()).as("bounded").hasSizeLessThanOrEqualTo(Roster.MEMBER_LIMIT);
     }
 
@@ -231,6 +231,6 @@ class ComparisonTest {
         }
         Comparison found = Comparison.of(fleet);
         assertThat(found.missing()).hasSize(500);
-        assertThat(found.strangers()).isEmpty();
+        assertThat(found.notInCluster()).isEmpty();
     }
 }

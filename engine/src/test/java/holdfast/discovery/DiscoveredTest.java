@@ -142,11 +142,11 @@ class DiscoveredTest {
     void exitCodeReflectsKeyChecks() {
         Discovered.Member right = member("pve1", "192.0.2.11", 22, check(KeyCheck.State.VERIFIED));
         Discovered.Member wrong = member("pve2", "192.0.2.12", 22, check(KeyCheck.State.MISMATCH));
-        Discovered.Member mute = member("pve3", "192.0.2.13", 22, check(KeyCheck.State.UNANSWERED));
+        Discovered.Member unreachable = member("pve3", "192.0.2.13", 22, check(KeyCheck.State.UNANSWERED));
         assertThat(cluster("lab", right).exitCode()).isZero();
         assertThat(cluster("lab", right, wrong).exitCode()).isEqualTo(1);
-        assertThat(cluster("lab", right, mute).exitCode()).isEqualTo(3);
-        assertThat(cluster("lab", right, wrong, mute).exitCode()).isEqualTo(3);
+        assertThat(cluster("lab", right, unreachable).exitCode()).isEqualTo(3);
+        assertThat(cluster("lab", right, wrong, unreachable).exitCode()).isEqualTo(3);
     }
 
     @ParameterizedTest

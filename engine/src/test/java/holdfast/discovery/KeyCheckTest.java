@@ -4,7 +4,7 @@ import static holdfast.discovery.RosterTest.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.node.HostKey;
-import holdfast.node.Presented;
+import holdfast.node.ScannedHostKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,15 +16,15 @@ class KeyCheckTest {
     private static final HostKey RSA = key("ssh-rsa", 1);
     private static final HostKey OTHER = key("ssh-rsa", 2);
     private static final HostKey ED = key("ssh-ed25519", 3);
-    private static final Presented.Standing NEW = new Presented.NotKnown();
+    private static final ScannedHostKeys.KnownHostsStatus NEW = new ScannedHostKeys.NotKnown();
 
     private static Roster.Entry member(List<HostKey> known, List<HostKey> own) {
         return new Roster.Entry(
                 "pve2", Optional.of("192.0.2.12"), List.of(), known, "/etc/pve/nodes/pve2/ssh_known_hosts", own);
     }
 
-    private static Presented presents(HostKey key, Presented.Standing standing) {
-        return new Presented("192.0.2.12:22", Map.of(key.type(), new Presented.Shown(key, standing)));
+    private static ScannedHostKeys presents(HostKey key, ScannedHostKeys.KnownHostsStatus trust) {
+        return new ScannedHostKeys("192.0.2.12:22", Map.of(key.type(), new ScannedHostKeys.Shown(key, trust)));
     }
 
     @Test
@@ -33,9 +33,9 @@ class KeyCheckTest {
         assertThat(check.state()).isEqualTo(KeyCheck.State.VERIFIED);
         assertThat(check.keys()).containsExactly(RSA);
         assertThat(check.remarks()).isEmpty();
-        assertThat(check.familiar()).isFalse();
-        assertThat(KeyCheck.of(member(List.of(RSA), List.of()), presents(RSA, new Presented.Known()))
-                        .familiar())
+        assertThat(check.alreadyKnown()).isFalse();
+        assertThat(KeyCheck.of(member(List.of(RSA), List.of()), presents(RSA, new ScannedHostKeys.Known()))
+                        .alreadyKnown())
                 .isTrue();
     }
 
@@ -52,8 +52,13 @@ class KeyCheckTest {
 
     @Test
     void oneWrongKeyInvalidatesAllKeys() {
-        Presented both = new Presented(
-                "x", Map.of("ssh-rsa", new Presented.Shown(OTHER, NEW), "ssh-ed25519", new Presented.Shown(ED, NEW)));
+        ScannedHostKeys both = new ScannedHostKeys(
+                "x",
+                Map.of(
+                        "ssh-rsa",
+                        new ScannedHostKeys.Shown(OTHER, NEW),
+                        "ssh-ed25519",
+                        new ScannedHostKeys.Shown(ED, NEW)));
         KeyCheck check = KeyCheck.of(member(List.of(RSA), List.of(ED)), both);
         assertThat(check.state()).isEqualTo(KeyCheck.State.MISMATCH);
         assertThat(check.keys()).isEmpty();
@@ -63,7 +68,7 @@ class KeyCheckTest {
     void localKnownHostsOverridesCluster() {
         KeyCheck check = KeyCheck.of(
                 member(List.of(RSA), List.of()),
-                presents(RSA, new Presented.Refused("host key changed for 192.0.2.12")));
+                presents(RSA, new ScannedHostKeys.Refused("host key changed for 192.0.2.12")));
         assertThat(check.state()).isEqualTo(KeyCheck.State.MISMATCH);
         assertThat(check.remarks()).containsExactly("host key changed for 192.0.2.12");
     }
@@ -74,7 +79,7 @@ class KeyCheckTest {
         assertThat(check.state()).isEqualTo(KeyCheck.State.UNVERIFIED);
         assertThat(check.keys()).isEmpty();
         assertThat(check.remarks()).anyMatch(remark -> remark.contains("no trusted key to compare it with"));
-        assertThat(KeyCheck.of(member(List.of(), List.of()), presents(ED, new Presented.Known()))
+        assertThat(KeyCheck.of(member(List.of(), List.of()), presents(ED, new ScannedHostKeys.Known()))
                         .state())
                 .as("the key is in the user's known_hosts")
                 .isEqualTo(KeyCheck.State.VERIFIED);
@@ -84,15 +89,20 @@ class KeyCheckTest {
     void nodeWithoutKeyOfKnownTypeIsUnverified() {
         KeyCheck check = KeyCheck.of(
                 member(List.of(RSA), List.of()),
-                new Presented("x", Map.of("ssh-rsa", new Presented.Absent("ssh-ed25519"))));
+                new ScannedHostKeys("x", Map.of("ssh-rsa", new ScannedHostKeys.Absent("ssh-ed25519"))));
         assertThat(check.state()).isEqualTo(KeyCheck.State.UNVERIFIED);
         assertThat(check.remarks()).containsExactly("presented no ssh-rsa key to compare; it offers ssh-ed25519");
     }
 
     @Test
     void keyFilesOfFirstMemberVerifyItsOtherKeys() {
-        Presented both = new Presented(
-                "x", Map.of("ssh-rsa", new Presented.Shown(RSA, NEW), "ssh-ed25519", new Presented.Shown(ED, NEW)));
+        ScannedHostKeys both = new ScannedHostKeys(
+                "x",
+                Map.of(
+                        "ssh-rsa",
+                        new ScannedHostKeys.Shown(RSA, NEW),
+                        "ssh-ed25519",
+                        new ScannedHostKeys.Shown(ED, NEW)));
         assertThat(KeyCheck.of(member(List.of(RSA), List.of(RSA, ED)), both).keys())
                 .containsExactlyInAnyOrder(RSA, ED);
         KeyCheck swapped = KeyCheck.of(member(List.of(RSA), List.of(RSA, key("ssh-ed25519", 9))), both);
@@ -109,7 +119,7 @@ class KeyCheckTest {
 
     @Test
     void unreachableMemberKeepsUnverifiedKey() {
-        KeyCheck check = KeyCheck.unanswered(member(List.of(RSA), List.of()), "no route\u001b[2J to host");
+        KeyCheck check = KeyCheck.unreachable(member(List.of(RSA), List.of()), "no route\u001b[2J to host");
         assertThat(check.state()).isEqualTo(KeyCheck.State.UNANSWERED);
         assertThat(check.keys()).containsExactly(RSA);
         assertThat(check.remarks()).containsExactly("no route\\x1b[2J to host");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class RosterTest {
 
-    private final Map<String, String> said = new HashMap<>();
+    private final Map<String, String> outputs = new HashMap<>();
 
     static HostKey key(String type, int seed) {
         byte[] blob = new byte[4 + type.length() + 36];
@@ -44,7 +44,7 @@ class RosterTest {
         return new Source() {
             @Override
             public Reading<Output> output(ProbeCommand command) {
-                String text = said.get(command.name());
+                String text = outputs.get(command.name());
                 return text == null ? Reading.unknown("timed out") : Reading.known(new Output(0, text, ""));
             }
 
@@ -81,7 +81,7 @@ class RosterTest {
     }
 
     private void conf(String nodes) {
-        said.put(
+        outputs.put(
                 "cluster.corosync-conf",
                 "#: corosync.conf\nnodelist {\n%s}\ntotem {\n  cluster_name: lab\n}\n\n#= 0\n#: nodename\npve1\n\n#= 0\n"
                         .formatted(nodes));
@@ -94,7 +94,7 @@ class RosterTest {
     }
 
     private void members(String nodes) {
-        said.put("cluster.members", """
+        outputs.put("cluster.members", """
                 {
                 "nodename": "pve1",
                 "version": 4,
@@ -107,8 +107,8 @@ class RosterTest {
     }
 
     private void keys(String sections) {
-        said.put("cluster.pinned-keys", sections);
-        said.putIfAbsent("cluster.merged-keys", "");
+        outputs.put("cluster.pinned-keys", sections);
+        outputs.putIfAbsent("cluster.merged-keys", "");
     }
 
     private static String section(String name, String text) {
@@ -125,10 +125,10 @@ class RosterTest {
                   "pve1": { "id": 1, "online": 1, "ip": "192.0.2.11"},
                   "pve2": { "id": 2, "online": 0, "ip": "2001:db8::2"}
                 """);
-        said.put("cluster.merged-keys", "pve2,192.0.2.12 " + text(old) + "\npve1 " + text(old) + "\n");
+        outputs.put("cluster.merged-keys", "pve2,192.0.2.12 " + text(old) + "\npve1 " + text(old) + "\n");
         keys(section("pinned pve1", "pve1 " + text(rsa)) + section("own", text(rsa) + "\n" + text(own)));
         Roster roster = roster();
-        assertThat(roster.doubts()).isEmpty();
+        assertThat(roster.warnings()).isEmpty();
         assertThat(roster.cluster()).contains("lab");
         Roster.Entry one = roster.entries().get(0);
         assertThat(one.address()).contains("192.0.2.11");
@@ -149,17 +149,17 @@ class RosterTest {
         assertThat(roster.entries()).extracting(Roster.Entry::name).containsExactly("pve1", "pve2");
         assertThat(roster.entries().get(1).address()).contains("pve2.example.com");
         assertThat(roster.entries().get(1).known()).isEmpty();
-        assertThat(roster.doubts()).singleElement().asString().contains(".members could not be read");
+        assertThat(roster.warnings()).singleElement().asString().contains(".members could not be read");
     }
 
     @Test
     void standaloneNodeIsOnlyEntry() {
-        said.put("cluster.corosync-conf", "#: corosync.conf\n#= 44\n#: nodename\npve1\n\n#= 0\n");
-        said.put("cluster.members", "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n");
+        outputs.put("cluster.corosync-conf", "#: corosync.conf\n#= 44\n#: nodename\npve1\n\n#= 0\n");
+        outputs.put("cluster.members", "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n");
         keys(section("own", text(key("ssh-ed25519", 1))));
         Roster roster = roster();
         assertThat(roster.cluster()).isEmpty();
-        assertThat(roster.doubts()).isEmpty();
+        assertThat(roster.warnings()).isEmpty();
         assertThat(roster.entries()).singleElement().satisfies(entry -> {
             assertThat(entry.address()).isEmpty();
             assertThat(entry.own()).hasSize(1);
@@ -179,8 +179,8 @@ class RosterTest {
         assertThat(roster.entries()).extracting(Roster.Entry::name).containsExactly("pve1", "pve3");
         assertThat(roster.entries().get(1).address()).isEmpty();
         assertThat(roster.entries().get(1).rings()).containsExactly("", "");
-        assertThat(roster.doubts())
-                .anySatisfy(doubt -> assertThat(doubt)
+        assertThat(roster.warnings())
+                .anySatisfy(warning -> assertThat(warning)
                         .contains("skipped members", "$(reboot)")
                         .doesNotContain("\u001b"));
     }
@@ -199,7 +199,7 @@ class RosterTest {
         conf(node("pve1", "10.0.0.1") + node("pve2", "10.0.0.2"));
         HostKey wanted = key("ssh-rsa", 7);
         String noise = "x ssh-rsa AAAA\n".repeat(500_000);
-        said.put("cluster.merged-keys", noise + "pve2 " + text(wanted) + "\n" + noise);
+        outputs.put("cluster.merged-keys", noise + "pve2 " + text(wanted) + "\n" + noise);
         keys(section("own", ""));
         assertThat(roster().entries().get(1).known()).containsExactly(wanted);
     }
@@ -208,7 +208,7 @@ class RosterTest {
     void revokedKeyIsIgnored() {
         conf(node("pve1", "10.0.0.1") + node("pve2", "10.0.0.2"));
         HostKey stolen = key("ssh-rsa", 7);
-        said.put("cluster.merged-keys", "pve2 " + text(stolen) + "\n@revoked * " + text(stolen) + "\n");
+        outputs.put("cluster.merged-keys", "pve2 " + text(stolen) + "\n@revoked * " + text(stolen) + "\n");
         keys(section("own", ""));
         assertThat(roster().entries().get(1).known()).isEmpty();
     }
@@ -219,7 +219,7 @@ class RosterTest {
             conf(one);
             members(other);
             keys(section("pinned pve1", third) + section("own", one));
-            said.put("cluster.merged-keys", third + "\n" + other);
+            outputs.put("cluster.merged-keys", third + "\n" + other);
             assertThat(read()).isNotNull();
         });
     }

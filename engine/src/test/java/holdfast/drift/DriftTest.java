@@ -5,7 +5,7 @@ import static holdfast.run.Runs.expired;
 import static holdfast.run.Runs.finding;
 import static holdfast.run.Runs.node;
 import static holdfast.run.Runs.run;
-import static holdfast.run.Runs.silent;
+import static holdfast.run.Runs.unreachable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.check.Severity;
@@ -102,7 +102,7 @@ class DriftTest {
     @Test
     void unreachableNodeIsReportedOnce() {
         NodeResult up = node("pve1", one(Status.PASS), finding("time.skew", Severity.LOW, Status.FAIL, "apart"));
-        NodeResult down = silent("pve1", "sshd.root-login", "time.skew");
+        NodeResult down = unreachable("pve1", "sshd.root-login", "time.skew");
         assertThat(kinds(between(up, down))).containsExactly(Difference.Kind.LOST);
         assertThat(between(up, down).worse()).isTrue();
         assertThat(kinds(between(down, down))).isEmpty();
@@ -126,7 +126,7 @@ class DriftTest {
     void unreachableClusterIsNeitherRemovedNorNew() {
         Finding quorum = finding("cluster.quorum", Severity.CRITICAL, Status.PASS, "quorate");
         Run up = run(0, List.of(node("a", one(Status.PASS))), cluster("lab", "aa", List.of("a"), quorum));
-        Run down = run(1, List.of(silent("a", "sshd.root-login")));
+        Run down = run(1, List.of(unreachable("a", "sshd.root-login")));
         assertThat(kinds(Drift.between(up, down, ""))).containsExactly(Difference.Kind.LOST);
         assertThat(kinds(Drift.between(down, up, ""))).containsExactly(Difference.Kind.BACK);
     }

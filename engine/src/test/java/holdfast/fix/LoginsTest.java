@@ -29,17 +29,17 @@ final class LoginsTest {
             "pve1", "pve1.example.com", OptionalInt.empty(), Optional.of("ops"), Optional.empty(), true, false);
 
     /** A connector that always fails and counts the attempts. */
-    private static final class Door implements Connector {
+    private static final class FailingConnector implements Connector {
         private final NodeException failure;
-        private final AtomicInteger knocks = new AtomicInteger();
+        private final AtomicInteger attempts = new AtomicInteger();
 
-        Door(Phase phase, Throwable cause, String why) {
+        FailingConnector(Phase phase, Throwable cause, String why) {
             failure = new NodeException(cause, phase, "%s", why);
         }
 
         @Override
         public Connection open(Target target, Consumer<Phase> progress) throws NodeException {
-            knocks.incrementAndGet();
+            attempts.incrementAndGet();
             throw failure;
         }
 
@@ -48,33 +48,36 @@ final class LoginsTest {
     }
 
     /** Returns the time elapsed on a simulated clock, which only advances between attempts. */
-    private static Duration tried(Door door, Duration window) throws InterruptedException {
+    private static Duration elapsed(FailingConnector connector, Duration window) throws InterruptedException {
         AtomicLong now = new AtomicLong();
         Logins logins = new Logins(
-                new Sessions(door, Optional.empty(), Clock.systemUTC()),
+                new Sessions(connector, Optional.empty(), Clock.systemUTC()),
                 now::get,
                 millis -> now.addAndGet(Duration.ofMillis(millis).toNanos()));
-        assertThat(logins.own(NODE, window.toNanos())).contains(door.failure.why());
+        assertThat(logins.asRunUser(NODE, window.toNanos())).contains(connector.failure.why());
         return Duration.ofNanos(now.get());
     }
 
     @Test
     void refusedConnectionIsRetriedUntilDeadline() throws InterruptedException {
-        Door door = new Door(Phase.CONNECT, new ConnectException("Connection refused"), "connection refused");
-        assertThat(tried(door, Duration.ofSeconds(6))).isBetween(Duration.ofSeconds(6), Duration.ofSeconds(8));
-        assertThat(door.knocks).hasValueGreaterThan(3);
+        FailingConnector connector =
+                new FailingConnector(Phase.CONNECT, new ConnectException("Connection refused"), "connection refused");
+        assertThat(elapsed(connector, Duration.ofSeconds(6))).isBetween(Duration.ofSeconds(6), Duration.ofSeconds(8));
+        assertThat(connector.attempts).hasValueGreaterThan(3);
     }
 
     @Test
     void timeoutIsRetriedUntilDeadline() throws InterruptedException {
-        Door door = new Door(Phase.CONNECT, new TimeoutException(), "connection timed out after 10 s");
-        assertThat(tried(door, Duration.ofSeconds(5))).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(7));
+        FailingConnector connector =
+                new FailingConnector(Phase.CONNECT, new TimeoutException(), "connection timed out after 10 s");
+        assertThat(elapsed(connector, Duration.ofSeconds(5))).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(7));
     }
 
     @Test
     void failedAuthenticationIsNotRetried() throws InterruptedException {
-        Door door = new Door(Phase.AUTHENTICATE, new IllegalStateException(), "permission denied (publickey)");
-        assertThat(tried(door, Duration.ofSeconds(30))).isZero();
-        assertThat(door.knocks).hasValue(1);
+        FailingConnector connector =
+                new FailingConnector(Phase.AUTHENTICATE, new IllegalStateException(), "permission denied (publickey)");
+        assertThat(elapsed(connector, Duration.ofSeconds(30))).isZero();
+        assertThat(connector.attempts).hasValue(1);
     }
 }

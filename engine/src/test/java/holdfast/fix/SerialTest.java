@@ -65,8 +65,8 @@ final class SerialTest {
     @ParameterizedTest
     @CsvSource({"0, 50, 0", "3, 50, 3", "10%, 50, 5", "10%, 9, 0", "99%, 1, 0", "100%, 1, 1", "100%, 0, 0", "50%, 3, 1"
     })
-    void shareIsRoundedDown(String text, int whole, int share) {
-        assertThat(Share.parse(text).of(whole)).isEqualTo(share);
+    void shareIsRoundedDown(String text, int total, int share) {
+        assertThat(Share.parse(text).of(total)).isEqualTo(share);
     }
 
     @Test

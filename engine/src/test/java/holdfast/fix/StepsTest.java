@@ -38,7 +38,7 @@ final class StepsTest {
     private Path node;
 
     @BeforeEach
-    void furnish() throws IOException {
+    void setUp() throws IOException {
         Files.createDirectories(node.resolve("bin"));
         Files.createDirectories(node.resolve("etc"));
         Files.createDirectories(node.resolve("var/lib"));
@@ -62,7 +62,7 @@ final class StepsTest {
         return stopped;
     }
 
-    private record Said(int exit, String output) {}
+    private record ShellResult(int exit, String output) {}
 
     private Path base() {
         return node.resolve("var/lib/holdfast");
@@ -72,7 +72,7 @@ final class StepsTest {
         return base().resolve(run);
     }
 
-    private String moved(String script) {
+    private String relocated(String script) {
         return script.replace("/var/lib/holdfast", base().toString())
                 .replace("/run/systemd/system", node + "/no-systemd")
                 .replace("/etc/systemd", node + "/etc/systemd")
@@ -81,7 +81,7 @@ final class StepsTest {
                 .replace("then sleep 3;", "then sleep 0;");
     }
 
-    private Said sh(String script) {
+    private ShellResult sh(String script) {
         try {
             ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-s").redirectErrorStream(true);
             builder.environment().put("PATH", node + "/bin:/usr/sbin:/usr/bin:/sbin:/bin");
@@ -96,10 +96,10 @@ final class StepsTest {
             });
             // As the engine sends it: one compound command.
             process.getOutputStream()
-                    .write(("main() {\numask 022\n( " + moved(script) + "\n) 2>&1 </dev/null\n}\nmain\n")
+                    .write(("main() {\numask 022\n( " + relocated(script) + "\n) 2>&1 </dev/null\n}\nmain\n")
                             .getBytes(UTF_8));
             process.getOutputStream().close();
-            return new Said(process.waitFor(), new String(output.join(), UTF_8));
+            return new ShellResult(process.waitFor(), new String(output.join(), UTF_8));
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -107,7 +107,7 @@ final class StepsTest {
         }
     }
 
-    private Said sh(NodeScript script) {
+    private ShellResult sh(NodeScript script) {
         return sh(script.text());
     }
 
@@ -128,11 +128,11 @@ final class StepsTest {
     }
 
     /** Takes the lock, backs up the files and seals the run, as the engine does. */
-    private Said prepare(String run, Path... files) throws IOException {
+    private ShellResult prepare(String run, Path... files) throws IOException {
         return prepare(run, "", files);
     }
 
-    private Said prepare(String run, String reload, Path... files) throws IOException {
+    private ShellResult prepare(String run, String reload, Path... files) throws IOException {
         NodeScript script = lock(run).call("unless_sealed_abandon");
         for (int i = 0; i < files.length; i++) {
             script.call("keep", number(i), files[i].toString(), now(files[i]));
@@ -148,13 +148,13 @@ final class StepsTest {
         return Files.exists(file) ? digest(Files.readString(file)) : PlannedFile.ABSENT;
     }
 
-    private Said put(String run, int number, Path file, Optional<String> text) throws IOException {
+    private ShellResult put(String run, int number, Path file, Optional<String> text) throws IOException {
         return sh(script(run)
                 .callWithBytes(
                         text.orElse(""), "put", number(number), now(file), PlannedFile.digest(text), "0644", ""));
     }
 
-    private Said rollback(String run, String... mode) {
+    private ShellResult rollback(String run, String... mode) {
         return sh("sh /var/lib/holdfast/%s/rollback %s".formatted(run, String.join(" ", mode)));
     }
 
@@ -163,7 +163,7 @@ final class StepsTest {
     @Test
     void secondRunReportsLockHolder() {
         assertThat(sh(lock(RUN)).exit()).isZero();
-        Said second = sh(lock(OTHER));
+        ShellResult second = sh(lock(OTHER));
         assertThat(second.exit()).isEqualTo(1);
         assertThat(second.output()).contains("@locked alive", "@holder operator=eve", "@holder run=" + RUN, "@now ");
         assertThat(state(OTHER)).doesNotExist();
@@ -193,7 +193,7 @@ final class StepsTest {
         sh(lock(RUN));
         Files.setLastModifiedTime(
                 base().resolve("lock"), FileTime.from(Instant.now().minusSeconds(120)));
-        Said second = sh(lock(OTHER));
+        ShellResult second = sh(lock(OTHER));
         assertThat(second.exit()).as(second.output()).isZero();
         assertThat(second.output())
                 .contains("@note took over the lock of run %s, which was interrupted before it changed anything"
@@ -206,7 +206,7 @@ final class StepsTest {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
         put(RUN, 0, file, Optional.of("b\n"));
-        Said second = sh(lock(OTHER));
+        ShellResult second = sh(lock(OTHER));
         assertThat(second.exit()).isEqualTo(1);
         assertThat(second.output()).contains("@locked dead");
         assertThat(rollback(RUN).output()).contains("@outcome undone");
@@ -220,7 +220,7 @@ final class StepsTest {
         assertThat(sh(script(RUN).call("confirm")).output()).contains("@outcome confirmed");
         assertThat(base().resolve("lock")).doesNotExist();
         Files.createLink(base().resolve("lock"), state(RUN).resolve("holder"));
-        Said second = sh(lock(OTHER));
+        ShellResult second = sh(lock(OTHER));
         assertThat(second.output()).contains("@note took over the stale lock of finished run %s".formatted(RUN));
         assertThat(second.exit()).isZero();
     }
@@ -230,9 +230,9 @@ final class StepsTest {
     void foreignLockFileIsNotTouched(String content) throws IOException {
         Files.createDirectories(base());
         Files.writeString(base().resolve("lock"), content);
-        Said said = sh(lock(RUN));
-        assertThat(said.output()).contains("@locked foreign");
-        assertThat(said.exit()).isEqualTo(1);
+        ShellResult result = sh(lock(RUN));
+        assertThat(result.output()).contains("@locked foreign");
+        assertThat(result.exit()).isEqualTo(1);
         assertThat(base().resolve("lock")).content().isEqualTo(content);
     }
 
@@ -261,19 +261,21 @@ final class StepsTest {
             Files.setLastModifiedTime(
                     base().resolve("lock"), FileTime.from(Instant.now().minusSeconds(600)));
         }
-        List<CompletableFuture<Said>> all = IntStream.range(0, 10)
+        List<CompletableFuture<ShellResult>> all = IntStream.range(0, 10)
                 .mapToObj(i -> CompletableFuture.supplyAsync(
                         () -> sh(lock("2026-%02d".formatted(i))),
                         command -> Thread.ofPlatform().start(command)))
                 .toList();
-        List<Said> said = all.stream().map(CompletableFuture::join).toList();
-        assertThat(said).filteredOn(one -> one.exit() == 0).hasSize(1);
-        assertThat(said)
+        List<ShellResult> result = all.stream().map(CompletableFuture::join).toList();
+        assertThat(result).filteredOn(one -> one.exit() == 0).hasSize(1);
+        assertThat(result)
                 .filteredOn(one -> one.exit() != 0)
                 .allMatch(one -> one.output().contains("@locked alive"));
         String winner = "2026-%02d"
-                .formatted(said.indexOf(
-                        said.stream().filter(one -> one.exit() == 0).findFirst().orElseThrow()));
+                .formatted(result.indexOf(result.stream()
+                        .filter(one -> one.exit() == 0)
+                        .findFirst()
+                        .orElseThrow()));
         assertThat(base().resolve("lock")).content().contains("run=" + winner);
         try (Stream<Path> left = Files.list(base())) {
             assertThat(left.map(path -> base().relativize(path).toString()).filter(name -> !name.startsWith(".")))
@@ -292,7 +294,7 @@ final class StepsTest {
         Files.writeString(file, before);
         assertThat(prepare(RUN, file).exit()).isZero();
         String after = "second\n".repeat(5000);
-        Said put = put(RUN, 0, file, Optional.of(after));
+        ShellResult put = put(RUN, 0, file, Optional.of(after));
         assertThat(put.output()).isEqualTo("@wrote " + file + "\n");
         assertThat(file).content().isEqualTo(after);
         assertThat(sh(script(RUN).call("status")).output()).contains("@outcome open", "@file 000 " + digest(after));
@@ -411,16 +413,17 @@ final class StepsTest {
     @Test
     void fileChangedSincePlanIsNotTouchedAndNoStateRemains() throws IOException {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
-        Said said = sh(
+        ShellResult result = sh(
                 lock(RUN).call("unless_sealed_abandon").call("keep", number(0), file.toString(), digest("planned\n")));
-        assertThat(said.output())
+        assertThat(result.output())
                 .contains("@failed changed %s has been modified since the plan was created".formatted(file));
         assertThat(state(RUN)).doesNotExist();
         assertThat(base().resolve("lock")).doesNotExist();
 
         prepare(OTHER, file);
         Files.writeString(file, "by hand\n");
-        Said put = sh(script(OTHER).callWithBytes("b\n", "put", number(0), digest("a\n"), digest("b\n"), "0644", ""));
+        ShellResult put =
+                sh(script(OTHER).callWithBytes("b\n", "put", number(0), digest("a\n"), digest("b\n"), "0644", ""));
         assertThat(put.output()).contains("@failed changed");
         assertThat(file).content().isEqualTo("by hand\n");
         assertThat(rollback(OTHER).output()).contains("@outcome undone");
@@ -446,8 +449,8 @@ final class StepsTest {
         prepare(RUN, file);
         put(RUN, 0, file, Optional.of("b\n"));
         sh(script(RUN).call("confirm"));
-        assertThat(rollback(RUN)).isEqualTo(new Said(0, "@outcome confirmed\n"));
-        assertThat(rollback(RUN, "guard")).isEqualTo(new Said(0, "@outcome confirmed\n"));
+        assertThat(rollback(RUN)).isEqualTo(new ShellResult(0, "@outcome confirmed\n"));
+        assertThat(rollback(RUN, "guard")).isEqualTo(new ShellResult(0, "@outcome confirmed\n"));
         assertThat(file).content().isEqualTo("b\n");
         assertThat(rollback(RUN, "--anyway").output()).contains("@outcome undone");
         assertThat(file).content().isEqualTo("a\n");
@@ -459,10 +462,10 @@ final class StepsTest {
         Path file = Files.writeString(node.resolve("etc/x"), "a\n");
         prepare(RUN, file);
         put(RUN, 0, file, Optional.of("b\n"));
-        CompletableFuture<Said> back = CompletableFuture.supplyAsync(
+        CompletableFuture<ShellResult> back = CompletableFuture.supplyAsync(
                 () -> rollback(RUN, "guard"), command -> Thread.ofPlatform().start(command));
-        Said confirmed = sh(script(RUN).call("confirm"));
-        Said undone = back.join();
+        ShellResult confirmed = sh(script(RUN).call("confirm"));
+        ShellResult undone = back.join();
         String outcome = Files.readString(state(RUN).resolve("outcome")).strip();
         if (outcome.equals("confirmed")) {
             assertThat(confirmed.output()).contains("@outcome confirmed");
@@ -559,7 +562,7 @@ final class StepsTest {
         Path unit = leftBehind(file);
         // Its script may come from a version that does not detect later runs.
         Files.writeString(state(RUN).resolve("rollback"), "rm -f %s\n".formatted(file));
-        Said prepared = prepare(OTHER, file);
+        ShellResult prepared = prepare(OTHER, file);
         assertThat(prepared.output())
                 .contains("@note removed the boot-time rollback unit that run %s left enabled".formatted(RUN));
         assertThat(unit).doesNotExist();
@@ -591,10 +594,10 @@ final class StepsTest {
         put(RUN, 1, two, Optional.of("b\n"));
         sh(script(RUN).call("confirm"));
         Files.writeString(two, "by hand\n");
-        Said said = rollback(RUN, "--anyway");
-        assertThat(said.output())
+        ShellResult result = rollback(RUN, "--anyway");
+        assertThat(result.output())
                 .contains("@left-alone %s has been modified since this run".formatted(two), "@outcome incomplete");
-        assertThat(said.exit()).isEqualTo(1);
+        assertThat(result.exit()).isEqualTo(1);
         assertThat(one).content().isEqualTo("a\n");
         assertThat(two).content().isEqualTo("by hand\n");
     }
@@ -703,7 +706,8 @@ final class StepsTest {
     @Test
     void failedOrHungCommandReportsItsOutput() {
         sh(lock(RUN).storeRollback().call("seal"));
-        Said failed = sh(script(RUN).callWithScript("echo because; exit 7", "perform", "000", "10", "start it", ""));
+        ShellResult failed =
+                sh(script(RUN).callWithScript("echo because; exit 7", "perform", "000", "10", "start it", ""));
         assertThat(failed.exit()).isEqualTo(1);
         assertThat(failed.output()).isEqualTo("because\n@failed command start it: exit status 7\n");
         assertThat(sh(script(RUN).callWithScript("sleep 20", "perform", "001", "1", "wait", ""))
@@ -721,9 +725,9 @@ final class StepsTest {
         put(RUN, 0, file, Optional.of("b\n"));
         Files.delete(file);
         Files.createDirectories(file.resolve("in the way"));
-        Said said = rollback(RUN);
-        assertThat(said.exit()).isEqualTo(1);
-        assertThat(said.output()).contains("@failed-to-restore " + file, "@outcome incomplete");
+        ShellResult result = rollback(RUN);
+        assertThat(result.exit()).isEqualTo(1);
+        assertThat(result.output()).contains("@failed-to-restore " + file, "@outcome incomplete");
         assertThat(sh(script(RUN).call("status")).output()).contains("@outcome incomplete");
         assertThat(base().resolve("lock")).exists();
         Files.delete(file.resolve("in the way"));

@@ -2,7 +2,7 @@ package holdfast.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.ansible.AnsibleJudge;
+import holdfast.ansible.AnsibleOracle;
 import holdfast.problem.ProblemsException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,20 +61,20 @@ final class AnsibleInventoryTest {
         for (int i = 0; i < INVENTORIES; i++) {
             sources.add(inventory(dir.resolve("fleet" + i)));
         }
-        List<String> answers = AnsibleJudge.ask(
+        List<String> results = AnsibleOracle.query(
                 dir,
                 "/inventory/listed.py",
                 sources.stream().map(Path::toString).toList(),
                 Map.of());
         for (int i = 0; i < INVENTORIES; i++) {
-            assertThat(here(sources.get(i)))
+            assertThat(actual(sources.get(i)))
                     .as(written(sources.get(i)))
-                    .isEqualTo(there(MAPPER.readTree(answers.get(i))));
+                    .isEqualTo(expected(MAPPER.readTree(results.get(i))));
         }
     }
 
     /** Returns hosts with their variables and groups with their members, one per line, sorted by name. */
-    private static String here(Path source) {
+    private static String actual(Path source) {
         try {
             JsonNode listed =
                     MAPPER.readTree(Inventory.load(List.of(source.toString())).toAnsibleJson());
@@ -88,10 +88,10 @@ final class AnsibleInventoryTest {
         }
     }
 
-    private static String there(JsonNode answer) {
+    private static String expected(JsonNode output) {
         Map<String, JsonNode> groups = new LinkedHashMap<>();
-        answer.get("groups").propertyStream().forEach(group -> groups.put(group.getKey(), group.getValue()));
-        return lines(answer.get("hosts"), groups);
+        output.get("groups").propertyStream().forEach(group -> groups.put(group.getKey(), group.getValue()));
+        return lines(output.get("hosts"), groups);
     }
 
     private static String lines(JsonNode hosts, Map<String, JsonNode> groups) {
@@ -290,21 +290,21 @@ final class AnsibleInventoryTest {
     /** Returns an inventory script. It lists each host individually, because scripts do not output ranges. */
     private String program() {
         List<String> hosts = List.of("pve1", "web", "cloud-1", "cloud-2");
-        Map<String, Object> answer = new LinkedHashMap<>();
+        Map<String, Object> output = new LinkedHashMap<>();
         for (String group : some(GROUPS)) {
-            answer.put(group, random.nextBoolean() ? some(hosts) : Map.of("hosts", some(hosts), "vars", values()));
+            output.put(group, random.nextBoolean() ? some(hosts) : Map.of("hosts", some(hosts), "vars", values()));
         }
-        answer.put("alone", Map.of("x", random.nextInt(9)));
+        output.put("alone", Map.of("x", random.nextInt(9)));
         Map<String, Object> hostvars = new LinkedHashMap<>();
         some(hosts).forEach(host -> hostvars.put(host, values()));
-        answer.put("_meta", random.nextInt(4) == 0 ? Map.of() : Map.of("hostvars", hostvars));
+        output.put("_meta", random.nextInt(4) == 0 ? Map.of() : Map.of("hostvars", hostvars));
         return """
             #!/bin/sh
             [ "$1" = --list ] || exec echo '{"asked": "'"$2"'"}'
             cat <<'EOF'
             %s
             EOF
-            """.formatted(MAPPER.writeValueAsString(answer));
+            """.formatted(MAPPER.writeValueAsString(output));
     }
 
     private Map<String, Object> values() {

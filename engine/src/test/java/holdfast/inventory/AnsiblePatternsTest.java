@@ -2,7 +2,7 @@ package holdfast.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.ansible.AnsibleJudge;
+import holdfast.ansible.AnsibleOracle;
 import holdfast.problem.ProblemsException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,22 +39,23 @@ final class AnsiblePatternsTest {
     void patternsSelectWhatAnsibleSelects() throws IOException, InterruptedException {
         List<Path> files = new ArrayList<>();
         List<List<String>> patterns = new ArrayList<>();
-        List<String> questions = new ArrayList<>();
+        List<String> queries = new ArrayList<>();
         for (int i = 0; i < INVENTORIES; i++) {
             Path file = Files.writeString(dir.resolve("fleet" + i + ".yml"), inventory());
-            List<String> asked = Stream.generate(this::pattern).limit(PATTERNS).toList();
+            List<String> generated =
+                    Stream.generate(this::pattern).limit(PATTERNS).toList();
             files.add(file);
-            patterns.add(asked);
-            questions.add(MAPPER.createObjectNode()
+            patterns.add(generated);
+            queries.add(MAPPER.createObjectNode()
                     .put("file", file.toString())
-                    .set("patterns", MAPPER.valueToTree(asked))
+                    .set("patterns", MAPPER.valueToTree(generated))
                     .toString());
         }
-        List<String> answers = AnsibleJudge.ask(dir, "/inventory/selected.py", questions, Map.of());
+        List<String> results = AnsibleOracle.query(dir, "/inventory/selected.py", queries, Map.of());
         int selected = 0;
         for (int i = 0; i < INVENTORIES; i++) {
             Inventory inventory = Inventory.load(List.of(files.get(i).toString()));
-            JsonNode expected = MAPPER.readTree(answers.get(i));
+            JsonNode expected = MAPPER.readTree(results.get(i));
             for (int j = 0; j < PATTERNS; j++) {
                 selected += compare(inventory, patterns.get(i).get(j), expected.get(j), files.get(i));
             }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.problem.Problem;
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.testkit.Gen;
 import holdfast.testkit.Property;
 import java.util.List;
@@ -44,7 +44,8 @@ final class HostRangeTest {
     void invalidRangeIsReported(String pattern, String message) {
         Problems problems = new Problems();
 
-        assertThat(HostRange.expand(pattern, new Where("f", 1, 1), problems)).isEmpty();
+        assertThat(HostRange.expand(pattern, new SourceLocation("f", 1, 1), problems))
+                .isEmpty();
         assertThat(problems.list()).extracting(Problem::toString).containsExactly(message);
     }
 
@@ -65,7 +66,8 @@ final class HostRangeTest {
     void leadingZerosArePreserved() {
         Property.tries(1000).forAll(Gen.ints(0, 99), Gen.ints(0, 99), (from, to) -> {
             Problems problems = new Problems();
-            List<String> names = HostRange.expand("n[%03d:%03d]".formatted(from, to), new Where("f", 1, 1), problems);
+            List<String> names =
+                    HostRange.expand("n[%03d:%03d]".formatted(from, to), new SourceLocation("f", 1, 1), problems);
 
             assertThat(names).hasSize(Math.max(0, to - from + 1)).allMatch(name -> name.length() == 4);
             assertThat(problems.isEmpty()).isEqualTo(from <= to);
@@ -75,7 +77,7 @@ final class HostRangeTest {
     @Test
     void expansionNeverThrowsOrExceedsLimit() {
         Property.tries(1000).forAll(Gen.text(), text -> {
-            assertThat(HostRange.expand("x[" + text + "]", new Where("f", 1, 1), new Problems())
+            assertThat(HostRange.expand("x[" + text + "]", new SourceLocation("f", 1, 1), new Problems())
                             .size())
                     .isLessThanOrEqualTo(HostRange.MAX_HOSTS);
         });
@@ -88,7 +90,7 @@ final class HostRangeTest {
 
     private static List<String> expand(String pattern) {
         Problems problems = new Problems();
-        List<String> names = HostRange.expand(pattern, new Where("f", 1, 1), problems);
+        List<String> names = HostRange.expand(pattern, new SourceLocation("f", 1, 1), problems);
         assertThat(problems.list()).isEmpty();
         return names;
     }

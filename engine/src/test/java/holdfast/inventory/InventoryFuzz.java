@@ -16,7 +16,7 @@ public final class InventoryFuzz {
 
     public static void fuzzerTestOneInput(byte[] data) {
         Problems problems = new Problems();
-        Draft draft = new Draft(problems, new Vault(List.of()), /* trusted= */ false);
+        InventoryDraft draft = new InventoryDraft(problems, new Vault(List.of()), /* trusted= */ false);
         IniInventory.read("hosts", new String(data, UTF_8), draft, problems);
         draft.close();
         List<String> order = draft.byPrecedence();
@@ -24,7 +24,7 @@ public final class InventoryFuzz {
         draft.hosts.forEach((name, host) -> {
             require(!name.isBlank() && !name.startsWith("-"), "a host name does not look like an option");
             require(!host.groups.isEmpty(), "each host is in a group");
-            require(draft.ancestors(host).contains(Draft.ALL), "each host is in all");
+            require(draft.ancestors(host).contains(InventoryDraft.ALL), "each host is in all");
             host.groups.forEach(group -> require(draft.find(group).hosts.contains(name), "a group lists its hosts"));
         });
         for (Problem problem : problems.list()) {

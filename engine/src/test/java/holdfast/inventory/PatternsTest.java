@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.problem.Problem;
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.testkit.Gen;
 import holdfast.testkit.Property;
 import java.util.ArrayList;
@@ -152,6 +152,6 @@ final class PatternsTest {
     }
 
     private static Patterns patterns(Problems problems) {
-        return new Patterns(HOSTS, GROUPS, Where.in("--limit"), problems);
+        return new Patterns(HOSTS, GROUPS, SourceLocation.in("--limit"), problems);
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SecretsTest {
 
     /** Created by {@code ansible-vault encrypt_string}: s3cret. */
-    private static final String SEALED_WORD = """
+    private static final String ENCRYPTED_WORD = """
         !vault |
           $ANSIBLE_VAULT;1.1;AES256
           36333637376337646231373661306231346665356366356161353364366662376137626434646566
@@ -33,7 +33,7 @@ final class SecretsTest {
         """;
 
     /** Created by {@code ansible-vault encrypt}: the invalid time server "hunter2 x". */
-    private static final String SEALED_POLICY = """
+    private static final String ENCRYPTED_POLICY = """
         $ANSIBLE_VAULT;1.1;AES256
         39323862316463333530313834636435646134623233646538353932303766373362656236353563
         3634363735376632333336646333613537333761623939610a666236666266393565663665626432
@@ -44,7 +44,7 @@ final class SecretsTest {
         """;
 
     /** Created by {@code ansible-vault encrypt}: an inventory with the host hunter2/x!y$z. */
-    private static final String SEALED_HOST = """
+    private static final String ENCRYPTED_HOST = """
         $ANSIBLE_VAULT;1.1;AES256
         62306339376230346232656434343961383965666530383634316638376130633863336132393932
         6334333431633065326564336565666330326162666161630a313839656136643863353031383162
@@ -62,23 +62,23 @@ final class SecretsTest {
                 List.of(file.toString()),
                 List.of(),
                 List.of(),
-                new Surroundings(
+                new InventoryContext(
                         dir,
                         name -> Optional.empty(),
                         AnsibleConfig.NONE,
                         new Vault(List.of(Secret.of("correct horse".toCharArray())))));
     }
 
-    private static List<String> said(Inventory inventory) {
-        List<String> said = new ArrayList<>(inventory.notices());
-        for (Runnable question : List.<Runnable>of(inventory::select, inventory::strict)) {
+    private static List<String> messages(Inventory inventory) {
+        List<String> messages = new ArrayList<>(inventory.notices());
+        for (Runnable action : List.<Runnable>of(inventory::select, inventory::strict)) {
             try {
-                question.run();
+                action.run();
             } catch (ProblemsException e) {
-                e.problems().forEach(problem -> said.add(problem.toString()));
+                e.problems().forEach(problem -> messages.add(problem.toString()));
             }
         }
-        return said;
+        return messages;
     }
 
     @ParameterizedTest
@@ -87,7 +87,7 @@ final class SecretsTest {
         Path file = Files.writeString(
                 dir.resolve("h.yml"),
                 "all:\n  hosts:\n    pve1: {%s: 'x {{ sshpw }}'}\n    pve2: {%s: '-4'}\n  vars:\n    sshpw: %s"
-                        .formatted(variable, variable, SEALED_WORD.indent(4).strip()));
+                        .formatted(variable, variable, ENCRYPTED_WORD.indent(4).strip()));
         Inventory inventory = load(file);
         Target target = inventory.hosts().getFirst().target(Login.NONE);
 
@@ -104,13 +104,13 @@ final class SecretsTest {
     @Test
     void invalidValueInEncryptedFileIsReportedByLocationOnly() throws IOException {
         Files.createDirectory(dir.resolve("group_vars"));
-        Files.writeString(dir.resolve("group_vars/all.yml"), SEALED_POLICY);
+        Files.writeString(dir.resolve("group_vars/all.yml"), ENCRYPTED_POLICY);
         Path hosts = Files.writeString(dir.resolve("hosts.yml"), "all: {hosts: {pve1: }}");
         Path sealed =
-                Files.writeString(Files.createDirectory(dir.resolve("other")).resolve("hosts.yml"), SEALED_HOST);
+                Files.writeString(Files.createDirectory(dir.resolve("other")).resolve("hosts.yml"), ENCRYPTED_HOST);
 
         for (Path file : List.of(hosts, sealed)) {
-            assertThat(said(load(file)))
+            assertThat(messages(load(file)))
                     .isNotEmpty()
                     .noneMatch(text -> text.contains("hunter2"))
                     .anyMatch(text -> text.matches(".*\\.yml:1:\\d+: invalid line in an encrypted file.*"));

@@ -362,7 +362,7 @@ final class SelectionTest {
                 List.of(file.toString()),
                 List.of(),
                 List.of(),
-                new Surroundings(dir, name -> Optional.of("hunter2"), AnsibleConfig.NONE, new Vault(List.of())));
+                new InventoryContext(dir, name -> Optional.of("hunter2"), AnsibleConfig.NONE, new Vault(List.of())));
 
         assertThat(catchThrowableOfType(ProblemsException.class, inventory::strict))
                 .hasMessageEndingWith(rule + ", not the configured value (hidden because it is secret)");
@@ -391,7 +391,7 @@ final class SelectionTest {
                 List.of(file.toString()),
                 List.of(),
                 List.of(),
-                new Surroundings(dir, name -> Optional.empty(), ansible, new Vault(List.of())));
+                new InventoryContext(dir, name -> Optional.empty(), ansible, new Vault(List.of())));
         Login line = new Login(Optional.of("line"), OptionalInt.empty(), Optional.empty(), false);
         Target first = inventory.hosts().getFirst().target(line);
         Target second = inventory.hosts().getLast().target(line);
@@ -409,7 +409,7 @@ final class SelectionTest {
     }
 
     /** Created by {@code ansible-vault encrypt}: a user, a port and a secret note. */
-    private static final String SEALED_FILE = """
+    private static final String ENCRYPTED_FILE = """
         $ANSIBLE_VAULT;1.1;AES256
         65383964363032636561636465373635366164313331316162373139646531646637346134306565
         6336633162616434653763306530663331393564326638640a626664653836653765376661656639
@@ -423,7 +423,7 @@ final class SelectionTest {
     @Test
     void encryptedValuesAndFilesAreDecryptedButNeverShown() throws IOException {
         Files.createDirectories(dir.resolve("group_vars/all"));
-        Files.writeString(dir.resolve("group_vars/all/vault.yml"), SEALED_FILE);
+        Files.writeString(dir.resolve("group_vars/all/vault.yml"), ENCRYPTED_FILE);
         Path file = Files.writeString(dir.resolve("h.yml"), """
             all:
               hosts:
@@ -444,7 +444,7 @@ final class SelectionTest {
                 sources,
                 List.of(),
                 List.of(),
-                new Surroundings(dir, name -> Optional.empty(), AnsibleConfig.NONE, vault));
+                new InventoryContext(dir, name -> Optional.empty(), AnsibleConfig.NONE, vault));
         Target target = inventory.hosts().getFirst().target(Login.NONE);
 
         assertThat(closed.unusable().orElse(""))
@@ -461,7 +461,7 @@ final class SelectionTest {
                 sources,
                 List.of(),
                 List.of(),
-                new Surroundings(dir, name -> Optional.empty(), AnsibleConfig.NONE, vault));
+                new InventoryContext(dir, name -> Optional.empty(), AnsibleConfig.NONE, vault));
         assertThat(catchThrowableOfType(ProblemsException.class, wrong::select))
                 .hasMessageEndingWith(
                         "ansible_port must be a number from 1 to 65535, not the configured value (hidden because it is secret)");
@@ -471,7 +471,7 @@ final class SelectionTest {
      * Created by {@code ansible-vault encrypt}: a password that is invalid YAML without quotes, and one with a space in
      * an INI file.
      */
-    private static final String SEALED_YAML = """
+    private static final String ENCRYPTED_YAML = """
         $ANSIBLE_VAULT;1.1;AES256
         64356232623164386132666564383735636464326533303137313632613732333037626264313430
         6437353861323366393833316334363034663366383361610a613865353739303761303331663834
@@ -480,7 +480,7 @@ final class SelectionTest {
         38663230356164303033633736633032373436363736653437303666623966376636
         """;
 
-    private static final String SEALED_INI = """
+    private static final String ENCRYPTED_INI = """
         $ANSIBLE_VAULT;1.1;AES256
         32396138396331373434626464646563623136343532346539393830653830303530316265373834
         6535386234316366313334376663633739393265353363370a326332656232366462366333366536
@@ -494,22 +494,22 @@ final class SelectionTest {
     void syntaxErrorInEncryptedFileIsReportedByLocationOnly(String name, String place) throws IOException {
         Path file = dir.resolve(name);
         Files.createDirectories(file.resolveSibling("x"));
-        Files.writeString(file, place.equals("1:14") ? SEALED_YAML : SEALED_INI);
+        Files.writeString(file, place.equals("1:14") ? ENCRYPTED_YAML : ENCRYPTED_INI);
         Files.writeString(dir.resolve("hosts.yml"), "all: {hosts: {pve1: }}");
         Vault vault = new Vault(List.of(Secret.of("correct horse".toCharArray())));
-        Surroundings surroundings = new Surroundings(dir, variable -> Optional.empty(), AnsibleConfig.NONE, vault);
+        InventoryContext context = new InventoryContext(dir, variable -> Optional.empty(), AnsibleConfig.NONE, vault);
 
-        List<String> said = new ArrayList<>();
+        List<String> messages = new ArrayList<>();
         for (String source : List.of(dir.toString(), name.startsWith("group") ? dir + "/hosts.yml" : file.toString())) {
             try {
-                Inventory inventory = Inventory.load(List.of(source), List.of(), List.of(), surroundings);
-                said.addAll(inventory.notices());
+                Inventory inventory = Inventory.load(List.of(source), List.of(), List.of(), context);
+                messages.addAll(inventory.notices());
                 inventory.select();
             } catch (ProblemsException e) {
-                said.add(String.valueOf(e.getMessage()));
+                messages.add(String.valueOf(e.getMessage()));
             }
         }
-        assertThat(said)
+        assertThat(messages)
                 .noneMatch(text -> text.contains("hunter2"))
                 .anyMatch(text -> text.contains(place + ": invalid line in an encrypted file"));
     }
@@ -528,7 +528,7 @@ final class SelectionTest {
                         List.of(hosts.toString()),
                         List.of(),
                         List.of(),
-                        new Surroundings(
+                        new InventoryContext(
                                 dir,
                                 name -> Optional.empty(),
                                 AnsibleConfig.NONE,

@@ -184,7 +184,7 @@ final class SourcesTest {
                 "`{\"_meta\": {\"hostvars\": {}}, \"a\": {\"ansible_host\": \"a3\"}}` | a3",
                 "`{\"_meta\": {\"hostvars\": {\"stranger\": {}}}, \"g\": {\"hosts\": [\"a\"]}}` | a",
             })
-    void scriptOutputIsAcceptedAsInAnsible(String answer, String addresses) throws IOException {
+    void scriptOutputIsAcceptedAsInAnsible(String output, String addresses) throws IOException {
         program("cloud", """
             echo 'a warning' >&2
             case $1 in
@@ -194,7 +194,7 @@ final class SourcesTest {
             ;;
             --host) echo "{\\"ansible_host\\": \\"${2}1\\"}" ;;
             esac
-            """.formatted(answer));
+            """.formatted(output));
 
         assertThat(load().hosts())
                 .extracting(host -> host.target(Login.NONE).host())

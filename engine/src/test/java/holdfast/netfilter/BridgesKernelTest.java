@@ -40,7 +40,7 @@ final class BridgesKernelTest {
                         ((Bridges) known.value()).nics().getFirst().reached();
                 assertThat(links).as(what).isEqualTo(Reading.known(new TreeSet<>(List.of(reached.split(" ")))));
             });
-            assertThat(rules.understood()).isInstanceOfSatisfying(Reading.Known.class, known -> {
+            assertThat(rules.packetFilter()).isInstanceOfSatisfying(Reading.Known.class, known -> {
                 PacketFilter filter = (PacketFilter) known.value();
                 assertThat(List.of(reached.split(" ")))
                         .as("addresses that the node responds to")

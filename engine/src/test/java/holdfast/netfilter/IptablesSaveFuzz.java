@@ -19,15 +19,16 @@ public final class IptablesSaveFuzz {
         Fuzzing.unlessRefused(() -> IpSets.parse(text)).ifPresent(sets -> {
             for (boolean ipv6 : new boolean[] {false, true}) {
                 Fuzzing.unlessRefused(() -> IptablesSave.parse(text, ipv6, Transport.TCP, sets))
-                        .ifPresent(IptablesSaveFuzz::ask);
+                        .ifPresent(IptablesSaveFuzz::evaluate);
             }
         });
     }
 
-    static void ask(Ruleset rules) {
+    static void evaluate(Ruleset rules) {
         String node = rules.ipv6() ? "2001:db8::1" : "192.0.2.1";
         // Chain loops are slow, so limit the steps.
-        Answer answer = Rulesets.ask(rules, new Connection(Cidr.address(node).orElseThrow(), 8006, "vmbr0"), 10_000);
-        require(answer.in().and(answer.doubt()).isEmpty(), "no address is both allowed and unknown");
+        Reachability result =
+                Rulesets.evaluate(rules, new Connection(Cidr.address(node).orElseThrow(), 8006, "vmbr0"), 10_000);
+        require(result.in().and(result.uncertain()).isEmpty(), "no address is both allowed and unknown");
     }
 }

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class IptablesSaveTest {
 
-    private static Answer ask(String rules) {
-        return Rulesets.ask(
+    private static Reachability evaluate(String rules) {
+        return Rulesets.evaluate(
                 IptablesSave.parse("*filter\n:INPUT DROP [0:0]\n" + rules, false, Transport.TCP, IpSets.NONE),
                 new Connection(Cidr.address("192.0.2.1").orElseThrow(), 22, "vmbr0"),
                 1000);
@@ -23,7 +23,7 @@ final class IptablesSaveTest {
     @Test
     void ruleWithoutValidTargetMakesAllAddressesUnknown() {
         for (String rule : new String[] {"-A INPUT -j\n", "-A INPUT -g\n", "-A INPUT -j GONE\n"}) {
-            assertThat(ask(rule).doubt()).isEqualTo(AddressSet.all(false));
+            assertThat(evaluate(rule).uncertain()).isEqualTo(AddressSet.all(false));
         }
     }
 
@@ -40,25 +40,27 @@ final class IptablesSaveTest {
                 "-j ZZQX"
             })
     void unrecognizedRuleDoesNotBlock(String rule) {
-        assertThat(ask("-A INPUT " + rule + "\n-A INPUT -j ACCEPT\n").doubt()).isEqualTo(AddressSet.all(false));
+        assertThat(evaluate("-A INPUT " + rule + "\n-A INPUT -j ACCEPT\n").uncertain())
+                .isEqualTo(AddressSet.all(false));
     }
 
     @Test
     void duplicateTcpFlagCountsOnce() {
-        assertThat(ask("-A INPUT -p tcp --tcp-flags SYN,SYN,ACK SYN,SYN -j ACCEPT\n")
+        assertThat(evaluate("-A INPUT -p tcp --tcp-flags SYN,SYN,ACK SYN,SYN -j ACCEPT\n")
                         .in())
                 .isEqualTo(AddressSet.all(false));
     }
 
     @Test
     void invalidMarkIsUnknown() {
-        assertThat(ask("-A INPUT -m mark --mark 09 -j ACCEPT\n").doubt()).isEqualTo(AddressSet.all(false));
+        assertThat(evaluate("-A INPUT -m mark --mark 09 -j ACCEPT\n").uncertain())
+                .isEqualTo(AddressSet.all(false));
     }
 
     @Test
     void longCommentIsParsed() {
-        String remark =
+        String comment =
                 "-A INPUT -m comment --comment \"" + "it is \\\" ".repeat(100) + "x".repeat(500_000) + "\" -j ACCEPT\n";
-        assertThat(ask(remark).in()).isEqualTo(AddressSet.all(false));
+        assertThat(evaluate(comment).in()).isEqualTo(AddressSet.all(false));
     }
 }

@@ -22,7 +22,7 @@ final class KernelTest {
 
     @Test
     void modelMatchesKernelForRandomRules() throws Exception {
-        try (TwoHosts hosts = new TwoHosts(SomeRules.PORTS)) {
+        try (TwoHosts hosts = new TwoHosts(RandomRules.PORTS)) {
             for (int seed = 0; seed < LISTS; seed++) {
                 iptables(hosts, seed, seed % 3 == 2);
                 nftables(hosts, seed, seed % 3 == 2);
@@ -31,7 +31,7 @@ final class KernelTest {
     }
 
     static void iptables(TwoHosts hosts, int seed, boolean ipv6) throws Exception {
-        SomeRules some = new SomeRules(seed, ipv6);
+        RandomRules some = new RandomRules(seed, ipv6);
         String tool = ipv6 ? "ip6tables-legacy" : "iptables-legacy";
         hosts.on(CLEAN
                 + "ipset restore <<'SETS'\n%sSETS\n%s-restore <<'RULES'\n%sRULES\n"
@@ -46,7 +46,7 @@ final class KernelTest {
     }
 
     static void nftables(TwoHosts hosts, int seed, boolean ipv6) throws Exception {
-        SomeRules some = new SomeRules(seed, ipv6);
+        RandomRules some = new RandomRules(seed, ipv6);
         String rules = some.nftables();
         hosts.on(CLEAN + "nft -f - <<'RULES'\n%sRULES\n".formatted(rules));
         compared(
@@ -57,24 +57,24 @@ final class KernelTest {
                 rules);
     }
 
-    private static void compared(TwoHosts hosts, SomeRules some, boolean ipv6, Ruleset rules, String text)
+    private static void compared(TwoHosts hosts, RandomRules some, boolean ipv6, Ruleset rules, String text)
             throws Exception {
         String to = ipv6 ? TwoHosts.ADDRESS6 : TwoHosts.ADDRESS;
         List<String> from = new ArrayList<>();
         List<Integer> ports = new ArrayList<>();
         for (int i = 0; i < CALLS; i++) {
             from.add(some.source());
-            ports.add(some.one(SomeRules.PORTS));
+            ports.add(some.one(RandomRules.PORTS));
         }
         List<Boolean> got = hosts.call(from, to, ports);
         for (int i = 0; i < CALLS; i++) {
-            Answer answer = Rulesets.ask(
+            Reachability result = Rulesets.evaluate(
                     rules, new Connection(InetAddress.getByName(to), ports.get(i), TwoHosts.INTERFACE), 100_000);
             InetAddress source = InetAddress.getByName(from.get(i));
-            assertThat(answer.doubt().contains(source))
+            assertThat(result.uncertain().contains(source))
                     .as("all rules are recognized: %s", text)
                     .isFalse();
-            assertThat(answer.in().contains(source))
+            assertThat(result.in().contains(source))
                     .as("%s to port %d, by%n%s", source, ports.get(i), text)
                     .isEqualTo(got.get(i));
         }

@@ -16,7 +16,7 @@ public final class NftRulesetFuzz {
         for (boolean ipv6 : new boolean[] {false, true}) {
             try {
                 Fuzzing.unlessRefused(() -> NftRuleset.parse(json, ipv6, Transport.TCP, Set.of()))
-                        .ifPresent(IptablesSaveFuzz::ask);
+                        .ifPresent(IptablesSaveFuzz::evaluate);
             } catch (JacksonException e) {
                 return;
             }

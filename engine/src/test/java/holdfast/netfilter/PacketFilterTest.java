@@ -34,7 +34,7 @@ final class PacketFilterTest {
         assertThat(filter.sockets())
                 .hasSize(2000)
                 .allSatisfy(socket -> assertThat(
-                                filter.callers(socket, false).orElseThrow().doubt())
+                                filter.callers(socket, false).orElseThrow().uncertain())
                         .isEqualTo(AddressSet.all(false)));
     }
 

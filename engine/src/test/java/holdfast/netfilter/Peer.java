@@ -40,11 +40,11 @@ public final class Peer {
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             if (line.isEmpty()) {
                 Thread.sleep(HANDSHAKE_MILLIS);
-                StringBuilder answers = new StringBuilder();
+                StringBuilder results = new StringBuilder();
                 for (SocketChannel call : calls) {
-                    answers.append(gotIn(call) ? '+' : '-');
+                    results.append(connected(call) ? '+' : '-');
                 }
-                System.out.println(answers);
+                System.out.println(results);
                 calls.clear();
             } else {
                 String[] words = line.split(" ");
@@ -76,7 +76,7 @@ public final class Peer {
         return call;
     }
 
-    private static boolean gotIn(SocketChannel call) {
+    private static boolean connected(SocketChannel call) {
         try (call) {
             return call.finishConnect();
         } catch (IOException e) {

@@ -9,12 +9,14 @@ final class Rulesets {
 
     private Rulesets() {}
 
-    static Answer ask(Ruleset rules, Connection connection, int budget) {
+    static Reachability evaluate(Ruleset rules, Connection connection, int budget) {
         Interfaces interfaces = new Interfaces(
                 Map.of(connection.arrival(), List.of(connection.to())), Map.of(), Map.of(), List.of(), List.of());
         Endpoint socket = new Endpoint(connection.to(), connection.port());
         Routing routing = new Routing(interfaces, Optional.empty(), Optional.empty());
         return Netfilter.of(rules.ipv6(), Transport.TCP, routing, List.of(rules), budget)
-                .ask(connection, new Goal(socket, packet -> packet.destination().equals(socket)));
+                .evaluate(
+                        connection,
+                        new Goal(socket, packet -> packet.destination().equals(socket)));
     }
 }

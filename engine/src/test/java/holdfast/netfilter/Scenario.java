@@ -30,8 +30,8 @@ record Scenario(String name, String script, List<Query> queries) {
             return Cidr.address(client.split("#")[0]).orElseThrow();
         }
 
-        FirewallPoll.Answered ask(PacketFilter filter) {
-            return FirewallPoll.answer("node", filter, new FirewallPoll.Question(address(), Transport.TCP, port));
+        FirewallPoll.FirewallResult evaluate(PacketFilter filter) {
+            return FirewallPoll.result("node", filter, new FirewallPoll.FirewallQuery(address(), Transport.TCP, port));
         }
 
         boolean isOpen() {
@@ -82,10 +82,10 @@ record Scenario(String name, String script, List<Query> queries) {
     void verify(String output) {
         PacketFilter filter = filter(output);
         for (Query query : queries) {
-            FirewallPoll.Answered answer = query.ask(filter);
+            FirewallPoll.FirewallResult result = query.evaluate(filter);
             Decision expected =
                     query.result().endsWith("?") ? Decision.CANNOT_TELL : query.isOpen() ? Decision.YES : Decision.NO;
-            assertThat(answer.decision()).as("%s: %s: %s", name, query, answer).isEqualTo(expected);
+            assertThat(result.decision()).as("%s: %s: %s", name, query, result).isEqualTo(expected);
             if (expected == Decision.YES) {
                 assertThat(filter.allSockets())
                         .as("%s: %s is also found without knowing the port", name, query)

@@ -91,16 +91,16 @@ final class ScenarioKernelTest {
         List<Integer> ports = List.of(22, 80, 443, 3128, 8006);
         try (TwoHosts hosts = new TwoHosts(PORTS)) {
             for (int seed = 0; seed < Integer.getInteger("lists", 20); seed++) {
-                SomeRules some = new SomeRules(seed, false);
+                RandomRules some = new RandomRules(seed, false);
                 String rules = some.translations(ports);
                 hosts.on(PREPARE + rules);
                 List<String> clients = Stream.generate(some::source).limit(30).toList();
-                List<Integer> asked =
+                List<Integer> targetPorts =
                         clients.stream().map(client -> some.one(ports)).toList();
-                List<Boolean> open = hosts.call(clients, TwoHosts.ADDRESS, asked);
+                List<Boolean> open = hosts.call(clients, TwoHosts.ADDRESS, targetPorts);
                 List<Scenario.Query> queries = IntStream.range(0, clients.size())
-                        .mapToObj(
-                                i -> new Scenario.Query(clients.get(i), asked.get(i), open.get(i) ? "open" : "closed"))
+                        .mapToObj(i ->
+                                new Scenario.Query(clients.get(i), targetPorts.get(i), open.get(i) ? "open" : "closed"))
                         .toList();
                 new Scenario(rules, rules, queries).verify(probe(hosts, KernelRules.PROBE));
             }
@@ -125,10 +125,10 @@ final class ScenarioKernelTest {
                     boolean open = hosts.call(List.of(client), TwoHosts.ADDRESS, List.of(22))
                             .getFirst();
                     assertThat(open).isEqualTo(client.endsWith("8"));
-                    assertThat(FirewallPoll.answer(
+                    assertThat(FirewallPoll.result(
                                             "node",
                                             Scenario.filter(probe(hosts, KernelRules.probeFor(address))),
-                                            new FirewallPoll.Question(address, Transport.TCP, 22))
+                                            new FirewallPoll.FirewallQuery(address, Transport.TCP, 22))
                                     .decision())
                             .isEqualTo(open ? Decision.YES : Decision.NO);
                 }

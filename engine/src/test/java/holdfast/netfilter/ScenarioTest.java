@@ -38,7 +38,7 @@ final class ScenarioTest {
             assertThat(scenario.queries())
                     .as("%s replaced in %s", word.group(), changed)
                     .filteredOn(Scenario.Query::isOpen)
-                    .noneMatch(query -> query.ask(filter).decision() == Decision.NO);
+                    .noneMatch(query -> query.evaluate(filter).decision() == Decision.NO);
         }
     }
 }

@@ -27,7 +27,7 @@ final class TwoHosts implements AutoCloseable {
     private final Process dialer;
     private final List<Process> others = new ArrayList<>();
     private final Writer calls;
-    private final BufferedReader answers;
+    private final BufferedReader results;
 
     TwoHosts(List<Integer> ports) throws IOException, InterruptedException {
         String id = Long.toString(ProcessHandle.current().pid(), 36);
@@ -53,11 +53,11 @@ final class TwoHosts implements AutoCloseable {
         listener = peer(host, listen);
         dialer = peer(caller, List.of("dial"));
         calls = dialer.outputWriter(UTF_8);
-        answers = dialer.inputReader(UTF_8);
+        results = dialer.inputReader(UTF_8);
         try (BufferedReader ready = new BufferedReader(new InputStreamReader(listener.getInputStream(), UTF_8))) {
             ready.readLine();
         }
-        answers.readLine();
+        results.readLine();
         // The first packet is delayed by neighbor discovery, and a test connection does not wait that long.
         for (int look = 0;
                 look < 50
@@ -92,11 +92,11 @@ final class TwoHosts implements AutoCloseable {
                 .redirectErrorStream(true)
                 .start();
         shell.getOutputStream().close();
-        String said = new String(shell.getInputStream().readAllBytes(), UTF_8);
+        String output = new String(shell.getInputStream().readAllBytes(), UTF_8);
         if (!shell.waitFor(60, TimeUnit.SECONDS) || shell.exitValue() != 0) {
-            throw new IllegalStateException(said + "\nfrom:\n" + script);
+            throw new IllegalStateException(output + "\nfrom:\n" + script);
         }
-        return said;
+        return output;
     }
 
     /** Runs a script in the listener's namespace. */
@@ -121,7 +121,7 @@ final class TwoHosts implements AutoCloseable {
         }
         calls.write("\n");
         calls.flush();
-        return answers.readLine().chars().mapToObj(answer -> answer == '+').toList();
+        return results.readLine().chars().mapToObj(result -> result == '+').toList();
     }
 
     @Override

@@ -60,7 +60,7 @@ class ChannelsTest {
     private static HttpsServer server;
     private static Path authority;
     private static final List<Seen> SEEN = new ArrayList<>();
-    private static final List<Integer> ANSWERS = new ArrayList<>();
+    private static final List<Integer> STATUSES = new ArrayList<>();
 
     @BeforeAll
     static void serve() throws Exception {
@@ -87,7 +87,7 @@ class ChannelsTest {
             int status;
             synchronized (SEEN) {
                 SEEN.add(new Seen(Map.copyOf(exchange.getRequestHeaders()), body));
-                status = ANSWERS.isEmpty() ? 204 : ANSWERS.removeFirst();
+                status = STATUSES.isEmpty() ? 204 : STATUSES.removeFirst();
             }
             if (status == 307) {
                 exchange.getResponseHeaders().add("Location", "/elsewhere");
@@ -129,9 +129,9 @@ class ChannelsTest {
         words.addAll(List.of(arguments));
         words.addAll(List.of("-storetype", "PKCS12", "-storepass", "changeit"));
         Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(process.exitValue()).as(said).isZero();
+        assertThat(process.exitValue()).as(output).isZero();
     }
 
     @AfterAll
@@ -139,22 +139,22 @@ class ChannelsTest {
         server.stop(0);
     }
 
-    private static List<Seen> answering(Integer... statuses) {
+    private static List<Seen> respondingWith(Integer... statuses) {
         synchronized (SEEN) {
             SEEN.clear();
-            ANSWERS.clear();
-            ANSWERS.addAll(List.of(statuses));
+            STATUSES.clear();
+            STATUSES.addAll(List.of(statuses));
         }
         return SEEN;
     }
 
-    private static WebhookChannel webhook(Optional<Secret> secret, Duration whole) throws NotifyException {
+    private static WebhookChannel webhook(Optional<Secret> secret, Duration total) throws NotifyException {
         return new WebhookChannel(
                 URI.create("https://localhost:%d/hook/T0KEN?key=S3CRET"
                         .formatted(server.getAddress().getPort())),
                 secret,
-                Optional.of(Trust.with(authority)),
-                new WebhookChannel.Patience(SOON, Duration.ofMillis(5), whole),
+                Optional.of(TlsTrust.with(authority)),
+                new WebhookChannel.RetryPolicy(SOON, Duration.ofMillis(5), total),
                 Clock.fixed(NOW, ZoneOffset.UTC));
     }
 
@@ -163,7 +163,7 @@ class ChannelsTest {
     }
 
     private static Notice notice(String message) {
-        Notification telling = new Notification(
+        Notification notification = new Notification(
                 List.of(new Notification.Event(
                         Notification.Change.BEGAN,
                         Condition.Kind.FAILING,
@@ -173,7 +173,7 @@ class ChannelsTest {
                         EnumSet.of(Topic.DRIFT, Topic.CRITICAL),
                         message)),
                 Map.of("a", "b"));
-        return Notice.of("fleet.yml", Optional.of("r1"), "desk", Optional.empty(), telling, NOW);
+        return Notice.of("fleet.yml", Optional.of("r1"), "desk", Optional.empty(), notification, NOW);
     }
 
     // ------------------------------------------------------------------ webhook
@@ -181,7 +181,7 @@ class ChannelsTest {
     /** Recomputes the signature independently, following the Standard Webhooks specification. */
     @Test
     void webhookSignatureCoversIdTimestampAndBody() throws Exception {
-        List<Seen> seen = answering();
+        List<Seen> seen = respondingWith();
         Notice notice = notice();
         byte[] key = "a key of some length, 32 bytes..".getBytes(StandardCharsets.UTF_8);
         String secret = "whsec_" + Base64.getEncoder().encodeToString(key);
@@ -220,7 +220,7 @@ class ChannelsTest {
 
     @Test
     void busyServerIsRetriedWithSameId() throws Exception {
-        List<Seen> seen = answering(503, 429, 204);
+        List<Seen> seen = respondingWith(503, 429, 204);
         webhook(Optional.empty(), SOON).send(notice());
         assertThat(seen).hasSize(3);
         assertThat(seen.stream().map(one -> one.header("webhook-id")).distinct())
@@ -230,7 +230,7 @@ class ChannelsTest {
 
     @Test
     void permanentErrorIsNotRetried() throws Exception {
-        List<Seen> seen = answering(404);
+        List<Seen> seen = respondingWith(404);
         WebhookChannel channel = webhook(Optional.empty(), SOON);
         assertThatThrownBy(() -> channel.send(notice()))
                 .isInstanceOf(NotifyException.class)
@@ -243,7 +243,7 @@ class ChannelsTest {
 
     @Test
     void retriesAreLimited() throws Exception {
-        List<Seen> seen = answering(500, 500, 500, 500, 500, 500, 500, 500);
+        List<Seen> seen = respondingWith(500, 500, 500, 500, 500, 500, 500, 500);
         WebhookChannel channel = webhook(Optional.empty(), Duration.ofMinutes(5));
         assertThatThrownBy(() -> channel.send(notice())).hasMessageContaining("500");
         assertThat(seen).hasSize(6);
@@ -251,7 +251,7 @@ class ChannelsTest {
 
     @Test
     void webhookIsNotRetriedAfterItsDeadline() throws Exception {
-        List<Seen> seen = answering(500, 500);
+        List<Seen> seen = respondingWith(500, 500);
         WebhookChannel channel = webhook(Optional.empty(), Duration.ZERO);
         assertThatThrownBy(() -> channel.send(notice())).hasMessageContaining("500");
         assertThat(seen).hasSize(1);
@@ -275,8 +275,8 @@ class ChannelsTest {
                 URI.create("https://localhost:%d/endless"
                         .formatted(server.getAddress().getPort())),
                 Optional.empty(),
-                Optional.of(Trust.with(authority)),
-                new WebhookChannel.Patience(Duration.ofMillis(500), Duration.ofMillis(50), Duration.ZERO),
+                Optional.of(TlsTrust.with(authority)),
+                new WebhookChannel.RetryPolicy(Duration.ofMillis(500), Duration.ofMillis(50), Duration.ZERO),
                 Clock.systemUTC());
         assertThatThrownBy(() -> channel.send(notice()))
                 .isInstanceOf(NotifyException.class)
@@ -285,7 +285,7 @@ class ChannelsTest {
 
     @Test
     void redirectIsNotFollowed() throws Exception {
-        List<Seen> seen = answering(307);
+        List<Seen> seen = respondingWith(307);
         WebhookChannel channel = webhook(Optional.empty(), SOON);
         assertThatThrownBy(() -> channel.send(notice())).hasMessageContaining("redirect (HTTP 307)");
         assertThat(seen).hasSize(1);
@@ -293,12 +293,12 @@ class ChannelsTest {
 
     @Test
     void serverWithUntrustedCertificateReceivesNothing() {
-        List<Seen> seen = answering();
+        List<Seen> seen = respondingWith();
         WebhookChannel channel = new WebhookChannel(
                 URI.create("https://localhost:%d/".formatted(server.getAddress().getPort())),
                 Optional.empty(),
                 Optional.empty(),
-                WebhookChannel.Patience.USUAL,
+                WebhookChannel.RetryPolicy.DEFAULT,
                 Clock.systemUTC());
         assertThatThrownBy(() -> channel.send(notice()))
                 .isInstanceOf(NotifyException.class)
@@ -318,7 +318,7 @@ class ChannelsTest {
                             URI.create(address),
                             Optional.empty(),
                             Optional.empty(),
-                            WebhookChannel.Patience.USUAL,
+                            WebhookChannel.RetryPolicy.DEFAULT,
                             Clock.systemUTC()))
                     .isInstanceOf(IllegalArgumentException.class);
         }
@@ -327,34 +327,36 @@ class ChannelsTest {
     @Test
     void caFileWithoutCertificatesIsRejected() throws IOException {
         Path nothing = Files.writeString(directory.resolve("nothing.pem"), "hello\n");
-        assertThatThrownBy(() -> Trust.with(nothing)).isInstanceOf(NotifyException.class);
-        assertThatThrownBy(() -> Trust.with(directory.resolve("missing.pem"))).isInstanceOf(NotifyException.class);
+        assertThatThrownBy(() -> TlsTrust.with(nothing)).isInstanceOf(NotifyException.class);
+        assertThatThrownBy(() -> TlsTrust.with(directory.resolve("missing.pem")))
+                .isInstanceOf(NotifyException.class);
     }
 
     /** The channel is tested in advance, with a request that has no side effects. */
     @Test
     void webhookPreflightSendsNoNotification() throws Exception {
-        List<Seen> seen = answering(405);
-        webhook(Optional.empty(), SOON).look();
+        List<Seen> seen = respondingWith(405);
+        webhook(Optional.empty(), SOON).checkConnection();
         assertThat(seen).hasSize(1);
         assertThat(seen.get(0).body()).isEmpty();
         WebhookChannel distrusted = new WebhookChannel(
                 URI.create("https://localhost:%d/".formatted(server.getAddress().getPort())),
                 Optional.empty(),
                 Optional.empty(),
-                WebhookChannel.Patience.USUAL,
+                WebhookChannel.RetryPolicy.DEFAULT,
                 Clock.systemUTC());
-        assertThatThrownBy(distrusted::look).hasMessageContaining("--notify-ca");
+        assertThatThrownBy(distrusted::checkConnection).hasMessageContaining("--notify-ca");
     }
 
     @Test
     void commandPreflightDoesNotRunCommand() throws Exception {
         Path file = directory.resolve("ran");
-        new CommandChannel("touch '%s'".formatted(file), SOON).look();
+        new CommandChannel("touch '%s'".formatted(file), SOON).checkConnection();
         assertThat(file).doesNotExist();
-        assertThatThrownBy(() -> new CommandChannel("no-such-program --now", SOON).look())
+        assertThatThrownBy(() -> new CommandChannel("no-such-program --now", SOON).checkConnection())
                 .hasMessageContaining("no-such-program not found");
-        assertThatThrownBy(() -> new CommandChannel("if true", SOON).look()).isInstanceOf(NotifyException.class);
+        assertThatThrownBy(() -> new CommandChannel("if true", SOON).checkConnection())
+                .isInstanceOf(NotifyException.class);
     }
 
     // ------------------------------------------------------------------ command

@@ -4,7 +4,7 @@ import static holdfast.run.Runs.cluster;
 import static holdfast.run.Runs.finding;
 import static holdfast.run.Runs.node;
 import static holdfast.run.Runs.run;
-import static holdfast.run.Runs.silent;
+import static holdfast.run.Runs.unreachable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -39,9 +39,9 @@ class NotificationTest {
         return run(day, List.of(nodes));
     }
 
-    private static List<String> words(Notification telling) {
-        return telling.events().stream()
-                .map(event -> event.subject().words() + " " + event.words() + " " + event.check())
+    private static List<String> words(Notification notification) {
+        return notification.events().stream()
+                .map(event -> event.subject().displayName() + " " + event.description() + " " + event.check())
                 .map(String::strip)
                 .toList();
     }
@@ -57,21 +57,21 @@ class NotificationTest {
     /** On a new fleet with a hundred findings, only the critical ones trigger a notification. */
     @Test
     void firstRunNotifiesOnlyOfCriticalFindings() {
-        Notification telling = first(day(0, node("pve1", root(Status.FAIL), time(Status.FAIL))));
-        assertThat(words(telling)).containsExactly("pve1 newly failing sshd.root-login");
-        assertThat(telling.events().get(0).topics()).containsExactly(Topic.CRITICAL);
+        Notification notification = first(day(0, node("pve1", root(Status.FAIL), time(Status.FAIL))));
+        assertThat(words(notification)).containsExactly("pve1 newly failing sshd.root-login");
+        assertThat(notification.events().get(0).topics()).containsExactly(Topic.CRITICAL);
     }
 
     @Test
     void firstRunIsComparedWithBaselineIfPresent() {
         Run approved = day(0, node("pve1", root(Status.FAIL), time(Status.PASS)));
-        Notification telling = Notification.of(
+        Notification notification = Notification.of(
                 day(1, node("pve1", root(Status.FAIL), time(Status.FAIL))),
                 Map.of(),
                 Optional.of(approved),
                 Optional::empty,
                 ALL);
-        assertThat(words(telling)).containsExactly("pve1 newly failing time.skew");
+        assertThat(words(notification)).containsExactly("pve1 newly failing time.skew");
     }
 
     @Test
@@ -133,9 +133,9 @@ class NotificationTest {
     @Test
     void temporaryOutageDoesNotRepeatOldFailures() {
         Notification zero = first(day(0, node("pve1", root(Status.FAIL), time(Status.FAIL))));
-        Notification down = next(day(1, silent("pve1", "sshd.root-login", "time.skew")), zero);
+        Notification down = next(day(1, unreachable("pve1", "sshd.root-login", "time.skew")), zero);
         assertThat(words(down)).containsExactly("pve1 unreachable");
-        Notification stillDown = next(day(2, silent("pve1", "sshd.root-login", "time.skew")), down);
+        Notification stillDown = next(day(2, unreachable("pve1", "sshd.root-login", "time.skew")), down);
         assertThat(stillDown.events()).isEmpty();
         Notification up = next(day(3, node("pve1", root(Status.FAIL), time(Status.FAIL))), stillDown);
         assertThat(words(up)).containsExactly("pve1 reachable again");
@@ -144,9 +144,9 @@ class NotificationTest {
     @Test
     void temporarilyUnknownCheckIsNotReportedAsFixed() {
         Notification zero = first(day(0, node("pve1", time(Status.FAIL))));
-        Notification untold = next(day(1, node("pve1", time(Status.UNKNOWN))), zero);
-        assertThat(words(untold)).containsExactly("pve1 now unknown time.skew");
-        Notification again = next(day(2, node("pve1", time(Status.FAIL))), untold);
+        Notification unknown = next(day(1, node("pve1", time(Status.UNKNOWN))), zero);
+        assertThat(words(unknown)).containsExactly("pve1 now unknown time.skew");
+        Notification again = next(day(2, node("pve1", time(Status.FAIL))), unknown);
         assertThat(words(again)).containsExactly("pve1 no longer unknown time.skew");
     }
 
@@ -166,7 +166,7 @@ class NotificationTest {
         Finding votes = finding("cluster.votes", Severity.HIGH, Status.FAIL, "a vote is missing");
         Run up = run(0, List.of(node("pve1", time(Status.PASS))), cluster("lab", "aa", List.of("pve1"), votes));
         Notification zero = first(up);
-        Notification down = next(day(1, silent("pve1", "time.skew")), zero);
+        Notification down = next(day(1, unreachable("pve1", "time.skew")), zero);
         assertThat(words(down)).containsExactly("pve1 unreachable");
         Run back = run(2, List.of(node("pve1", time(Status.PASS))), cluster("lab", "aa", List.of("pve1"), votes));
         assertThat(words(next(back, down))).containsExactly("pve1 reachable again");
@@ -192,10 +192,10 @@ class NotificationTest {
                         WaiverReview.State.EXPIRED,
                         1,
                         "expired after 2026-10-31")));
-        Notification telling = first(run);
-        assertThat(words(telling)).containsExactly("waiver time.skew for * waiver expired");
-        assertThat(telling.events().get(0).message()).contains("by ops");
-        assertThat(next(run, telling).events()).isEmpty();
+        Notification notification = first(run);
+        assertThat(words(notification)).containsExactly("waiver time.skew for * waiver expired");
+        assertThat(notification.events().get(0).message()).contains("by ops");
+        assertThat(next(run, notification).events()).isEmpty();
     }
 
     @Test

@@ -58,10 +58,10 @@ final class SmtpChannelTest {
         "smtp+plain://ops@mail.example.com, sent unencrypted",
         "smtp://mail.example.com/hunter2, smtp://[USER@]HOST",
     })
-    void invalidUrlIsReportedWithoutSecrets(String text, String told) {
+    void invalidUrlIsReportedWithoutSecrets(String text, String message) {
         assertThatThrownBy(() -> SmtpServer.of(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining(told)
+                .hasMessageContaining(message)
                 .message()
                 .doesNotContain("hunter2");
     }
@@ -80,16 +80,16 @@ final class SmtpChannelTest {
     /** A server that accepts the connection and never responds must not block a scan. */
     @Test
     void unresponsiveServerTimesOut() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             SmtpChannel channel = new SmtpChannel(
-                    SmtpServer.of("smtp+plain://127.0.0.1:" + silent.getLocalPort()),
+                    SmtpServer.of("smtp+plain://127.0.0.1:" + unresponsive.getLocalPort()),
                     Optional.empty(),
                     "a@example.com",
                     "b@example.com",
                     Optional.empty(),
                     "desk",
                     Duration.ofMillis(300));
-            assertThatThrownBy(channel::look)
+            assertThatThrownBy(channel::checkConnection)
                     .isInstanceOf(NotifyException.class)
                     .hasMessageContaining("timed out");
         }
@@ -100,7 +100,7 @@ final class SmtpChannelTest {
     @Tag("integration")
     void missingQuitReplyStillCountsAsDelivered() throws Exception {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Thread.ofVirtual().start(() -> takingOneMail(socket));
+            Thread.ofVirtual().start(() -> acceptOneMail(socket));
             new SmtpChannel(
                             SmtpServer.of("smtp+plain://127.0.0.1:" + socket.getLocalPort()),
                             Optional.empty(),
@@ -114,7 +114,7 @@ final class SmtpChannelTest {
     }
 
     /** Responds up to the end of the message, then stops responding. */
-    private static void takingOneMail(ServerSocket socket) {
+    private static void acceptOneMail(ServerSocket socket) {
         try (Socket one = socket.accept()) {
             BufferedReader lines = new BufferedReader(new InputStreamReader(one.getInputStream(), US_ASCII));
             one.getOutputStream().write("220 here\r\n".getBytes(US_ASCII));
@@ -148,7 +148,7 @@ final class SmtpChannelTest {
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
             Path keys = ChannelsTest.keys(directory.resolve("server.p12"), "RSA");
             exim = new Exim(Files.createDirectories(directory.resolve("exim")), keys);
-            trust = Optional.of(Trust.with(directory.resolve("exim/cert.pem")));
+            trust = Optional.of(TlsTrust.with(directory.resolve("exim/cert.pem")));
         }
 
         @AfterAll
@@ -191,21 +191,21 @@ final class SmtpChannelTest {
         @Test
         void preflightDetectsRejections() throws Exception {
             channel(starttls(Exim.USER), Exim.PASSWORD, "ops@example.com", trust)
-                    .look();
+                    .checkConnection();
             assertThatThrownBy(() -> channel(starttls(Exim.USER), "wrong", "ops@example.com", trust)
-                            .look())
+                            .checkConnection())
                     .isInstanceOf(NotifyException.class)
                     .hasMessageContaining("rejected the login for ops@example.com")
                     .hasMessageContaining("535");
             assertThatThrownBy(() -> channel(starttls(""), "", "nobody@example.com", trust)
-                            .look())
+                            .checkConnection())
                     .hasMessageContaining("rejected the recipient nobody@example.com")
                     .hasMessageContaining("no such user here");
             assertThatThrownBy(() -> channel(starttls(""), "", "ops@example.com", Optional.empty())
-                            .look())
+                            .checkConnection())
                     .hasMessageContaining("--notify-ca");
             assertThatThrownBy(() -> channel("smtp://127.0.0.2:" + exim.port, "", "ops@example.com", trust)
-                            .look())
+                            .checkConnection())
                     .hasMessageContaining("cannot connect to the server");
         }
 
@@ -213,7 +213,7 @@ final class SmtpChannelTest {
         @Test
         void certificateForAnotherHostIsRejected() {
             assertThatThrownBy(() -> channel("smtps://ip6-localhost:" + exim.tlsPort, "", "ops@example.com", trust)
-                            .look())
+                            .checkConnection())
                     .isInstanceOf(NotifyException.class);
         }
     }

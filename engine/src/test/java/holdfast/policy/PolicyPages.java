@@ -61,7 +61,7 @@ final class PolicyPages {
                 schema.put("enum", allowed);
             }
             case PolicyKeys.Type.Flag() -> schema.put("enum", List.of(true, false, "yes", "no"));
-            case PolicyKeys.Type.Whole(int min, int max) -> {
+            case PolicyKeys.Type.IntegerRange(int min, int max) -> {
                 schema.put("type", "integer");
                 schema.put("minimum", min);
                 schema.put("maximum", max);
@@ -70,7 +70,7 @@ final class PolicyPages {
                 schema.put("type", "string");
                 schema.put("pattern", item.pattern);
             }
-            case PolicyKeys.Type.Roots() -> schema.put("type", "string");
+            case PolicyKeys.Type.CaFilePath() -> schema.put("type", "string");
             case PolicyKeys.Type.Maps(String one, List<Field> fields) -> {
                 Map<String, Object> properties = new LinkedHashMap<>();
                 for (Field field : fields) {

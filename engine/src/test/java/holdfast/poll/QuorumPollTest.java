@@ -50,14 +50,14 @@ final class QuorumPollTest {
         return attempts(new NodeException(phase, "no"), passwordLogin, sudoPassword);
     }
 
-    private int attempts(NodeException trouble, boolean passwordLogin, boolean sudoPassword)
+    private int attempts(NodeException failure, boolean passwordLogin, boolean sudoPassword)
             throws InterruptedException {
         AtomicInteger attempts = new AtomicInteger();
         Connector refusing = new Connector() {
             @Override
             public Connection open(Target target, Consumer<Phase> progress) throws NodeException {
                 attempts.incrementAndGet();
-                throw trouble;
+                throw failure;
             }
 
             @Override
@@ -82,7 +82,7 @@ final class QuorumPollTest {
                 passwordLogin,
                 (node, reached) -> {});
         for (int i = 0; i < 720; i++) {
-            QuorumPoll.Result result = poll.ask(nodes);
+            QuorumPoll.Result result = poll.query(nodes);
             assertThat(result.unplaced()).extracting(QuorumPoll.Unplaced::node).containsExactly("pve1");
             now = now.plus(Duration.ofSeconds(5));
         }

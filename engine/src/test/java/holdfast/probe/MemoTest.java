@@ -2,7 +2,7 @@ package holdfast.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.testkit.OwnJvm;
+import holdfast.testkit.ForkedJvm;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -10,7 +10,7 @@ final class MemoTest {
 
     @Test
     void entriesAreEvictedBeforeMemoryRunsOut() throws IOException {
-        assertThat(OwnJvm.run("-Xmx48m", Filling.class)).containsExactly("200000000");
+        assertThat(ForkedJvm.run("-Xmx48m", Filling.class)).containsExactly("200000000");
     }
 
     /** Prints how many bytes passed through one memo. */

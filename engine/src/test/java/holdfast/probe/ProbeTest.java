@@ -22,7 +22,7 @@ final class ProbeTest {
     private static final Probe<Integer> QUOTIENT = Probe.both(NUMBER, OTHER, (a, b) -> a / b);
 
     private static FakeSource source(String first, String second) {
-        return new FakeSource().answers("a.number", first).answers("b.number", second);
+        return new FakeSource().outputs("a.number", first).outputs("b.number", second);
     }
 
     private static String why(Reading<?> reading) {
@@ -48,7 +48,7 @@ final class ProbeTest {
 
     @Test
     void originalReasonIsPreserved() {
-        assertThat(why(QUOTIENT.read(source("6", "2").silent("b.number", "timed out"))))
+        assertThat(why(QUOTIENT.read(source("6", "2").unavailable("b.number", "timed out"))))
                 .isEqualTo("timed out");
     }
 

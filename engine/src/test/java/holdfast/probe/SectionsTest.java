@@ -2,9 +2,9 @@ package holdfast.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.testkit.Answers;
 import holdfast.testkit.Gen;
 import holdfast.testkit.Property;
+import holdfast.testkit.SectionOutput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 
 final class SectionsTest {
 
-    private static final String TEXT = Answers.section("a", "one\ntwo\n")
-            + Answers.absent("b")
-            + Answers.section("c", "cat: broken", 1)
-            + Answers.section("d", "");
+    private static final String TEXT = SectionOutput.section("a", "one\ntwo\n")
+            + SectionOutput.absent("b")
+            + SectionOutput.section("c", "cat: broken", 1)
+            + SectionOutput.section("d", "");
 
     private static String shell(String commands) throws IOException, InterruptedException {
         Process process = new ProcessBuilder("/bin/sh", "-c", Sections.SHELL + commands).start();
@@ -57,21 +57,21 @@ final class SectionsTest {
 
     @Test
     void truncatedSectionIsOmitted() {
-        Map<String, Sections.Section> whole = Sections.parse(TEXT).all();
+        Map<String, Sections.Section> complete = Sections.parse(TEXT).all();
         for (int end = 0; end < TEXT.length(); end++) {
             Sections cut = Sections.parse(TEXT.substring(0, end));
             cut.all().forEach((name, section) -> {
                 assertThat(section.text())
-                        .isEqualTo(whole.getOrDefault(name, section).text());
+                        .isEqualTo(complete.getOrDefault(name, section).text());
                 assertThat(section.ok())
-                        .isEqualTo(whole.getOrDefault(name, section).ok());
+                        .isEqualTo(complete.getOrDefault(name, section).ok());
             });
         }
     }
 
     @Test
     void duplicateSectionDoesNotReplaceFirst() {
-        assertThat(Sections.parse(Answers.section("a", "true one") + Answers.section("a", "forged"))
+        assertThat(Sections.parse(SectionOutput.section("a", "true one") + SectionOutput.section("a", "forged"))
                         .text("a"))
                 .isEqualTo(Reading.known("true one"));
     }

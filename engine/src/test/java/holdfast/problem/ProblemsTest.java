@@ -12,9 +12,9 @@ final class ProblemsTest {
     @Test
     void problemsAreReportedTogetherWithoutDuplicates() {
         Problems problems = new Problems();
-        problems.add(new Where("a.yml", 3, 5), "wrong");
-        problems.add(new Where("a.yml", 3, 5), "wrong");
-        problems.add(Where.in("b.yml"), "missing");
+        problems.add(new SourceLocation("a.yml", 3, 5), "wrong");
+        problems.add(new SourceLocation("a.yml", 3, 5), "wrong");
+        problems.add(SourceLocation.in("b.yml"), "missing");
 
         assertThatThrownBy(problems::throwIfAny)
                 .isInstanceOf(ProblemsException.class)
@@ -23,7 +23,7 @@ final class ProblemsTest {
 
     @Test
     void controlCharactersAreEscaped() {
-        assertThat(new Problem(Where.in("a\u001b[2J"), "b\nc")).hasToString("a\\x1b[2J: b\\x0ac");
+        assertThat(new Problem(SourceLocation.in("a\u001b[2J"), "b\nc")).hasToString("a\\x1b[2J: b\\x0ac");
     }
 
     @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.probe.Reading;
 import holdfast.probe.Sections;
-import holdfast.testkit.ApiAnswer;
+import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Gen;
 import holdfast.testkit.Pem;
@@ -28,14 +28,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class ApiEndpointTest {
 
-    private static ApiEndpoint parse(ApiAnswer answer) {
-        return ApiEndpoint.parse(Sections.parse(answer.text()));
+    private static ApiEndpoint parse(ApiEndpointOutput response) {
+        return ApiEndpoint.parse(Sections.parse(response.text()));
     }
 
     @Test
     void listenersHaveAddressesAndProcesses() {
-        assertThat(parse(new ApiAnswer()
-                                .listeners(ApiAnswer.PVEPROXY
+        assertThat(parse(new ApiEndpointOutput()
+                                .listeners(ApiEndpointOutput.PVEPROXY
                                         + "\nLISTEN 0 128 [::1]:8006 [::]:* users:((\"socat\",pid=1,fd=5))\n"
                                         + "LISTEN 0 128 192.0.2.1%vmbr0:8006 0.0.0.0:*"))
                         .listeners())
@@ -54,20 +54,20 @@ final class ApiEndpointTest {
     @Test
     void statusAndCertificateChainAreParsed() {
         String leaf = Pem.node(FakeSource.NOW);
-        ApiEndpoint endpoint = parse(new ApiAnswer().serves(leaf + Pem.authority(FakeSource.NOW)));
+        ApiEndpoint endpoint = parse(new ApiEndpointOutput().serves(leaf + Pem.authority(FakeSource.NOW)));
         assertThat(endpoint.connected()).isTrue();
         assertThat(endpoint.status()).contains("200 OK");
         assertThat(endpoint.chain()).hasSize(2);
         assertThat(endpoint.chain().get(0)).isEqualTo(Certificates.parse(leaf).get(0));
-        assertThat(endpoint.asked()).contains("127.0.0.1");
+        assertThat(endpoint.requestAddress()).contains("127.0.0.1");
     }
 
     @Test
     void untrustedClusterCaIsNotConnectionError() {
-        ApiEndpoint endpoint = parse(new ApiAnswer()
+        ApiEndpoint endpoint = parse(new ApiEndpointOutput()
                 .tls("depth=0 OU=PVE Cluster Node\nverify error:num=20:unable to get local issuer certificate\n"
                         + "CONNECTED(00000003)\nstatus 124"));
-        assertThat(endpoint.complaint()).isEmpty();
+        assertThat(endpoint.error()).isEmpty();
     }
 
     /**
@@ -80,7 +80,7 @@ final class ApiEndpointTest {
         Files.writeString(dir.resolve("before.pem"), before);
         Files.createDirectories(dir.resolve("etc/pve/local"));
         Files.writeString(dir.resolve("etc/pve/local/pve-ssl.pem"), after);
-        program(dir, "ss", "echo '%s'".formatted(ApiAnswer.PVEPROXY));
+        program(dir, "ss", "echo '%s'".formatted(ApiEndpointOutput.PVEPROXY));
         program(dir, "ps", "echo 3");
         program(dir, "openssl", """
                 cat >/dev/null
@@ -89,11 +89,11 @@ final class ApiEndpointTest {
                 touch @DIR@/asked
                 printf 'HTTP/1.1 200 OK\\r\\n\\r\\n'
                 """.replace("@DIR@", dir.toString()));
-        assertThat(asked(dir, 8006).chain()).containsExactlyElementsOf(Certificates.parse(after));
+        assertThat(runProbe(dir, 8006).chain()).containsExactlyElementsOf(Certificates.parse(after));
     }
 
     /** Runs the probe script locally, using the files and programs in the given directory. */
-    private static ApiEndpoint asked(Path dir, int port) throws IOException, InterruptedException {
+    private static ApiEndpoint runProbe(Path dir, int port) throws IOException, InterruptedException {
         String script =
                 ApiEndpoint.probe(port).commands().findFirst().orElseThrow().command();
         ProcessBuilder builder =
@@ -141,7 +141,7 @@ final class ApiEndpointTest {
         try {
             awaitListening(port, serving);
 
-            ApiEndpoint endpoint = asked(dir, port);
+            ApiEndpoint endpoint = runProbe(dir, port);
 
             assertSession(endpoint.outdated(), outdated);
             assertSession(endpoint.staticKey(), staticKey);
@@ -186,26 +186,26 @@ final class ApiEndpointTest {
 
     @Test
     void refusedConnectionIsNotConnected() {
-        ApiEndpoint endpoint =
-                parse(new ApiAnswer().tls("4007:error:8000006F:system library::Connection refused\nconnect:errno=111"));
+        ApiEndpoint endpoint = parse(new ApiEndpointOutput()
+                .tls("4007:error:8000006F:system library::Connection refused\nconnect:errno=111"));
         assertThat(endpoint.connected()).isFalse();
         assertThat(endpoint.status()).isEmpty();
-        assertThat(endpoint.complaint()).contains("Connection refused");
+        assertThat(endpoint.error()).contains("Connection refused");
     }
 
     @Test
     void portWithoutListenerIsNotQueried() {
-        ApiEndpoint endpoint = parse(new ApiAnswer().listeners(""));
+        ApiEndpoint endpoint = parse(new ApiEndpointOutput().listeners(""));
         assertThat(endpoint.listeners()).isEmpty();
-        assertThat(endpoint.asked()).isEmpty();
+        assertThat(endpoint.requestAddress()).isEmpty();
     }
 
     @Test
     void truncatedOutputNeverHasStatus() {
-        String text = new ApiAnswer().serves(Pem.node(FakeSource.NOW)).text();
+        String text = new ApiEndpointOutput().serves(Pem.node(FakeSource.NOW)).text();
         for (int end = 0; end < text.stripTrailing().length(); end++) {
             Reading<ApiEndpoint> reading = ApiEndpoint.probe(8006)
-                    .read(new FakeSource().answers("proxmox.api-endpoint", text.substring(0, end)));
+                    .read(new FakeSource().outputs("proxmox.api-endpoint", text.substring(0, end)));
             if (reading instanceof Reading.Known<ApiEndpoint>(var endpoint)) {
                 assertThat(endpoint.status()).as("cut at %d", end).isEmpty();
             }
@@ -215,11 +215,11 @@ final class ApiEndpointTest {
     @Test
     void arbitraryTextNeverThrows() {
         Property.tries(1000).forAll(Gen.text(), text -> {
-            assertThat(ApiEndpoint.probe(8006).read(new FakeSource().answers("proxmox.api-endpoint", text)))
+            assertThat(ApiEndpoint.probe(8006).read(new FakeSource().outputs("proxmox.api-endpoint", text)))
                     .isNotNull();
             assertThat(ApiEndpoint.probe(8006)
                             .read(new FakeSource()
-                                    .answers("proxmox.api-endpoint", "#: listeners\n" + text + "\n#= 0\n")))
+                                    .outputs("proxmox.api-endpoint", "#: listeners\n" + text + "\n#= 0\n")))
                     .isNotNull();
         });
     }

@@ -22,10 +22,11 @@ final class CephDaemonsTest {
             {"mon":{"pve1":["pve1"],"pve2.example.com":["pve2"]},"osd":{"pve1":[0,1],"PVE2":[2,10]},"mds":{"pve1":["pve1"]},"mgr":{"pve1":["pve1"]}}
             """;
 
-    private static String word(CephDaemons.Type type, int exit, String stdout, String stderr, String... asked) {
-        return switch (CephDaemons.word(type, List.of(asked), new Output(exit, stdout, stderr))) {
-            case Reading.Known<CephDaemons.Word>(var word) -> (word.possible() ? "yes: " : "no: ") + word.said();
-            case Reading.Unknown<CephDaemons.Word>(var why) -> "unknown: " + why;
+    private static String okToStop(CephDaemons.Type type, int exit, String stdout, String stderr, String... ids) {
+        return switch (CephDaemons.word(type, List.of(ids), new Output(exit, stdout, stderr))) {
+            case Reading.Known<CephDaemons.OkToStop>(var okToStop) ->
+                (okToStop.possible() ? "yes: " : "no: ") + okToStop.message();
+            case Reading.Unknown<CephDaemons.OkToStop>(var why) -> "unknown: " + why;
         };
     }
 
@@ -56,7 +57,7 @@ final class CephDaemonsTest {
                 "{\"mon\":{\"a\":\"a\"},\"osd\":{}}",
                 "{\"mon\":{\"a\":[\"--help\"]},\"osd\":{}}",
                 "{\"mon\":{\"a\":[\"$(id)\"]},\"osd\":{}}")) {
-            assertThat(CephDaemons.BY_HOST.read(new FakeSource().answers("ceph.nodes", odd)))
+            assertThat(CephDaemons.BY_HOST.read(new FakeSource().outputs("ceph.nodes", odd)))
                     .as(odd)
                     .isInstanceOf(Reading.Unknown.class);
         }
@@ -77,12 +78,12 @@ final class CephDaemonsTest {
 
     @Test
     void monitorIsSafeToStopOnlyIfQuorumIsPreserved() {
-        assertThat(word(CephDaemons.Type.MON, 0, "\n", "quorum should be preserved (a,b) after stopping [c]", "c"))
+        assertThat(okToStop(CephDaemons.Type.MON, 0, "\n", "quorum should be preserved (a,b) after stopping [c]", "c"))
                 .startsWith("yes: ");
-        assertThat(word(CephDaemons.Type.MON, 0, "\n", "invalid mon(s) specified: [c]", "c"))
+        assertThat(okToStop(CephDaemons.Type.MON, 0, "\n", "invalid mon(s) specified: [c]", "c"))
                 .isEqualTo("unknown: invalid mon(s) specified: [c]");
-        assertThat(word(CephDaemons.Type.MON, 0, "", "", "c")).startsWith("unknown: ");
-        assertThat(word(
+        assertThat(okToStop(CephDaemons.Type.MON, 0, "", "", "c")).startsWith("unknown: ");
+        assertThat(okToStop(
                         CephDaemons.Type.MON,
                         16,
                         "",
@@ -96,36 +97,36 @@ final class CephDaemonsTest {
     void osdsAreSafeToStopOnlyIfReportCoversAll() {
         String report =
                 "\n{\"ok_to_stop\":true,\"osds\":[0,1,5],\"num_ok_pgs\":163,\"num_not_ok_pgs\":0,\"ok_become_degraded\":[\"1.0\",\"1.1\"]}\n";
-        assertThat(word(CephDaemons.Type.OSD, 0, report, "", "5", "0")).startsWith("yes: ");
-        assertThat(word(CephDaemons.Type.OSD, 0, report, "", "5", "7"))
+        assertThat(okToStop(CephDaemons.Type.OSD, 0, report, "", "5", "0")).startsWith("yes: ");
+        assertThat(okToStop(CephDaemons.Type.OSD, 0, report, "", "5", "7"))
                 .isEqualTo("unknown: the response does not include osd.7");
-        assertThat(word(CephDaemons.Type.OSD, 0, report.replace("true", "false"), "", "5"))
+        assertThat(okToStop(CephDaemons.Type.OSD, 0, report.replace("true", "false"), "", "5"))
                 .startsWith("no: ");
-        assertThat(word(CephDaemons.Type.OSD, 0, report.replace("true", "null"), "", "5"))
+        assertThat(okToStop(CephDaemons.Type.OSD, 0, report.replace("true", "null"), "", "5"))
                 .startsWith("unknown: ");
-        assertThat(word(
+        assertThat(okToStop(
                         CephDaemons.Type.OSD,
                         16,
                         "",
                         "Error EBUSY: unsafe to stop osd(s) at this time (93 PGs are or would become offline)",
                         "5"))
                 .isEqualTo("no: unsafe to stop osd(s) at this time (93 PGs are or would become offline)");
-        assertThat(word(
+        assertThat(okToStop(
                         CephDaemons.Type.OSD,
                         11,
                         "",
                         "Error EAGAIN: 3 pgs have unknown state; cannot draw any conclusions",
                         "5"))
                 .startsWith("unknown: Error EAGAIN: 3 pgs");
-        assertThat(word(CephDaemons.Type.OSD, 2, "", "Error ENOENT: osd.5 does not exist", "5"))
+        assertThat(okToStop(CephDaemons.Type.OSD, 2, "", "Error ENOENT: osd.5 does not exist", "5"))
                 .startsWith("unknown: ");
     }
 
     @Test
     void mdsIsSafeToStopOnlyWithStandby() {
-        assertThat(word(CephDaemons.Type.MDS, 0, "\n", "should be safe to stop a", "a"))
+        assertThat(okToStop(CephDaemons.Type.MDS, 0, "\n", "should be safe to stop a", "a"))
                 .startsWith("yes: ");
-        assertThat(word(
+        assertThat(okToStop(
                         CephDaemons.Type.MDS,
                         16,
                         "",
@@ -137,12 +138,12 @@ final class CephDaemonsTest {
     @Test
     void failedCephCommandIsUnknown() {
         for (CephDaemons.Type type : CephDaemons.Type.values()) {
-            assertThat(word(type, 1, "", "[errno 110] RADOS timed out (error connecting to the cluster)", "1"))
+            assertThat(okToStop(type, 1, "", "[errno 110] RADOS timed out (error connecting to the cluster)", "1"))
                     .startsWith("unknown: [errno 110]");
-            assertThat(word(type, 124, "", "", "1")).startsWith("unknown: ");
-            assertThat(word(type, 127, "", "sh: 1: ceph: not found", "1")).startsWith("unknown: ");
+            assertThat(okToStop(type, 124, "", "", "1")).startsWith("unknown: ");
+            assertThat(okToStop(type, 127, "", "sh: 1: ceph: not found", "1")).startsWith("unknown: ");
         }
-        FakeSource garbage = new FakeSource().answers("ceph.osd-ok-to-stop", "<html>");
+        FakeSource garbage = new FakeSource().outputs("ceph.osd-ok-to-stop", "<html>");
         assertThat(new CephDaemons(Map.of(CephDaemons.Type.OSD, Set.of("1")))
                         .okToStop(CephDaemons.Type.OSD)
                         .read(garbage))

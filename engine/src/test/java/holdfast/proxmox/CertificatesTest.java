@@ -1,7 +1,7 @@
 package holdfast.proxmox;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.section;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.probe.Reading;
@@ -136,7 +136,7 @@ final class CertificatesTest {
     // ------------------------------------------------------------------ the probe
 
     private static Certificates known(String text) {
-        return Certificates.PROBE.read(new FakeSource().answers("proxmox.certificates", text))
+        return Certificates.PROBE.read(new FakeSource().outputs("proxmox.certificates", text))
                         instanceof Reading.Known<Certificates>(var certificates)
                 ? certificates
                 : org.assertj.core.api.Assertions.fail("not known");

@@ -1,7 +1,7 @@
 package holdfast.proxmox;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.section;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.probe.Output;
@@ -29,7 +29,7 @@ final class ClusterFilesTest {
     private static final String CONF = Transcripts.corosync("quorate/corosync.conf");
     private static final String CA = Pem.authority(FakeSource.NOW.plusSeconds(1_000_000));
 
-    private static final String WHOLE = section("corosync.conf", CONF)
+    private static final String COMPLETE = section("corosync.conf", CONF)
             + section(
                     "vmlist",
                     "{\n\"version\": 1,\n\"ids\": {\n\"100\": { \"node\": \"pve1\", \"type\": \"qemu\", \"version\": 1 }}\n}\n")
@@ -43,7 +43,7 @@ final class ClusterFilesTest {
 
     @Test
     void allPartsAreRead() {
-        ClusterFiles files = read(WHOLE);
+        ClusterFiles files = read(COMPLETE);
         assertThat(files.corosyncConf()).isEqualTo(Reading.known(Optional.of(CONF.stripTrailing())));
         assertThat(files.guests()).isEqualTo(Reading.known(java.util.List.of(new Guest(100, "pve1", "qemu"))));
         assertThat(files.highAvailability() instanceof Reading.Known<HighAvailability>(var ha) && ha.fences("pve1"))
@@ -62,7 +62,7 @@ final class ClusterFilesTest {
 
     @Test
     void invalidPartDoesNotAffectOthers() {
-        ClusterFiles files = read(WHOLE.replace("\"version\": 1,", "version 1"));
+        ClusterFiles files = read(COMPLETE.replace("\"version\": 1,", "version 1"));
         assertThat(files.guests()).isEqualTo(Reading.unknown("/etc/pve/.vmlist is not a JSON object"));
         assertThat(files.highAvailability()).isInstanceOf(Reading.Known.class);
         assertThat(files.corosyncConf()).isInstanceOf(Reading.Known.class);
@@ -70,18 +70,18 @@ final class ClusterFilesTest {
 
     @Test
     void truncatedPartIsUnknownNeverWrong() {
-        ClusterFiles whole = read(WHOLE);
-        for (int end = 0; end < WHOLE.length(); end++) {
-            ClusterFiles cut = read(WHOLE.substring(0, end));
+        ClusterFiles complete = read(COMPLETE);
+        for (int end = 0; end < COMPLETE.length(); end++) {
+            ClusterFiles cut = read(COMPLETE.substring(0, end));
             assertThat(cut.corosyncConf())
                     .as("cut at %d", end)
                     .satisfiesAnyOf(
-                            reading -> assertThat(reading).isEqualTo(whole.corosyncConf()),
+                            reading -> assertThat(reading).isEqualTo(complete.corosyncConf()),
                             reading -> assertThat(reading).isInstanceOf(Reading.Unknown.class));
             assertThat(cut.guests())
                     .as("cut at %d", end)
                     .satisfiesAnyOf(
-                            reading -> assertThat(reading).isEqualTo(whole.guests()),
+                            reading -> assertThat(reading).isEqualTo(complete.guests()),
                             reading -> assertThat(reading).isInstanceOf(Reading.Unknown.class));
             assertThat(cut.highAvailability())
                     .as("cut at %d", end)
@@ -93,7 +93,7 @@ final class ClusterFilesTest {
             assertThat(cut.authority())
                     .as("cut at %d", end)
                     .satisfiesAnyOf(
-                            reading -> assertThat(reading).isEqualTo(whole.authority()),
+                            reading -> assertThat(reading).isEqualTo(complete.authority()),
                             reading -> assertThat(reading).isInstanceOf(Reading.Unknown.class));
         }
     }

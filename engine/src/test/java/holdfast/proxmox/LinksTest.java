@@ -64,12 +64,12 @@ final class LinksTest {
     /** Truncated output never reaches more peers, and the framing detects the truncation. */
     @Test
     void truncatedOutputNeverShowsMoreLinks() {
-        Links whole = Links.parse(TWO);
+        Links complete = Links.parse(TWO);
         for (int end = 0; end < TWO.length(); end++) {
             try {
                 Links cut = Links.parse(TWO.substring(0, end));
                 for (int id = 1; id <= 3; id++) {
-                    assertThat(cut.reaching(id)).as("cut at %d", end).isLessThanOrEqualTo(whole.reaching(id));
+                    assertThat(cut.reaching(id)).as("cut at %d", end).isLessThanOrEqualTo(complete.reaching(id));
                 }
                 assertThat(cut.links()).hasSizeLessThanOrEqualTo(2);
             } catch (IllegalArgumentException e) {

@@ -1,7 +1,7 @@
 package holdfast.proxmox;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.section;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -130,10 +130,10 @@ final class MembershipTest {
 
     private static FakeSource source() {
         return new FakeSource()
-                .answers(
+                .outputs(
                         "cluster.corosync-conf",
                         section("corosync.conf", CONF) + section("nodename", "cnode1.example.com"))
-                .answers("cluster.members", PVE8);
+                .outputs("cluster.members", PVE8);
     }
 
     private static Membership known(FakeSource source) {
@@ -155,7 +155,7 @@ final class MembershipTest {
 
     @Test
     void corosyncIdentifiesClusterWithoutPmxcfs() {
-        Membership membership = known(source().silent("cluster.members", "timed out"));
+        Membership membership = known(source().unavailable("cluster.members", "timed out"));
         assertThat(membership.nodeName()).isEqualTo("cnode1");
         assertThat(membership.clusterName()).contains("realcl");
         assertThat(membership.members()).isEqualTo(new Reading.Unknown<>("timed out"));
@@ -164,8 +164,8 @@ final class MembershipTest {
     @Test
     void standaloneNodeHasNoClusterOrMembers() {
         Membership membership = known(new FakeSource()
-                .answers("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "csolo1"))
-                .answers("cluster.members", Transcripts.read("standalone-pve8/members.stdout")));
+                .outputs("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "csolo1"))
+                .outputs("cluster.members", Transcripts.read("standalone-pve8/members.stdout")));
         assertThat(membership.clustered()).isFalse();
         assertThat(membership.clusterName()).isEmpty();
         assertThat(membership.memberNames()).isEmpty();
@@ -173,7 +173,7 @@ final class MembershipTest {
 
     @Test
     void malformedConfigurationIsUnknown() {
-        assertThat(read(source().answers(
+        assertThat(read(source().outputs(
                                 "cluster.corosync-conf", section("corosync.conf", "}\n") + section("nodename", "x"))))
                 .isInstanceOfSatisfying(
                         Reading.Unknown.class,
@@ -182,12 +182,12 @@ final class MembershipTest {
 
     @Test
     void unreadableConfigurationIsUnknown() {
-        assertThat(read(source().answers(
+        assertThat(read(source().outputs(
                                 "cluster.corosync-conf",
                                 section("corosync.conf", "cat: /etc/corosync/corosync.conf: Input/output error", 1)
                                         + section("nodename", "x"))))
                 .isInstanceOf(Reading.Unknown.class);
-        assertThat(read(source().answers("cluster.corosync-conf", section("nodename", "x"))))
+        assertThat(read(source().outputs("cluster.corosync-conf", section("nodename", "x"))))
                 .isInstanceOf(Reading.Unknown.class);
     }
 

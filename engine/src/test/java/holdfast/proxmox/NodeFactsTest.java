@@ -1,7 +1,7 @@
 package holdfast.proxmox;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.section;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.probe.Reading;
@@ -18,7 +18,7 @@ final class NodeFactsTest {
             + section("os-release", "PRETTY_NAME=\"Debian GNU/Linux 12 (bookworm)\"\nNAME=\"Debian GNU/Linux\"\n");
 
     private static Reading<NodeFacts> read(String text) {
-        return NodeFacts.PROBE.read(new FakeSource().answers("node.facts", text));
+        return NodeFacts.PROBE.read(new FakeSource().outputs("node.facts", text));
     }
 
     @Test

@@ -1,6 +1,6 @@
 package holdfast.proxmox;
 
-import static holdfast.testkit.Answers.section;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.probe.Reading;
@@ -60,12 +60,12 @@ final class QuorumDeviceTest {
     /** The state is on the last line, so truncated output has none. */
     @Test
     void truncatedOutputIsNeverConnected() {
-        String whole = tool("device-ffsplit");
-        int end = whole.lastIndexOf("Connected") + "Connected".length();
+        String complete = tool("device-ffsplit");
+        int end = complete.lastIndexOf("Connected") + "Connected".length();
         for (int cut = 0; cut < end; cut++) {
-            assertThat(read(whole.substring(0, cut), 0))
+            assertThat(read(complete.substring(0, cut), 0))
                     .as("cut at %d", cut)
-                    .isNotEqualTo(read(whole, 0))
+                    .isNotEqualTo(read(complete, 0))
                     .satisfies(reading -> assertThat(
                                     reading instanceof Reading.Known<QuorumDevice>(var device) && device.connected())
                             .isFalse());

@@ -132,9 +132,9 @@ final class QuorumTest {
     void modifiedByteThrowsOnlyIllegalArgument() {
         Property.tries(1000).forAll(Gen.ints(), Gen.chars(), (position, replacement) -> {
             int at = Math.floorMod(position, PVE8.length());
-            String spoilt = PVE8.substring(0, at) + replacement + PVE8.substring(at + 1);
+            String corrupted = PVE8.substring(0, at) + replacement + PVE8.substring(at + 1);
             try {
-                assertThat(Quorum.parse(spoilt)).isNotNull();
+                assertThat(Quorum.parse(corrupted)).isNotNull();
             } catch (IllegalArgumentException e) {
                 assertThat(e.getMessage()).isNotBlank();
             }

@@ -1,6 +1,6 @@
 package holdfast.proxmox;
 
-import static holdfast.testkit.Answers.section;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -96,10 +96,10 @@ final class RunningCorosyncTest {
     /** The framing detects truncation. Even without it, a truncated map never has more votes. */
     @Test
     void truncatedMapNeverHasMoreVotes() {
-        String whole = map("device-ffsplit");
-        for (int end = 0; end < whole.length(); end++) {
+        String complete = map("device-ffsplit");
+        for (int end = 0; end < complete.length(); end++) {
             try {
-                RunningCorosync.Settings cut = RunningCorosync.Settings.parse(whole.substring(0, end));
+                RunningCorosync.Settings cut = RunningCorosync.Settings.parse(complete.substring(0, end));
                 assertThat(cut.conf().votes()).as("cut at %d", end).isLessThanOrEqualTo(3);
             } catch (IllegalArgumentException e) {
                 assertThat(e.getMessage()).contains("corosync");
@@ -153,15 +153,15 @@ final class RunningCorosyncTest {
 
     @Test
     void truncatedSectionIsUnknown() {
-        String whole = section("map", map("device-ffsplit"))
+        String complete = section("map", map("device-ffsplit"))
                 + section("links", Transcripts.corosync("device-ffsplit/corosync-cfgtool-s.txt"))
                 + section("device", Transcripts.corosync("device-ffsplit/corosync-qdevice-tool-s.txt"));
         int map = section("map", map("device-ffsplit")).length();
         int links = map
                 + section("links", Transcripts.corosync("device-ffsplit/corosync-cfgtool-s.txt"))
                         .length();
-        for (int end = 0; end < whole.length() - 1; end++) {
-            RunningCorosync cut = RunningCorosync.of(Sections.parse(whole.substring(0, end)));
+        for (int end = 0; end < complete.length() - 1; end++) {
+            RunningCorosync cut = RunningCorosync.of(Sections.parse(complete.substring(0, end)));
             assertThat(cut.settings() instanceof Reading.Known)
                     .as("cut at %d", end)
                     .isEqualTo(end >= map - 1);
@@ -170,7 +170,7 @@ final class RunningCorosyncTest {
                     .isEqualTo(end >= links - 1);
             assertThat(cut.device()).isInstanceOf(Reading.Unknown.class);
         }
-        assertThat(RunningCorosync.of(Sections.parse(whole)).device()).isInstanceOf(Reading.Known.class);
+        assertThat(RunningCorosync.of(Sections.parse(complete)).device()).isInstanceOf(Reading.Known.class);
     }
 
     /** The queried prefixes do not include the shared cluster secret. */

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.probe.Reading;
 import holdfast.proxmox.CephDaemons;
-import holdfast.proxmox.CephDaemons.Word;
+import holdfast.proxmox.CephDaemons.OkToStop;
 import holdfast.proxmox.CephStatus;
-import holdfast.quorum.Answer.Decision;
+import holdfast.quorum.QuorumDecision.Decision;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,11 +18,11 @@ final class CephLossTest {
             new CephDaemons(Map.of(CephDaemons.Type.MON, Set.of("pve2"), CephDaemons.Type.OSD, Set.of("2", "3")));
     private static final CephDaemons NONE = new CephDaemons(Map.of());
     private static final CephStatus HEALTHY = new CephStatus("HEALTH_OK", List.of(), List.of());
-    private static final Reading<Word> YES = Reading.known(new Word(true, "yes"));
-    private static final Reading<Word> NO = Reading.known(new Word(false, "93 PGs would become offline"));
-    private static final Reading<Word> SILENT = Reading.unknown("RADOS timed out");
+    private static final Reading<OkToStop> YES = Reading.known(new OkToStop(true, "yes"));
+    private static final Reading<OkToStop> NO = Reading.known(new OkToStop(false, "93 PGs would become offline"));
+    private static final Reading<OkToStop> UNKNOWN = Reading.unknown("RADOS timed out");
 
-    private static CephLoss loss(Reading<Word> mon, Reading<Word> osd, String... running) {
+    private static CephLoss loss(Reading<OkToStop> mon, Reading<OkToStop> osd, String... running) {
         return CephLoss.of(
                 "pve1",
                 LOST,
@@ -43,8 +43,8 @@ final class CephLossTest {
     @Test
     void refusalOverridesUnknown() {
         assertThat(loss(YES, NO).decision()).isEqualTo(Decision.NO_GO);
-        assertThat(loss(SILENT, YES).decision()).isEqualTo(Decision.CANNOT_TELL);
-        CephLoss mixed = loss(SILENT, NO);
+        assertThat(loss(UNKNOWN, YES).decision()).isEqualTo(Decision.CANNOT_TELL);
+        CephLoss mixed = loss(UNKNOWN, NO);
         assertThat(mixed.decision()).isEqualTo(Decision.NO_GO);
         assertThat(mixed.reasons())
                 .containsExactly(

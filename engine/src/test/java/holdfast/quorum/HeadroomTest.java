@@ -1,14 +1,14 @@
 package holdfast.quorum;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.finished;
-import static holdfast.testkit.Answers.section;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.probe.Output;
 import holdfast.probe.Reading;
 import holdfast.proxmox.MemberLoad;
-import holdfast.quorum.Answer.Decision;
+import holdfast.quorum.QuorumDecision.Decision;
 import holdfast.testkit.FakeSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,7 +25,7 @@ final class HeadroomTest {
     private final Map<String, String> excluded = new LinkedHashMap<>();
 
     @BeforeEach
-    void aClusterWithASharedAndALocalStorage() {
+    void setUpSharedAndLocalStorage() {
         for (String file : new String[] {"resources", "groups", "rules", "replication", "synced"}) {
             files.put(file, "");
         }
@@ -41,16 +41,16 @@ final class HeadroomTest {
      * @param guests pairs of name and configuration
      */
     private Reading<MemberLoad> load(long freeMib, String interfaces, String... guests) {
-        StringBuilder said = new StringBuilder(section("ceph-running", "")
+        StringBuilder output = new StringBuilder(section("ceph-running", "")
                 + section("ceph", "")
                 + section("memory", "MemAvailable: %d kB\n".formatted(freeMib * 1024))
                 + section("interfaces", interfaces.replace(' ', '\n'))
                 + section("watchdog", "open\n"));
-        files.forEach((name, text) -> said.append(text.isEmpty() ? absent(name) : section(name, text)));
+        files.forEach((name, text) -> output.append(text.isEmpty() ? absent(name) : section(name, text)));
         for (int i = 0; i < guests.length; i += 2) {
-            said.append(section("guest " + guests[i], guests[i + 1]));
+            output.append(section("guest " + guests[i], guests[i + 1]));
         }
-        return MemberLoad.PROBE.read(new FakeSource().answers("cluster.member-load", said + finished()));
+        return MemberLoad.PROBE.read(new FakeSource().outputs("cluster.member-load", output + finished()));
     }
 
     private void other(String name, long freeMib, String... guests) {
@@ -194,7 +194,7 @@ final class HeadroomTest {
     @Test
     void zfsCacheAboveMinimumCountsAsFree() {
         Reading<MemberLoad> load = MemberLoad.PROBE.read(new FakeSource()
-                .answers(
+                .outputs(
                         "cluster.member-load",
                         section("ceph-running", "")
                                 + section("ceph", "")

@@ -75,7 +75,7 @@ final class VotesTest {
         Votes lost = new Votes(of(3, 1, Votes.Rules.NONE).voters(), Optional.empty(), false, 3, 2, Votes.Rules.NONE);
         assertThat(lost.without(Set.of()).quorate()).isFalse();
         assertThat(lost.without(Set.of(1)).quorate()).isFalse();
-        assertThat(lost.pillars()).isEmpty();
+        assertThat(lost.criticalVoters()).isEmpty();
         assertThat(lost.margin()).isEqualTo(-1);
     }
 
@@ -96,9 +96,9 @@ final class VotesTest {
                         1,
                         "1 of 2 votes would remain, 1 is needed: two_node allows a single member to keep quorum",
                         false));
-        assertThat(two.pillars()).isEmpty();
-        assertThat(of(2, Votes.Rules.NONE).pillars())
-                .extracting(Votes.Pillar::label)
+        assertThat(two.criticalVoters()).isEmpty();
+        assertThat(of(2, Votes.Rules.NONE).criticalVoters())
+                .extracting(Votes.CriticalVoter::label)
                 .containsExactly("n1 (1 vote)", "n2 (1 vote)");
     }
 
@@ -244,7 +244,7 @@ final class VotesTest {
         assertThat(two.without(Set.of(2)).quorate()).isTrue();
         assertThat(two.without(Set.of(1)).because())
                 .isEqualTo("1 of 3 votes would remain, 2 are needed; n2 does not count the QDevice's vote");
-        assertThat(two.pillars()).extracting(Votes.Pillar::name).containsExactly("n1");
+        assertThat(two.criticalVoters()).extracting(Votes.CriticalVoter::name).containsExactly("n1");
     }
 
     @Test

@@ -35,11 +35,11 @@ final class Chromium implements AutoCloseable {
     private final HttpClient http = HttpClient.newHttpClient();
     private final WebSocket socket;
     private final AtomicInteger ids = new AtomicInteger();
-    private final Map<Integer, CompletableFuture<JsonNode>> answers = new ConcurrentHashMap<>();
+    private final Map<Integer, CompletableFuture<JsonNode>> responses = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<JsonNode>> awaited = new ConcurrentHashMap<>();
 
     /** Errors, exceptions and Content Security Policy violations of the page. */
-    private final List<String> complaints = new CopyOnWriteArrayList<>();
+    private final List<String> errors = new CopyOnWriteArrayList<>();
 
     /** Every URL that the page requested. */
     private final List<String> requests = new CopyOnWriteArrayList<>();
@@ -119,7 +119,7 @@ final class Chromium implements AutoCloseable {
 
     /** Loads a page and clears the errors of earlier pages. */
     void open(URI address) throws Exception {
-        complaints.clear();
+        errors.clear();
         requests.clear();
         // Load another page first, because a URL that differs only in its fragment would not reload.
         load("about:blank");
@@ -145,14 +145,14 @@ final class Chromium implements AutoCloseable {
      *
      * @param scheme {@code light} or {@code dark}
      */
-    void colours(String scheme) throws Exception {
+    void colorScheme(String scheme) throws Exception {
         call(
                 "Emulation.setEmulatedMedia",
                 Map.of("media", "", "features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
     }
 
-    /** Emulates printing with a dark color scheme, until {@link #colours} is called. */
-    void paper() throws Exception {
+    /** Emulates printing with a dark color scheme, until {@link #colorScheme} is called. */
+    void emulatePrint() throws Exception {
         call(
                 "Emulation.setEmulatedMedia",
                 Map.of("media", "print", "features", List.of(Map.of("name", "prefers-color-scheme", "value", "dark"))));
@@ -164,19 +164,19 @@ final class Chromium implements AutoCloseable {
     }
 
     /** Evaluates an expression and returns its value as JSON. */
-    JsonNode ask(String expression) throws Exception {
-        JsonNode answer =
+    JsonNode evaluate(String expression) throws Exception {
+        JsonNode response =
                 call("Runtime.evaluate", Map.of("expression", expression, "returnByValue", true, "awaitPromise", true));
-        if (answer.has("exceptionDetails")) {
-            throw new AssertionError(expression + ": " + answer.path("exceptionDetails"));
+        if (response.has("exceptionDetails")) {
+            throw new AssertionError(expression + ": " + response.path("exceptionDetails"));
         }
-        return answer.path("result").path("value");
+        return response.path("result").path("value");
     }
 
     /** Waits until an expression is true. */
     void await(String expression) throws Exception {
         long until = System.nanoTime() + LIMIT.toNanos();
-        while (!ask(expression).asBoolean(false)) {
+        while (!evaluate(expression).asBoolean(false)) {
             if (System.nanoTime() > until) {
                 throw new AssertionError("timed out waiting for: " + expression);
             }
@@ -222,7 +222,7 @@ final class Chromium implements AutoCloseable {
     void tabTo(String selector) throws Exception {
         for (int i = 0; i < 200; i++) {
             press("Tab");
-            if (ask("document.activeElement !== null && document.activeElement.matches(" + quoted(selector) + ")")
+            if (evaluate("document.activeElement !== null && document.activeElement.matches(" + quoted(selector) + ")")
                     .asBoolean(false)) {
                 return;
             }
@@ -235,9 +235,9 @@ final class Chromium implements AutoCloseable {
         call("Input.insertText", Map.of("text", text));
     }
 
-    byte[] screenshot(boolean whole) throws Exception {
+    byte[] screenshot(boolean fullPage) throws Exception {
         return Base64.getDecoder()
-                .decode(call("Page.captureScreenshot", Map.of("format", "png", "captureBeyondViewport", whole))
+                .decode(call("Page.captureScreenshot", Map.of("format", "png", "captureBeyondViewport", fullPage))
                         .path("data")
                         .asString());
     }
@@ -250,8 +250,8 @@ final class Chromium implements AutoCloseable {
                         .asString());
     }
 
-    List<String> complaints() {
-        return List.copyOf(complaints);
+    List<String> errors() {
+        return List.copyOf(errors);
     }
 
     List<String> requests() {
@@ -264,19 +264,19 @@ final class Chromium implements AutoCloseable {
 
     private JsonNode call(String method, Map<String, Object> parameters) throws Exception {
         int id = ids.incrementAndGet();
-        CompletableFuture<JsonNode> answer = new CompletableFuture<>();
-        answers.put(id, answer);
+        CompletableFuture<JsonNode> response = new CompletableFuture<>();
+        responses.put(id, response);
         String message = JSON.writeValueAsString(
                 session.isEmpty()
                         ? Map.of("id", id, "method", method, "params", parameters)
                         : Map.of("id", id, "method", method, "params", parameters, "sessionId", session));
         socket.sendText(message, true).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         try {
-            return answer.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            return response.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new AssertionError(method + " " + parameters + ": " + e, e);
         } finally {
-            answers.remove(id);
+            responses.remove(id);
         }
     }
 
@@ -289,30 +289,30 @@ final class Chromium implements AutoCloseable {
             if (last) {
                 JsonNode message = JSON.readTree(text.toString());
                 text.setLength(0);
-                heard(message);
+                dispatch(message);
             }
             from.request(1);
             return CompletableFuture.completedStage(null);
         }
 
-        private void heard(JsonNode message) {
+        private void dispatch(JsonNode message) {
             JsonNode parameters = message.path("params");
             if (message.has("id")) {
-                CompletableFuture<JsonNode> answer =
-                        answers.get(message.path("id").asInt());
-                if (answer != null && message.has("error")) {
-                    answer.completeExceptionally(
+                CompletableFuture<JsonNode> response =
+                        responses.get(message.path("id").asInt());
+                if (response != null && message.has("error")) {
+                    response.completeExceptionally(
                             new IOException(message.path("error").toString()));
-                } else if (answer != null) {
-                    answer.complete(message.path("result"));
+                } else if (response != null) {
+                    response.complete(message.path("result"));
                 }
                 return;
             }
             String method = message.path("method").asString("");
             switch (method) {
-                case "Runtime.exceptionThrown", "Log.entryAdded" -> complaints.add(parameters.toString());
-                case "Runtime.consoleAPICalled" -> complaints.add("console: " + parameters);
-                case "Page.javascriptDialogOpening" -> complaints.add("dialog: " + parameters);
+                case "Runtime.exceptionThrown", "Log.entryAdded" -> errors.add(parameters.toString());
+                case "Runtime.consoleAPICalled" -> errors.add("console: " + parameters);
+                case "Page.javascriptDialogOpening" -> errors.add("dialog: " + parameters);
                 case "Network.requestWillBeSent" ->
                     requests.add(parameters.path("request").path("url").asString(""));
                 default -> {

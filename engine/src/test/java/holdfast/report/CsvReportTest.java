@@ -48,8 +48,8 @@ final class CsvReportTest {
 
     @Test
     void cellsAreSanitizedAndNeverFormulas() {
-        Property.tries(150).forAll(Hostile.said(), evil -> {
-            List<CSVRecord> lines = read(ReportSamples.saying(evil.text()));
+        Property.tries(150).forAll(Hostile.texts(), evil -> {
+            List<CSVRecord> lines = read(ReportSamples.withText(evil.text()));
             assertThat(lines).hasSize(2 * Finding.Status.values().length + 1);
             String clean = Clean.line(evil.text(), 4000);
             for (CSVRecord line : lines) {
@@ -63,7 +63,7 @@ final class CsvReportTest {
         });
     }
 
-    private static List<CSVRecord> read(Reported reported) throws IOException {
+    private static List<CSVRecord> read(ReportModel reported) throws IOException {
         try (CSVParser parser = CSVParser.parse(
                 new StringReader(CsvReport.render(reported)),
                 CSVFormat.RFC4180

@@ -77,15 +77,15 @@ final class Hostile {
     private Hostile() {}
 
     /** Generates text that often contains fragments with a special meaning. */
-    static Gen<Said> said() {
+    static Gen<HostileText> texts() {
         Gen<String> pieces = Gen.from(FRAGMENTS).joined(0, 5);
         Gen<String> any = Gen.text(40);
         return Gen.oneOf(pieces, any, any.flatMap(one -> pieces.map(two -> one + two)))
-                .map(Said::new);
+                .map(HostileText::new);
     }
 
     /** One generated text. */
-    record Said(String text) {
+    record HostileText(String text) {
         @Override
         public String toString() {
             StringBuilder out = new StringBuilder();

@@ -41,33 +41,33 @@ class HtmlReportBrowserTest {
     }
 
     @BeforeEach
-    void likeNew() throws Exception {
+    void resetBrowser() throws Exception {
         chromium.size(1280, 900);
-        chromium.colours("light");
+        chromium.colorScheme("light");
         chromium.scripts(true);
     }
 
     @AfterEach
-    void nothingWasWrongAndNothingWasAskedOfTheNetwork() {
-        assertThat(chromium.complaints()).isEmpty();
+    void assertNoErrorsOrNetworkRequests() {
+        assertThat(chromium.errors()).isEmpty();
         assertThat(chromium.requests()).allMatch(address -> address.startsWith("file:"));
     }
 
-    private static URI file(Reported reported, String name) throws Exception {
+    private static URI file(ReportModel reported, String name) throws Exception {
         Path file = home.resolve(name + ".html");
         Files.writeString(file, ReportFormat.HTML.render(reported));
         return file.toUri();
     }
 
-    private static void shot(String name, boolean whole) throws Exception {
+    private static void shot(String name, boolean fullPage) throws Exception {
         String directory = System.getProperty("shots", "");
         if (!directory.isEmpty()) {
-            Files.write(Path.of(directory, name + ".png"), chromium.screenshot(whole));
+            Files.write(Path.of(directory, name + ".png"), chromium.screenshot(fullPage));
         }
     }
 
     private static List<String> texts(String selector) throws Exception {
-        return chromium.ask("Array.from(document.querySelectorAll(%s)).map(e => e.textContent)"
+        return chromium.evaluate("Array.from(document.querySelectorAll(%s)).map(e => e.textContent)"
                         .formatted(Chromium.quoted(selector)))
                 .valueStream()
                 .map(text -> text.asString(""))
@@ -75,7 +75,7 @@ class HtmlReportBrowserTest {
     }
 
     private static long visible(String selector) throws Exception {
-        return chromium.ask("Array.from(document.querySelectorAll(%s)).filter(e => e.checkVisibility()).length"
+        return chromium.evaluate("Array.from(document.querySelectorAll(%s)).filter(e => e.checkVisibility()).length"
                         .formatted(Chromium.quoted(selector)))
                 .asLong();
     }
@@ -94,20 +94,20 @@ class HtmlReportBrowserTest {
     void cellLeadsToItsFindingByKeyboard() throws Exception {
         chromium.open(file(ReportSamples.reported(), "sample"));
         chromium.tabTo("#map td > a");
-        String first = chromium.ask("document.activeElement.title").asString("");
+        String first = chromium.evaluate("document.activeElement.title").asString("");
         // The most severe failure comes first.
         assertThat(first).matches("pve1: \\S+ \\(critical\\).*: fail");
         String check = first.replaceFirst("pve1: (\\S+) .*", "$1");
         chromium.press("ArrowRight");
         chromium.press("ArrowDown");
-        assertThat(chromium.ask("document.activeElement.title").asString(""))
+        assertThat(chromium.evaluate("document.activeElement.title").asString(""))
                 .startsWith("pve2: ")
                 .doesNotContain(check);
         chromium.press("Home");
         chromium.press("ArrowUp");
         chromium.press("Enter");
         chromium.await("location.hash.startsWith('#f') && document.activeElement.id === location.hash.slice(1)");
-        assertThat(chromium.ask("document.activeElement.closest('.check').textContent")
+        assertThat(chromium.evaluate("document.activeElement.closest('.check').textContent")
                         .asString(""))
                 .contains(check);
         // The map is a single tab stop, so the next Tab leaves it.
@@ -117,12 +117,13 @@ class HtmlReportBrowserTest {
     @Test
     void cellLeadsToItsFindingWhenNodesAreRows() throws Exception {
         chromium.open(file(ReportSamples.fleet(30, 60), "fleet30"));
-        chromium.ask("document.querySelector('#map td.p').click(); true");
+        chromium.evaluate("document.querySelector('#map td.p').click(); true");
         chromium.await("location.hash.startsWith('#f') && document.activeElement.id === location.hash.slice(1)");
         assertThat(visible(".quiet .case")).isPositive();
-        chromium.ask("document.querySelector('#map td > a').focus(); true");
+        chromium.evaluate("document.querySelector('#map td > a').focus(); true");
         chromium.press("ArrowDown");
-        assertThat(chromium.ask("document.activeElement.title").asString("")).matches("pve00.*: (fail|unknown|waived)");
+        assertThat(chromium.evaluate("document.activeElement.title").asString(""))
+                .matches("pve00.*: (fail|unknown|waived)");
     }
 
     @Test
@@ -134,7 +135,7 @@ class HtmlReportBrowserTest {
         assertThat(texts(".check:not([hidden]) > h3 + p code")).containsExactly("cluster.links");
         assertThat(texts("#count").get(0)).startsWith("1 of ").contains("3 of 4 nodes");
         assertThat(visible("#map tbody tr:not(.area)")).isEqualTo(1);
-        assertThat(chromium.ask("document.getElementById('count').getAttribute('aria-live')")
+        assertThat(chromium.evaluate("document.getElementById('count').getAttribute('aria-live')")
                         .asString(""))
                 .isEqualTo("polite");
     }
@@ -146,12 +147,12 @@ class HtmlReportBrowserTest {
         chromium.type("pve1");
         chromium.tabTo("#area");
         chromium.type("");
-        chromium.ask("document.getElementById('area').value = 'sshd';"
+        chromium.evaluate("document.getElementById('area').value = 'sshd';"
                 + "document.getElementById('area').dispatchEvent(new Event('input', { bubbles: true })); true");
         chromium.tabTo("input[name=status][value=pass]");
         chromium.press("Space");
         chromium.await("location.hash.includes('status=')");
-        assertThat(chromium.ask("location.hash").asString(""))
+        assertThat(chromium.evaluate("location.hash").asString(""))
                 .isEqualTo("#node=pve1&area=sshd&status=fail%2Cunknown%2Cwaived%2Cskip");
         assertThat(visible("#map th.axis")).isEqualTo(1);
         assertThat(visible("#map tbody tr:not(.area)")).isEqualTo(1);
@@ -168,9 +169,9 @@ class HtmlReportBrowserTest {
         URI page = file(ReportSamples.reported(), "sample");
         chromium.open(URI.create(page + "#q=grafana&severity=medium"));
         assertThat(texts(".check:not([hidden]) > h3 + p code")).containsExactly("access.token-expiry");
-        assertThat(chromium.ask("document.getElementById('q').value").asString(""))
+        assertThat(chromium.evaluate("document.getElementById('q').value").asString(""))
                 .isEqualTo("grafana");
-        assertThat(chromium.ask("document.querySelector('input[value=high]').checked")
+        assertThat(chromium.evaluate("document.querySelector('input[value=high]').checked")
                         .asBoolean(true))
                 .isFalse();
     }
@@ -179,7 +180,8 @@ class HtmlReportBrowserTest {
     void urlOfCollapsedFindingExpandsIt() throws Exception {
         URI page = file(ReportSamples.reported(), "sample");
         chromium.open(page);
-        String id = chromium.ask("document.querySelector('.quiet .case').id").asString("");
+        String id =
+                chromium.evaluate("document.querySelector('.quiet .case').id").asString("");
         assertThat(visible("#" + id)).isZero();
         chromium.open(URI.create(page + "#" + id));
         assertThat(visible("#" + id)).isEqualTo(1);
@@ -190,12 +192,12 @@ class HtmlReportBrowserTest {
     void noColumnIsHiddenOnPhone() throws Exception {
         chromium.size(360, 740);
         chromium.open(file(ReportSamples.reported(), "sample"));
-        chromium.ask("document.querySelectorAll('details').forEach(d => { d.open = true; }); true");
-        assertThat(chromium.ask("Array.from(document.querySelectorAll('.scroll:not(.map)'))"
+        chromium.evaluate("document.querySelectorAll('details').forEach(d => { d.open = true; }); true");
+        assertThat(chromium.evaluate("Array.from(document.querySelectorAll('.scroll:not(.map)'))"
                                 + ".filter(box => box.scrollWidth > box.clientWidth + 1).length")
                         .asInt())
                 .isZero();
-        assertThat(chromium.ask("getComputedStyle(document.querySelector('#waivers td'), '::before').content")
+        assertThat(chromium.evaluate("getComputedStyle(document.querySelector('#waivers td'), '::before').content")
                         .asString(""))
                 .contains("Check");
     }
@@ -216,16 +218,16 @@ class HtmlReportBrowserTest {
 
     @Test
     void pageDoesNotScrollHorizontallyOnPhone() throws Exception {
-        for (Reported reported : List.of(
+        for (ReportModel reported : List.of(
                 ReportSamples.reported(),
                 ReportSamples.fleet(30, 60),
-                ReportSamples.saying("x".repeat(3_000)),
-                ReportSamples.saying("W W ".repeat(700)))) {
+                ReportSamples.withText("x".repeat(3_000)),
+                ReportSamples.withText("W W ".repeat(700)))) {
             chromium.size(320, 640);
             chromium.open(file(reported, "phone"));
             // Expand everything, because collapsed content has no width.
-            chromium.ask("document.querySelectorAll('details').forEach(d => { d.open = true; }); true");
-            assertThat(chromium.ask("document.documentElement.scrollWidth").asInt())
+            chromium.evaluate("document.querySelectorAll('details').forEach(d => { d.open = true; }); true");
+            assertThat(chromium.evaluate("document.documentElement.scrollWidth").asInt())
                     .isEqualTo(320);
         }
         chromium.open(file(ReportSamples.reported(), "sample"));
@@ -238,9 +240,9 @@ class HtmlReportBrowserTest {
     void darkModeIsDark() throws Exception {
         String background = "getComputedStyle(document.body).backgroundColor";
         chromium.open(file(ReportSamples.reported(), "sample"));
-        String light = chromium.ask(background).asString("");
-        chromium.colours("dark");
-        String dark = chromium.ask(background).asString("");
+        String light = chromium.evaluate(background).asString("");
+        chromium.colorScheme("dark");
+        String dark = chromium.evaluate(background).asString("");
         assertThat(light).isEqualTo("rgb(255, 255, 255)");
         assertThat(dark).isEqualTo("rgb(15, 19, 24)");
         shot("desktop-dark", true);
@@ -250,9 +252,9 @@ class HtmlReportBrowserTest {
     void textHasSufficientContrastInBothModes() throws Exception {
         chromium.open(file(ReportSamples.reported(), "sample"));
         for (String scheme : List.of("light", "dark")) {
-            chromium.colours(scheme);
+            chromium.colorScheme(scheme);
             // WCAG 2.2, 1.4.3: 4.5 to 1.
-            assertThat(chromium.ask(CONTRAST).valueStream().map(Object::toString))
+            assertThat(chromium.evaluate(CONTRAST).valueStream().map(Object::toString))
                     .isEmpty();
         }
     }
@@ -280,11 +282,11 @@ class HtmlReportBrowserTest {
     void maliciousInputIsRenderedAsText() throws Exception {
         String evil = "<script>document.title='owned'</script><img src=x onerror=\"document.title='owned'\">"
                 + "</style></title></svg>\"' onfocus='document.title=1' \u0000\u001b[31m\u202egnp.exe";
-        chromium.open(file(ReportSamples.saying(evil), "hostile"));
-        chromium.ask("document.querySelectorAll('details').forEach(d => { d.open = true; }); true");
-        assertThat(chromium.ask("document.title").asString("")).startsWith("holdfast: ");
+        chromium.open(file(ReportSamples.withText(evil), "hostile"));
+        chromium.evaluate("document.querySelectorAll('details').forEach(d => { d.open = true; }); true");
+        assertThat(chromium.evaluate("document.title").asString("")).startsWith("holdfast: ");
         assertThat(visible("img, iframe, object, embed")).isZero();
-        assertThat(chromium.ask("document.scripts.length").asInt()).isEqualTo(1);
+        assertThat(chromium.evaluate("document.scripts.length").asInt()).isEqualTo(1);
         assertThat(texts("#findings .message").get(0))
                 .contains("<script>document.title='owned'</script>")
                 .contains("\\x00\\x1b[31m\\u{202e}gnp.exe");
@@ -304,14 +306,14 @@ class HtmlReportBrowserTest {
         assertThat(visible("#filter")).isZero();
         assertThat(visible(".quiet .case")).isPositive();
         assertThat(visible(".why p")).isPositive();
-        assertThat(chromium.ask("document.querySelector('#map td > a').tabIndex")
+        assertThat(chromium.evaluate("document.querySelector('#map td > a').tabIndex")
                         .asInt())
                 .isZero();
     }
 
     @Test
     void printShowsMapAndDetailsButNoControls() throws Exception {
-        chromium.colours("dark");
+        chromium.colorScheme("dark");
         chromium.open(file(ReportSamples.reported(), "sample"));
         byte[] pdf = chromium.pdf();
         assertThat(new String(pdf, 0, 5, StandardCharsets.US_ASCII)).isEqualTo("%PDF-");
@@ -324,19 +326,19 @@ class HtmlReportBrowserTest {
         assertThat(pdf.length).isGreaterThan(50_000);
         chromium.open(file(ReportSamples.reported(), "sample"));
         assertThat(visible(".why p")).isZero();
-        chromium.paper();
+        chromium.emulatePrint();
         assertThat(visible("#filter, nav")).isZero();
         assertThat(visible("#map td > a")).isEqualTo(4 * 9 + 3 * 3);
         assertThat(visible("#findings .message")).isPositive();
         assertThat(visible(".why p")).isZero();
-        assertThat(chromium.ask("getComputedStyle(document.body).color").asString(""))
+        assertThat(chromium.evaluate("getComputedStyle(document.body).color").asString(""))
                 .isEqualTo("rgb(0, 0, 0)");
     }
 
     @Test
     @Tag("exhaustive")
     void thousandNodesLoadAndCanBeFiltered() throws Exception {
-        Reported reported = ReportSamples.fleet(1_000, 60);
+        ReportModel reported = ReportSamples.fleet(1_000, 60);
         String html = ReportFormat.HTML.render(reported);
         Path file = home.resolve("thousand.html");
         Files.writeString(file, html);
@@ -348,7 +350,7 @@ class HtmlReportBrowserTest {
         chromium.await("location.hash === '#node=pve0017'");
         assertThat(visible("#map tbody tr")).isEqualTo(1);
         assertThat(html.length()).isLessThan(15_000_000);
-        chromium.ask("document.getElementById('map').scrollIntoView(); true");
+        chromium.evaluate("document.getElementById('map').scrollIntoView(); true");
         shot("thousand-filtered", false);
     }
 }

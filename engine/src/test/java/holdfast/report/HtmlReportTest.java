@@ -33,7 +33,7 @@ class HtmlReportTest {
                             + " data-severity data-nodes")
                     .split(" "));
 
-    private static Document page(Reported reported) {
+    private static Document page(ReportModel reported) {
         return Jsoup.parse(ReportFormat.HTML.render(reported));
     }
 
@@ -71,7 +71,7 @@ class HtmlReportTest {
     @Test
     void untrustedTextNeverBecomesMarkup() {
         Property.tries(150).forAll(hostile(), evil -> {
-            Document page = page(ReportSamples.saying(evil));
+            Document page = page(ReportSamples.withText(evil));
             assertThat(page.select("script")).hasSize(1);
             assertThat(page.select("style")).hasSize(1);
             for (Element element : page.getAllElements()) {
@@ -100,13 +100,13 @@ class HtmlReportTest {
                     .isNotEmpty()
                     .allMatch(Clean.line(evil, 300)::equals);
             assertThat(page.select(".silent span:last-child").stream().map(Element::wholeText))
-                    .containsExactly(Clean.line(evil, Html.LONGEST));
+                    .containsExactly(Clean.line(evil, Html.MAX_TEXT_LENGTH));
         });
     }
 
     @Test
     void pageIsSelfContained() {
-        for (Reported reported : List.of(ReportSamples.reported(), ReportSamples.fleet(30, 20))) {
+        for (ReportModel reported : List.of(ReportSamples.reported(), ReportSamples.fleet(30, 20))) {
             Document page = page(reported);
             assertThat(page.select("[src], [srcset], [style], link, iframe, object, embed, base, img"))
                     .isEmpty();
@@ -122,7 +122,7 @@ class HtmlReportTest {
 
     @Test
     void everyLinkHasTargetAndEveryIdIsUnique() {
-        for (Reported reported :
+        for (ReportModel reported :
                 List.of(ReportSamples.reported(), ReportSamples.fleet(40, 60), ReportSamples.clean())) {
             Document page = page(reported);
             List<String> ids = page.select("[id]").eachAttr("id");
@@ -230,7 +230,7 @@ class HtmlReportTest {
     @Test
     void pageCanHaveTitleAndOrganization() {
         Document page = page(ReportSamples.reported()
-                .under(new Heading(Optional.of("Hardening <Q4>"), Optional.of("Example & Sons"))));
+                .withHeading(new Heading(Optional.of("Hardening <Q4>"), Optional.of("Example & Sons"))));
         assertThat(page.title()).startsWith("Hardening <Q4>: ");
         assertThat(page.select("header .title").text()).isEqualTo("Hardening <Q4>");
         assertThat(page.select("header .brand").text()).isEqualTo("Example & Sons");
@@ -252,7 +252,7 @@ class HtmlReportTest {
 
     @Test
     void headersRegionsAndHeadingsAreAccessible() {
-        for (Reported reported : List.of(ReportSamples.reported(), ReportSamples.fleet(30, 20))) {
+        for (ReportModel reported : List.of(ReportSamples.reported(), ReportSamples.fleet(30, 20))) {
             Document page = page(reported);
             assertThat(page.select("th:not([scope])")).isEmpty();
             assertThat(page.select("[role=region]:not([aria-label]):not([aria-labelledby])"))
@@ -271,7 +271,7 @@ class HtmlReportTest {
     /** Node output can be arbitrarily long; the page truncates it and marks the truncation. */
     @Test
     void hugeTextsAreTruncated() {
-        String html = ReportFormat.HTML.render(ReportSamples.saying("\u0000<".repeat(500_000)));
+        String html = ReportFormat.HTML.render(ReportSamples.withText("\u0000<".repeat(500_000)));
         assertThat(html.length()).isLessThan(6_000_000);
         assertThat(Jsoup.parse(html).select("#findings .message").text()).contains("…");
     }

@@ -80,8 +80,8 @@ final class JunitReportTest {
 
     @Test
     void arbitraryNodeOutputYieldsValidXml() {
-        Property.tries(150).forAll(Hostile.said(), evil -> {
-            Reported reported = ReportSamples.saying(evil.text());
+        Property.tries(150).forAll(Hostile.texts(), evil -> {
+            ReportModel reported = ReportSamples.withText(evil.text());
             List<ReportTestSuite> suites = read(reported);
             // One node, one unreadable node and one cluster.
             assertThat(suites).hasSize(3);
@@ -94,7 +94,7 @@ final class JunitReportTest {
                             || c == '\n'
                             || (c >= 0x20 && c <= 0xd7ff)
                             || (c >= 0xe000 && c != 0xfffe && c != 0xffff));
-            assertThat(JunitReport.render(ReportSamples.saying(evil.text()))).isEqualTo(xml);
+            assertThat(JunitReport.render(ReportSamples.withText(evil.text()))).isEqualTo(xml);
         });
     }
 
@@ -107,7 +107,7 @@ final class JunitReportTest {
                 .orElseThrow();
     }
 
-    private static List<ReportTestSuite> read(Reported reported) throws Exception {
+    private static List<ReportTestSuite> read(ReportModel reported) throws Exception {
         byte[] xml = JunitReport.render(reported).getBytes(StandardCharsets.UTF_8);
         return new TestSuiteXmlParser(new NullConsoleLogger())
                 .parse(new InputStreamReader(new ByteArrayInputStream(xml), StandardCharsets.UTF_8));

@@ -59,7 +59,7 @@ final class MarkdownReportTest {
 
     @Test
     void largeFleetFitsInCommentAndCountsOmittedRows() {
-        Reported fleet = ReportSamples.fleet(1000, 60);
+        ReportModel fleet = ReportSamples.fleet(1000, 60);
         String text = MarkdownReport.render(fleet);
         assertThat(text.length()).isBetween(40_000, 65_536);
         assertThat(text).contains("### Failures (" + fleet.run().count(Finding.Status.FAIL) + ")");
@@ -77,17 +77,18 @@ final class MarkdownReportTest {
 
     @Test
     void nodeOutputStaysTextOrCodeInItsOwnCell() {
-        Property.tries(300).forAll(Hostile.said(), evil -> {
-            String text = MarkdownReport.render(ReportSamples.saying(evil.text()));
+        Property.tries(300).forAll(Hostile.texts(), evil -> {
+            String text = MarkdownReport.render(ReportSamples.withText(evil.text()));
             Node document = PARSER.parse(text);
             document.accept(new Strict());
-            assertThat(MarkdownReport.render(ReportSamples.saying(evil.text()))).isEqualTo(text);
+            assertThat(MarkdownReport.render(ReportSamples.withText(evil.text())))
+                    .isEqualTo(text);
         });
     }
 
     @Test
     void cellContentCannotAddRowsOrCells() {
-        Property.tries(300).forAll(Hostile.said(), evil -> {
+        Property.tries(300).forAll(Hostile.texts(), evil -> {
             String cell = MarkdownText.inline(evil.text(), 300);
             Node document = PARSER.parse("| a | b |\n| --- | --- |\n| " + cell + " | " + cell + " |\n| x | y |\n");
             Node body = document.getFirstChild().getFirstChild().getNext();

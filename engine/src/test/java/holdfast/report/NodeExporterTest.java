@@ -89,7 +89,7 @@ final class NodeExporterTest {
     @Test
     void fileWithMaliciousTextIsAccepted() throws Exception {
         for (String fragment : Hostile.FRAGMENTS) {
-            String text = PrometheusReport.render(ReportSamples.saying(fragment + "x" + fragment));
+            String text = PrometheusReport.render(ReportSamples.withText(fragment + "x" + fragment));
             Files.writeString(directory.resolve("holdfast.prom"), text);
             assertThat(scrape()).as(fragment).hasSameSizeAs(series(text));
         }
@@ -107,9 +107,9 @@ final class NodeExporterTest {
                 .redirectInput(file.toFile())
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(check.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(said).isEmpty();
+        assertThat(output).isEmpty();
         assertThat(check.exitValue()).isZero();
     }
 
@@ -150,19 +150,19 @@ final class NodeExporterTest {
     private static CompletableFuture<String> address(Process process) {
         CompletableFuture<String> found = new CompletableFuture<>();
         Thread reader = new Thread(() -> {
-            StringBuilder said = new StringBuilder();
+            StringBuilder output = new StringBuilder();
             try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                    said.append(line).append('\n');
+                    output.append(line).append('\n');
                     Matcher listening = LISTENING.matcher(line);
                     if (listening.find()) {
                         found.complete(listening.group(1));
                     }
                 }
             } catch (IOException e) {
-                said.append(e);
+                output.append(e);
             }
-            found.completeExceptionally(new IOException("node_exporter does not listen:\n" + said));
+            found.completeExceptionally(new IOException("node_exporter does not listen:\n" + output));
         });
         reader.setDaemon(true);
         reader.start();

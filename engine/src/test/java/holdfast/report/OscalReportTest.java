@@ -25,7 +25,7 @@ final class OscalReportTest {
 
     @Test
     void everySampleIsValid() {
-        for (Reported reported : List.of(
+        for (ReportModel reported : List.of(
                 ReportSamples.reported(), ReportSamples.first(), ReportSamples.clean(), ReportSamples.fleet(60, 40))) {
             SCHEMA.accepts(OscalReport.render(reported));
         }
@@ -93,18 +93,18 @@ final class OscalReportTest {
 
     @Test
     void arbitraryNodeOutputYieldsValidDocument() {
-        Property.tries(40).forAll(Hostile.said(), evil -> {
-            String json = OscalReport.render(ReportSamples.saying(evil.text()));
+        Property.tries(40).forAll(Hostile.texts(), evil -> {
+            String json = OscalReport.render(ReportSamples.withText(evil.text()));
             SCHEMA.accepts(json);
-            assertThat(OscalReport.render(ReportSamples.saying(evil.text()))).isEqualTo(json);
+            assertThat(OscalReport.render(ReportSamples.withText(evil.text()))).isEqualTo(json);
         });
     }
 
     @Test
     void arbitraryTextIsEscapedInMarkdown() {
-        Property.tries(300).forAll(Hostile.said(), evil -> {
+        Property.tries(300).forAll(Hostile.texts(), evil -> {
             JsonNode metadata = JsonReader.MAPPER
-                    .readTree(OscalReport.render(ReportSamples.saying(evil.text())))
+                    .readTree(OscalReport.render(ReportSamples.withText(evil.text())))
                     .at("/assessment-results/metadata/title");
             Parser.builder().build().parse(metadata.asString()).accept(new AbstractVisitor() {
                 @Override
@@ -132,7 +132,7 @@ final class OscalReportTest {
         node.forEach(child -> collect(child, defined, used));
     }
 
-    private static JsonNode result(Reported reported) {
+    private static JsonNode result(ReportModel reported) {
         return JsonReader.MAPPER.readTree(OscalReport.render(reported)).at("/assessment-results/results/0");
     }
 

@@ -59,7 +59,7 @@ final class PrometheusReportTest {
 
     @Test
     void seriesCountGrowsWithProblemsNotWithChecks() {
-        Reported fleet = ReportSamples.fleet(1000, 60);
+        ReportModel fleet = ReportSamples.fleet(1000, 60);
         Map<String, String> samples = read(PrometheusReport.render(fleet));
         long problems = fleet.run()
                 .findings()
@@ -72,10 +72,10 @@ final class PrometheusReportTest {
 
     @Test
     void arbitraryTextYieldsOneUniqueSeriesPerLine() {
-        Property.tries(200).forAll(Hostile.said(), evil -> {
-            String text = PrometheusReport.render(ReportSamples.saying(evil.text()));
+        Property.tries(200).forAll(Hostile.texts(), evil -> {
+            String text = PrometheusReport.render(ReportSamples.withText(evil.text()));
             assertThat(read(text)).isNotEmpty();
-            assertThat(PrometheusReport.render(ReportSamples.saying(evil.text())))
+            assertThat(PrometheusReport.render(ReportSamples.withText(evil.text())))
                     .isEqualTo(text);
         });
     }

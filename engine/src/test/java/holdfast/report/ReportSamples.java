@@ -281,7 +281,7 @@ public final class ReportSamples {
                                                 "certificate.served",
                                                 Finding.Status.UNKNOWN,
                                                 "port 8006 did not respond within 10 s"))),
-                silent("pve3", Optional.of("lab")),
+                unreachable("pve3", Optional.of("lab")),
                 node(
                         "backup1",
                         Optional.empty(),
@@ -367,10 +367,10 @@ public final class ReportSamples {
     /**
      * Returns a reachable node. Checks without a given finding pass, except that sshd checks are skipped on backup1.
      */
-    private static NodeResult node(String name, Optional<String> cluster, Map<String, Finding> told) {
+    private static NodeResult node(String name, Optional<String> cluster, Map<String, Finding> given) {
         List<Finding> findings = new ArrayList<>();
         checks().values().stream().filter(page -> !page.cluster()).forEach(page -> {
-            Finding finding = told.get(page.id());
+            Finding finding = given.get(page.id());
             if (finding == null) {
                 finding = name.equals("backup1") && area(page.id()).equals("sshd")
                         ? finding(page.id(), Finding.Status.SKIP, "no sshd runs here")
@@ -392,14 +392,14 @@ public final class ReportSamples {
     }
 
     /** Returns an unreachable node whose results are all unknown. */
-    private static NodeResult silent(String name, Optional<String> cluster) {
+    private static NodeResult unreachable(String name, Optional<String> cluster) {
         String why = "no route to host (10.0.0.13:22)";
         return new NodeResult(
                 name,
                 "10.0.0.13",
                 cluster,
                 NodeResult.State.UNREACHABLE,
-                Optional.of(new NodeResult.Trouble(Phase.CONNECT, why)),
+                Optional.of(new NodeResult.NodeError(Phase.CONNECT, why)),
                 Optional.empty(),
                 5_000,
                 checks().values().stream()
@@ -410,23 +410,24 @@ public final class ReportSamples {
     }
 
     /** Returns {@link #run()} with its drift since the previous week and a twelve-week trend. */
-    public static Reported reported() {
+    public static ReportModel reported() {
         Run run = run();
-        return new Reported(run, Optional.of(Drift.between(before(), run, "the approved run")), trend(run), checks());
+        return new ReportModel(
+                run, Optional.of(Drift.between(before(), run, "the approved run")), trend(run), checks());
     }
 
     /** Returns {@link #run()} as the first run of its series, without a comparison. */
-    public static Reported first() {
+    public static ReportModel first() {
         Run run = run();
-        return new Reported(run, Optional.empty(), List.of(new TrendPoint(run.id(), AT, run.counts())), checks());
+        return new ReportModel(run, Optional.empty(), List.of(new TrendPoint(run.id(), AT, run.counts())), checks());
     }
 
     /** Returns a run in which all checks pass and nothing has changed. */
-    public static Reported clean() {
+    public static ReportModel clean() {
         Run run = run("20261120T040012Z-7b1e", AT, List.of(node("pve1", Optional.empty(), Map.of())), List.of());
         Run earlier = run(
                 "20261113T040009Z-51c0", AT.minus(WEEK), List.of(node("pve1", Optional.empty(), Map.of())), List.of());
-        return new Reported(
+        return new ReportModel(
                 run,
                 Optional.of(Drift.between(earlier, run, "")),
                 List.of(
@@ -466,7 +467,7 @@ public final class ReportSamples {
      * @param nodes the number of nodes
      * @param checks the number of checks, spread over twelve areas
      */
-    public static Reported fleet(int nodes, int checks) {
+    public static ReportModel fleet(int nodes, int checks) {
         Map<String, CheckPage> pages = new LinkedHashMap<>();
         for (int i = 0; i < checks; i++) {
             String area = List.of(
@@ -500,7 +501,7 @@ public final class ReportSamples {
         List<TrendPoint> trend = List.of(
                 new TrendPoint(earlier.id(), earlier.startedAt(), earlier.counts()),
                 new TrendPoint(later.id(), later.startedAt(), later.counts()));
-        return new Reported(later, Optional.of(Drift.between(earlier, later, "the last run")), trend, pages);
+        return new ReportModel(later, Optional.of(Drift.between(earlier, later, "the last run")), trend, pages);
     }
 
     private static Run fleet(Map<String, CheckPage> pages, int count, int weeksAgo) {
@@ -510,7 +511,7 @@ public final class ReportSamples {
             String name = "pve%04d.example.com".formatted(i + 1);
             String cluster = "rack%02d".formatted(i / 16 + 1);
             members.computeIfAbsent(cluster, unused -> new ArrayList<>()).add(name);
-            boolean silent = i % 50 == 17;
+            boolean unreachable = i % 50 == 17;
             List<Finding> findings = new ArrayList<>();
             int at = 0;
             for (CheckPage page : pages.values()) {
@@ -519,7 +520,7 @@ public final class ReportSamples {
                     continue;
                 }
                 findings.add(
-                        silent
+                        unreachable
                                 ? finding(page, Finding.Status.UNKNOWN, "no route to host", Optional.empty())
                                 : chance(page, mix(i * 1_009L + at), mix(i * 131L + at * 17L + weeksAgo)));
             }
@@ -527,9 +528,11 @@ public final class ReportSamples {
                     name,
                     "10.%d.%d.%d".formatted(i / 62_500, i / 250 % 250, i % 250 + 1),
                     Optional.of(cluster),
-                    silent ? NodeResult.State.UNREACHABLE : NodeResult.State.OK,
-                    silent ? Optional.of(new NodeResult.Trouble(Phase.CONNECT, "no route to host")) : Optional.empty(),
-                    silent
+                    unreachable ? NodeResult.State.UNREACHABLE : NodeResult.State.OK,
+                    unreachable
+                            ? Optional.of(new NodeResult.NodeError(Phase.CONNECT, "no route to host"))
+                            : Optional.empty(),
+                    unreachable
                             ? Optional.empty()
                             : Optional.of(new NodeFacts(
                                     name, "Debian GNU/Linux 12", "6.8.12-11-pve", Map.of("pve-manager", "8.4.21"))),
@@ -606,7 +609,7 @@ public final class ReportSamples {
     // ------------------------------------------------------------------ malicious input
 
     /** Like {@link #reported()}, but every text from a node, the inventory or a user is {@code evil}. */
-    public static Reported saying(String evil) {
+    public static ReportModel withText(String evil) {
         Waiver waiver = new Waiver(evil, List.of(evil, evil), evil, evil, LocalDate.parse("2026-10-31"));
         CheckPage page = new CheckPage(
                 evil,
@@ -641,12 +644,12 @@ public final class ReportSamples {
                 .map(finding -> finding(
                         page(finding.check(), evil, Severity.LOW, false), Finding.Status.PASS, evil, Optional.empty()))
                 .toList();
-        Run before = said(evil, AT.minus(WEEK), earlier);
-        Run after = said(evil, AT, findings)
+        Run before = runWithText(evil, AT.minus(WEEK), earlier);
+        Run after = runWithText(evil, AT, findings)
                 .withWaivers(List.of(new WaiverReview(waiver, WaiverReview.State.EXPIRED, 1, evil)));
         Map<String, CheckPage> pages = new LinkedHashMap<>();
         pages.put(evil, page);
-        return new Reported(
+        return new ReportModel(
                 after,
                 Optional.of(Drift.between(before, after, evil)),
                 List.of(
@@ -655,7 +658,7 @@ public final class ReportSamples {
                 pages);
     }
 
-    private static Run said(String evil, Instant at, List<Finding> findings) {
+    private static Run runWithText(String evil, Instant at, List<Finding> findings) {
         NodeResult node = new NodeResult(
                 evil,
                 evil,
@@ -666,12 +669,12 @@ public final class ReportSamples {
                 1,
                 findings,
                 List.of());
-        NodeResult silent = new NodeResult(
+        NodeResult unreachable = new NodeResult(
                 evil + "2",
                 evil,
                 Optional.empty(),
                 NodeResult.State.ERROR,
-                Optional.of(new NodeResult.Trouble(Phase.PROBE, evil)),
+                Optional.of(new NodeResult.NodeError(Phase.PROBE, evil)),
                 Optional.empty(),
                 1,
                 List.of(),
@@ -683,7 +686,7 @@ public final class ReportSamples {
                 at,
                 new Run.Context(evil, evil, evil, List.of(evil, evil), evil, evil, evil),
                 findings.stream().map(Finding::check).toList(),
-                List.of(node, silent),
+                List.of(node, unreachable),
                 List.of(new ClusterResult(
                         evil, Optional.of(evil), List.of(evil), Optional.empty(), findings, List.of())));
     }

@@ -35,8 +35,8 @@ final class ReportsPageTest {
 
     @Test
     void everyMetricIsDocumentedAndRulesUseOnlyExistingOnes() throws IOException {
-        Reported sample = ReportSamples.reported();
-        Reported all = new Reported(
+        ReportModel sample = ReportSamples.reported();
+        ReportModel all = new ReportModel(
                 sample.run().withDiscovery(new Comparison(1, List.of(), List.of(), List.of())),
                 sample.drift(),
                 sample.trend(),

@@ -18,7 +18,7 @@ final class SarifReportTest {
 
     @Test
     void everySampleIsValid() {
-        for (Reported reported : List.of(
+        for (ReportModel reported : List.of(
                 ReportSamples.reported(), ReportSamples.first(), ReportSamples.clean(), ReportSamples.fleet(60, 40))) {
             SCHEMA.accepts(SarifReport.render(reported));
         }
@@ -81,8 +81,8 @@ final class SarifReportTest {
         assertThat(now)
                 .hasSize(run(ReportSamples.fleet(60, 40)).get("results").size())
                 .isEqualTo(identities(ReportSamples.fleet(60, 40)));
-        Reported reported = ReportSamples.reported();
-        Reported changed = new Reported(ReportSamples.before(), reported.drift(), List.of(), reported.checks());
+        ReportModel reported = ReportSamples.reported();
+        ReportModel changed = new ReportModel(ReportSamples.before(), reported.drift(), List.of(), reported.checks());
         Set<String> both = identities(changed);
         both.retainAll(identities(reported));
         assertThat(both).as("failures common to both runs").isNotEmpty();
@@ -120,11 +120,11 @@ final class SarifReportTest {
 
     @Test
     void arbitraryNodeOutputIsValidWithoutLinksOrPlaceholders() {
-        Property.tries(60).forAll(Hostile.said(), evil -> {
-            Reported reported = ReportSamples.saying(evil.text());
+        Property.tries(60).forAll(Hostile.texts(), evil -> {
+            ReportModel reported = ReportSamples.withText(evil.text());
             String json = SarifReport.render(reported);
             SCHEMA.accepts(json);
-            assertThat(SarifReport.render(ReportSamples.saying(evil.text()))).isEqualTo(json);
+            assertThat(SarifReport.render(ReportSamples.withText(evil.text()))).isEqualTo(json);
             for (JsonNode result : run(reported).get("results")) {
                 String message = result.at("/message/text").asString();
                 assertThat(message).doesNotContain("](").isNotBlank();
@@ -133,7 +133,7 @@ final class SarifReportTest {
         });
     }
 
-    private static Set<String> identities(Reported reported) {
+    private static Set<String> identities(ReportModel reported) {
         Set<String> all = new HashSet<>();
         run(reported)
                 .get("results")
@@ -142,7 +142,7 @@ final class SarifReportTest {
         return all;
     }
 
-    private static JsonNode run(Reported reported) {
+    private static JsonNode run(ReportModel reported) {
         return JsonReader.MAPPER.readTree(SarifReport.render(reported)).at("/runs/0");
     }
 }

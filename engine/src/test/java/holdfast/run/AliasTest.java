@@ -34,8 +34,8 @@ final class AliasTest {
         return new Machine(name, false, Optional.of(shown), marks(Set.of(), id, boot, hostname));
     }
 
-    private static Machine.Marks marks(Set<HostKey> keys, String id, String boot, String hostname) {
-        return new Machine.Marks(keys, some(id), some(boot), some(hostname));
+    private static Machine.Identifiers marks(Set<HostKey> keys, String id, String boot, String hostname) {
+        return new Machine.Identifiers(keys, some(id), some(boot), some(hostname));
     }
 
     private static Optional<String> some(String text) {
@@ -85,7 +85,7 @@ final class AliasTest {
     /** known_hosts may have the RSA key for the name and the Ed25519 key for the address. */
     @Test
     void machineCanPresentAnotherOfItsKeys() {
-        Machine.Marks both = marks(Set.of(KEY, RSA), "id", "boot", "pve1");
+        Machine.Identifiers both = marks(Set.of(KEY, RSA), "id", "boot", "pve1");
         Machine byName = new Machine("a", false, Optional.of(RSA), both);
         assertThat(among(byName, new Machine("b", false, Optional.of(KEY), both)))
                 .extracting(Alias::name)
@@ -108,7 +108,7 @@ final class AliasTest {
 
     @Test
     void invalidIdentifiersAreIgnored() {
-        Machine.Marks marks = Machine.parse(Sections.parse("""
+        Machine.Identifiers marks = Machine.parse(Sections.parse("""
             #: machine-id
             uninitialized
 
@@ -137,8 +137,8 @@ final class AliasTest {
 
     @Test
     void aliasesAreDescribedInOneSentence() {
-        assertThat(Alias.words(List.of())).isEmpty();
-        assertThat(Alias.words(List.of(new Alias("b", "a", "x"), new Alias("d", "c", "x"))))
+        assertThat(Alias.describe(List.of())).isEmpty();
+        assertThat(Alias.describe(List.of(new Alias("b", "a", "x"), new Alias("d", "c", "x"))))
                 .contains("b is the same machine as a, d is the same machine as c (identical x)");
     }
 }

@@ -26,13 +26,13 @@ final class ClusterLimitTest {
         return waves(each::multipliedBy);
     }
 
-    private static List<Integer> waves(IntFunction<Duration> answered) throws InterruptedException {
+    private static List<Integer> waves(IntFunction<Duration> responseTime) throws InterruptedException {
         AtomicLong now = new AtomicLong();
         ClusterLimit limit = new ClusterLimit(now::get);
         List<Integer> sizes = new ArrayList<>();
         while (sizes.size() < 5) {
             List<ClusterLimit.Permit> wave = wave(limit);
-            now.addAndGet(answered.apply(wave.size()).toNanos());
+            now.addAndGet(responseTime.apply(wave.size()).toNanos());
             wave.forEach(ClusterLimit.Permit::close);
             sizes.add(wave.size());
         }
@@ -56,7 +56,7 @@ final class ClusterLimitTest {
         List<ClusterLimit.Permit> first = wave(limit);
         now.addAndGet(ClusterLimit.TIMEOUT.toNanos());
         first.forEach(ClusterLimit.Permit::close);
-        assertThat(first).hasSize(ClusterLimit.FEW);
+        assertThat(first).hasSize(ClusterLimit.MIN_LIMIT);
         assertThat(wave(limit)).hasSize(MEMBERS);
     }
 
@@ -68,6 +68,6 @@ final class ClusterLimitTest {
 
     @Test
     void limitStaysLowForSlowServer() throws InterruptedException {
-        assertThat(waves(Duration.ofSeconds(3))).containsOnly(ClusterLimit.FEW);
+        assertThat(waves(Duration.ofSeconds(3))).containsOnly(ClusterLimit.MIN_LIMIT);
     }
 }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
+import holdfast.probe.CacheMode;
 import holdfast.probe.LoginUsed;
 import holdfast.probe.Output;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
-import holdfast.probe.Recall;
 import holdfast.session.Readings;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,15 +22,16 @@ import org.junit.jupiter.api.Timeout;
 final class DeferredProbesTest {
 
     private static final ProbeCommand PLAIN = new ProbeCommand("plain", "uptime", Duration.ofSeconds(5));
-    private static final ProbeCommand DEAR = new ProbeCommand("dear", "list", Duration.ofSeconds(5), Recall.DAILY, "");
-    private static final Reading<Output> LATER = Reading.known(new Output(Recall.Daily.DEFERRED, "", ""));
+    private static final ProbeCommand EXPENSIVE =
+            new ProbeCommand("dear", "list", Duration.ofSeconds(5), CacheMode.DAILY, "");
+    private static final Reading<Output> LATER = Reading.known(new Output(CacheMode.Daily.DEFERRED, "", ""));
     private static final Reading<Output> DONE = Reading.known(new Output(0, "done", ""));
 
     private final DeferredProbes probes = new DeferredProbes();
 
-    private static Readings answers(Reading<Output> plain, Reading<Output> dear) {
+    private static Readings readings(Reading<Output> plain, Reading<Output> expensive) {
         return new Readings(
-                Map.of("plain", plain, "dear", dear),
+                Map.of("plain", plain, "dear", expensive),
                 Reading.unknown("not read"),
                 Instant.EPOCH,
                 new LoginUsed("root", true));
@@ -38,29 +39,29 @@ final class DeferredProbesTest {
 
     @Test
     void onlyExpensiveProbesAreRetriedAfterDeferral() throws NodeException {
-        List<List<ProbeCommand>> asked = new ArrayList<>();
+        List<List<ProbeCommand>> requests = new ArrayList<>();
         probes.collect(
                 commands -> {
-                    asked.add(commands);
-                    return answers(LATER, LATER);
+                    requests.add(commands);
+                    return readings(LATER, LATER);
                 },
-                List.of(PLAIN, DEAR));
-        assertThat(asked).containsExactly(List.of(PLAIN, DEAR.given("5")), List.of(DEAR));
+                List.of(PLAIN, EXPENSIVE));
+        assertThat(requests).containsExactly(List.of(PLAIN, EXPENSIVE.given("5")), List.of(EXPENSIVE));
     }
 
     @Test
     void lostConnectionKeepsOtherResultsAndBlocksNoOtherNode() throws NodeException {
-        for (int member = 0; member <= ClusterLimit.FEW; member++) {
+        for (int member = 0; member <= ClusterLimit.MIN_LIMIT; member++) {
             Readings readings = probes.collect(
                     commands -> {
                         if (commands.contains(PLAIN)) {
-                            return answers(DONE, LATER);
+                            return readings(DONE, LATER);
                         }
                         throw new NodeException(Phase.PROBE, "the connection was lost");
                     },
-                    List.of(PLAIN, DEAR));
+                    List.of(PLAIN, EXPENSIVE));
             assertThat(readings.output(PLAIN)).isEqualTo(DONE);
-            assertThat(readings.output(DEAR)).isEqualTo(Reading.unknown("dear: the connection was lost"));
+            assertThat(readings.output(EXPENSIVE)).isEqualTo(Reading.unknown("dear: the connection was lost"));
         }
     }
 }

@@ -3,7 +3,7 @@ package holdfast.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.memory.KeptAnswer;
+import holdfast.memory.CachedProbeResult;
 import holdfast.node.Command;
 import holdfast.node.Connection;
 import holdfast.node.Connector;
@@ -47,7 +47,7 @@ final class LoginTesterTest implements Connector {
                     .toList());
 
     private final List<String> attempts = new ArrayList<>();
-    private final Map<String, KeptAnswer> cache = new HashMap<>();
+    private final Map<String, CachedProbeResult> cache = new HashMap<>();
     private String recentRefusals = "0\n";
     private Instant now = FakeSource.NOW;
 

@@ -103,13 +103,13 @@ public final class Runs {
     }
 
     /** Returns an unreachable node whose results are all unknown. */
-    public static NodeResult silent(String name, String... checks) {
+    public static NodeResult unreachable(String name, String... checks) {
         return new NodeResult(
                 name,
                 "192.0.2.9",
                 Optional.empty(),
                 NodeResult.State.UNREACHABLE,
-                Optional.of(new NodeResult.Trouble(Phase.CONNECT, "no route to host")),
+                Optional.of(new NodeResult.NodeError(Phase.CONNECT, "no route to host")),
                 Optional.empty(),
                 5000,
                 Stream.of(checks)

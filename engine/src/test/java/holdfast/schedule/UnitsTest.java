@@ -153,9 +153,9 @@ final class UnitsTest {
     @Test
     void cronDelayIsValidShellArithmetic() throws Exception {
         String line = UNITS.cron(bare(schedules().getFirst()));
-        String reckoned = line.substring(line.indexOf("$(("), line.indexOf("));") + 2);
-        Ran ran = run("/bin/sh", "-c", "echo " + reckoned);
-        assertThat(Integer.parseInt(ran.said().strip())).isBetween(0, 599);
+        String expression = line.substring(line.indexOf("$(("), line.indexOf("));") + 2);
+        ProcessResult ran = run("/bin/sh", "-c", "echo " + expression);
+        assertThat(Integer.parseInt(ran.output().strip())).isBetween(0, 599);
     }
 
     @Test
@@ -183,7 +183,7 @@ final class UnitsTest {
     @Test
     void modifiedAndForeignUnitsAreDetected() {
         String text = UNITS.service(schedules().getFirst());
-        assertThat(UnitFile.of(text)).isEqualTo(UnitFile.OURS);
+        assertThat(UnitFile.of(text)).isEqualTo(UnitFile.UNMODIFIED);
         assertThat(UnitFile.of(text.replace("Nice=5", "Nice=6"))).isEqualTo(UnitFile.CHANGED);
         assertThat(UnitFile.of(text + "ExecStartPost=/bin/true\n")).isEqualTo(UnitFile.CHANGED);
         assertThat(UnitFile.of("[Service]\nExecStart=/bin/true\n")).isEqualTo(UnitFile.FOREIGN);
@@ -205,10 +205,10 @@ final class UnitsTest {
     void systemdAcceptsUnits(Schedule schedule, @TempDir Path directory) throws Exception {
         Path service = Files.writeString(directory.resolve(schedule.service()), UNITS.service(schedule));
         Path timer = Files.writeString(directory.resolve(schedule.timer()), UNITS.timer(schedule));
-        Ran verified = run("systemd-analyze", "verify", "--man=no", service.toString(), timer.toString());
-        assertThat(verified.said().lines().filter(line -> line.contains("holdfast-")))
+        ProcessResult verified = run("systemd-analyze", "verify", "--man=no", service.toString(), timer.toString());
+        assertThat(verified.output().lines().filter(line -> line.contains("holdfast-")))
                 .isEmpty();
-        assertThat(verified.exit()).as(verified.said()).isZero();
+        assertThat(verified.exit()).as(verified.output()).isZero();
     }
 
     /** The required exposure level is below 3 out of 10. */
@@ -218,21 +218,21 @@ final class UnitsTest {
     @Timeout(60)
     void serviceExposureIsBelowThree(Schedule schedule, @TempDir Path directory) throws Exception {
         Path service = Files.writeString(directory.resolve(schedule.service()), UNITS.service(schedule));
-        Ran scored = run(
+        ProcessResult scored = run(
                 "systemd-analyze", "security", "--no-pager", "--offline=true", "--threshold=29", service.toString());
-        assertThat(scored.exit()).as(scored.said()).isZero();
-        assertThat(scored.said()).contains("Overall exposure level for " + schedule.service());
+        assertThat(scored.exit()).as(scored.output()).isZero();
+        assertThat(scored.output()).contains("Overall exposure level for " + schedule.service());
     }
 
-    private record Ran(int exit, String said) {}
+    private record ProcessResult(int exit, String output) {}
 
-    private static Ran run(String... command) throws Exception {
+    private static ProcessResult run(String... command) throws Exception {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (!process.waitFor(30, TimeUnit.SECONDS)) {
             process.destroyForcibly();
         }
-        return new Ran(process.exitValue(), said);
+        return new ProcessResult(process.exitValue(), output);
     }
 }

@@ -19,8 +19,8 @@ final class AdmissionTest {
         now.addAndGet(time.toNanos());
     }
 
-    private List<Admission.Place> fill(Admission admission) throws InterruptedException {
-        List<Admission.Place> places = new ArrayList<>();
+    private List<Admission.Slot> fill(Admission admission) throws InterruptedException {
+        List<Admission.Slot> places = new ArrayList<>();
         while (admission.hasRoom()) {
             places.add(admission.enter());
         }
@@ -30,7 +30,7 @@ final class AdmissionTest {
     @Test
     void connectionsNeverExceedConfiguredLimit() throws Exception {
         Admission admission = new Admission(3, now::get);
-        List<Admission.Place> places = fill(admission);
+        List<Admission.Slot> places = fill(admission);
         assertThat(places).hasSize(3);
         places.forEach(place -> place.reached(Phase.PROBE));
         assertThat(admission.hasRoom()).as("they are still being read").isFalse();
@@ -41,7 +41,7 @@ final class AdmissionTest {
     @Test
     void completedLoginFreesSlotForNextLogin() throws Exception {
         Admission admission = new Admission(1000, now::get);
-        List<Admission.Place> places = fill(admission);
+        List<Admission.Slot> places = fill(admission);
         assertThat(places).hasSizeBetween(8, 100);
         places.get(0).reached(Phase.PROBE);
         assertThat(admission.hasRoom()).isTrue();
@@ -50,13 +50,13 @@ final class AdmissionTest {
     @Test
     void unreachableAndQueuedNodesDoNotBlockLogins() throws Exception {
         Admission admission = new Admission(1000, now::get);
-        List<Admission.Place> places = fill(admission);
+        List<Admission.Slot> places = fill(admission);
         int logins = places.size();
         places.get(0).reached(Phase.WAIT);
         assertThat(fill(admission)).hasSize(1);
         places.forEach(place -> place.reached(Phase.CONNECT));
         pass(Duration.ofSeconds(3));
-        List<Admission.Place> more = fill(admission);
+        List<Admission.Slot> more = fill(admission);
         assertThat(more).as("none of the connecting nodes responds").hasSize(logins - 1);
         more.get(0).close();
         places.get(0).reached(Phase.HOST_KEY);
@@ -64,8 +64,8 @@ final class AdmissionTest {
     }
 
     /** Starts as many logins as allowed and completes them shortly afterward. */
-    private List<Admission.Place> loggedIn(Admission admission) throws InterruptedException {
-        List<Admission.Place> places = fill(admission);
+    private List<Admission.Slot> loggedIn(Admission admission) throws InterruptedException {
+        List<Admission.Slot> places = fill(admission);
         pass(Duration.ofMillis(200));
         places.forEach(place -> place.reached(Phase.PROBE));
         return places;
@@ -82,18 +82,18 @@ final class AdmissionTest {
     @Test
     void loginsDelayedByScriptUploadsAreNotConsideredDead() throws Exception {
         Admission admission = new Admission(1000, now::get);
-        List<Admission.Place> sending = loggedIn(admission);
+        List<Admission.Slot> sending = loggedIn(admission);
         fill(admission).forEach(place -> place.reached(Phase.CONNECT));
         pass(Duration.ofSeconds(3));
         assertThat(admission.hasRoom()).isFalse();
-        sending.subList(1, 32).forEach(Admission.Place::close);
+        sending.subList(1, 32).forEach(Admission.Slot::close);
         assertThat(fill(admission)).as("one slow node is left").hasSize(32);
     }
 
     @Test
     void longRunningScriptsDoNotExcuseStalledLogins() throws Exception {
         Admission admission = new Admission(1000, now::get);
-        loggedIn(admission).forEach(Admission.Place::scriptArrived);
+        loggedIn(admission).forEach(Admission.Slot::scriptArrived);
         fill(admission).forEach(place -> place.reached(Phase.CONNECT));
         pass(Duration.ofSeconds(2));
         assertThat(fill(admission)).hasSize(32);
@@ -112,7 +112,7 @@ final class AdmissionTest {
     @Test
     void limitOfOneIsStrict() throws Exception {
         Admission admission = new Admission(1, now::get);
-        Admission.Place place = admission.enter();
+        Admission.Slot place = admission.enter();
         place.reached(Phase.CONNECT);
         pass(Duration.ofSeconds(60));
         assertThat(admission.hasRoom()).isFalse();
@@ -133,7 +133,7 @@ final class AdmissionTest {
         Admission admission = new Admission(500, now::get);
         int all = 0;
         for (int i = 0; i < 100; i++) {
-            List<Admission.Place> places = fill(admission);
+            List<Admission.Slot> places = fill(admission);
             places.forEach(place -> place.reached(Phase.CONNECT));
             all += places.size();
             pass(Duration.ofSeconds(3));
@@ -143,10 +143,10 @@ final class AdmissionTest {
 
     /** Simulates a machine that handles the given number of logins per second. Any excess slows all of them down. */
     private static double settled(int perSecond, double quickest) {
-        Pace pace = new Pace();
+        LoginLimit pace = new LoginLimit();
         for (int i = 0; i < 3000; i++) {
             double seconds = Math.max(quickest, pace.limit() / (double) perSecond);
-            pace.learn((long) (seconds * 1e9), true);
+            pace.recordLogin((long) (seconds * 1e9), true);
         }
         return pace.limit();
     }
@@ -167,9 +167,9 @@ final class AdmissionTest {
 
     @Test
     void highLatencyIsNotMistakenForLoad() {
-        Pace pace = new Pace();
+        LoginLimit pace = new LoginLimit();
         for (int i = 0; i < 2000; i++) {
-            pace.learn(i < 200 ? 5_000_000 : 300_000_000, true);
+            pace.recordLogin(i < 200 ? 5_000_000 : 300_000_000, true);
         }
         assertThat(pace.limit()).isGreaterThan(100);
     }
@@ -179,7 +179,7 @@ final class AdmissionTest {
         AtomicInteger running = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         List<Integer> nodes = IntStream.range(0, 1000).boxed().toList();
-        List<Integer> results = SideBySide.visit(40, nodes, (node, ticket) -> {
+        List<Integer> results = Parallel.onNodes(40, nodes, (node, ticket) -> {
             most.accumulateAndGet(running.incrementAndGet(), Math::max);
             ticket.reached(Phase.CONNECT);
             Thread.sleep(1);

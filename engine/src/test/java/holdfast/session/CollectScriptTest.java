@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import holdfast.probe.CacheMode;
 import holdfast.probe.Output;
 import holdfast.probe.Perl;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
-import holdfast.probe.Recall;
 import holdfast.testkit.Await;
 import holdfast.text.Shell;
 import java.io.ByteArrayOutputStream;
@@ -82,9 +82,9 @@ final class CollectScriptTest {
             command("s.flood", Perl.command("print 'x' x 3000000"), 5),
             command("t.own-variables", Perl.command("print defined $folder || @rest || %name ? 'seen' : 'none'"), 5),
             command("u.wrong", Perl.command("print (;"), 5),
-            new ProbeCommand("v.before", "printf %s \"$before\"", Duration.ofSeconds(5), Recall.NOTHING, AWKWARD),
+            new ProbeCommand("v.before", "printf %s \"$before\"", Duration.ofSeconds(5), CacheMode.NOTHING, AWKWARD),
             new ProbeCommand(
-                    "w.before", Perl.command("print $ENV{before}"), Duration.ofSeconds(5), Recall.NOTHING, AWKWARD));
+                    "w.before", Perl.command("print $ENV{before}"), Duration.ofSeconds(5), CacheMode.NOTHING, AWKWARD));
 
     private static ProbeCommand command(String name, String command, int seconds) {
         return new ProbeCommand(name, command, Duration.ofSeconds(seconds));
@@ -136,7 +136,7 @@ final class CollectScriptTest {
     }
 
     /** Checks only this script's directory, because other scans may be running on this machine. */
-    private static boolean isThere(CollectScript script) {
+    private static boolean directoryExists(CollectScript script) {
         return Stream.of("/run", "/dev/shm", "/tmp")
                 .anyMatch(directory -> Files.exists(
                         Path.of(directory, "holdfast." + script.nonce().substring("holdfast-".length()))));
@@ -159,14 +159,14 @@ final class CollectScriptTest {
     }
 
     private Output known(String probe) {
-        Reading<Output> reading = frames.answers().get(probe);
+        Reading<Output> reading = frames.outputs().get(probe);
         return reading instanceof Reading.Known<Output>(var output)
                 ? output
                 : org.assertj.core.api.Assertions.fail(probe + ": " + reading);
     }
 
     private String unknown(String probe) {
-        Reading<Output> reading = frames.answers().get(probe);
+        Reading<Output> reading = frames.outputs().get(probe);
         return reading instanceof Reading.Unknown<Output>(var why)
                 ? why
                 : org.assertj.core.api.Assertions.fail(probe + ": " + reading);
@@ -178,7 +178,7 @@ final class CollectScriptTest {
     void scriptSucceedsAndReportsUserAndTime() {
         assertThat(printed.exit()).isZero();
         assertThat(new String(printed.err(), StandardCharsets.UTF_8)).isEmpty();
-        assertThat(frames.trouble()).isNull();
+        assertThat(frames.failure()).isNull();
         assertThat(frames.uid()).contains(0);
         assertThat(frames.clock().orElseThrow())
                 .isBetween((double) started.getEpochSecond(), Instant.now().getEpochSecond() + 1.0);
@@ -209,7 +209,7 @@ final class CollectScriptTest {
     void oversizedOutputIsMarkedTruncated() {
         Output flood = known("f.flood");
         assertThat(flood.truncated()).isTrue();
-        assertThat(flood.stdout()).hasSizeLessThanOrEqualTo(CollectScript.ANSWER_LIMIT);
+        assertThat(flood.stdout()).hasSizeLessThanOrEqualTo(CollectScript.PROBE_OUTPUT_LIMIT);
     }
 
     @Test
@@ -260,7 +260,7 @@ final class CollectScriptTest {
 
     @Test
     void nothingIsLeftBehind() {
-        assertThat(isThere(script)).isFalse();
+        assertThat(directoryExists(script)).isFalse();
     }
 
     // ------------------------------------------------------------------ transport errors
@@ -276,15 +276,15 @@ final class CollectScriptTest {
                 COMMANDS.get(6),
                 COMMANDS.get(7),
                 COMMANDS.get(11)));
-        byte[] whole = run(small, input(small)).out();
-        Map<String, Reading<Output>> all = parse(small, whole).answers();
+        byte[] complete = run(small, input(small)).out();
+        Map<String, Reading<Output>> all = parse(small, complete).outputs();
         assertThat(all)
                 .hasSize(7)
                 .allSatisfy((name, reading) -> assertThat(reading).as(name).isInstanceOf(Reading.Known.class));
-        for (int end = 0; end < whole.length; end++) {
-            Frames cut = parse(small, Arrays.copyOf(whole, end));
+        for (int end = 0; end < complete.length; end++) {
+            Frames cut = parse(small, Arrays.copyOf(complete, end));
             int at = end;
-            cut.answers().forEach((name, reading) -> {
+            cut.outputs().forEach((name, reading) -> {
                 if (reading instanceof Reading.Known<Output>) {
                     assertThat(reading).as("%s, cut at %d", name, at).isEqualTo(all.get(name));
                 } else {
@@ -315,7 +315,7 @@ final class CollectScriptTest {
         for (int i = 0; i < 2000; i++) {
             byte[] bytes = new byte[random.nextInt(2000)];
             random.nextBytes(bytes);
-            assertThat(parse(script, bytes).answers()).isEmpty();
+            assertThat(parse(script, bytes).outputs()).isEmpty();
         }
     }
 
@@ -338,7 +338,7 @@ final class CollectScriptTest {
                 "%1$s hello 0 1.5\n%1$s index\n999999999 a.plain.o\n0 a.plain.e\n2 a.plain.r\n%1$s data\nhello\n0\n"
                         .formatted(script.nonce());
         assertThat(parse(script, framed.getBytes(StandardCharsets.UTF_8))
-                        .answers()
+                        .outputs()
                         .get("a.plain"))
                 .isEqualTo(new Reading.Unknown<Output>("the probe's output was truncated"));
     }
@@ -349,7 +349,7 @@ final class CollectScriptTest {
         Printed withPassword =
                 run(one, concat("echo this must not run; exit 9\n".getBytes(StandardCharsets.UTF_8), input(one)));
         assertThat(withPassword.exit()).isZero();
-        assertThat(parse(one, withPassword.out()).answers().get("a.plain"))
+        assertThat(parse(one, withPassword.out()).outputs().get("a.plain"))
                 .isEqualTo(Reading.known(new Output(0, "hello\n", "oops\n")));
         assertThat(new String(withPassword.out(), StandardCharsets.UTF_8)).doesNotContain("this must not run");
     }
@@ -380,18 +380,18 @@ final class CollectScriptTest {
         process.getOutputStream().write(input(hanging));
         process.getOutputStream().close();
         // The script prints its first line on startup and creates its directory right after that.
-        StringBuilder said = new StringBuilder();
-        while (said.indexOf(hanging.nonce() + " hello ") < 0) {
+        StringBuilder output = new StringBuilder();
+        while (output.indexOf(hanging.nonce() + " hello ") < 0) {
             int next = process.getInputStream().read();
-            assertThat(next).as("the script ended early: %s", said).isNotNegative();
-            said.append((char) next);
+            assertThat(next).as("the script ended early: %s", output).isNotNegative();
+            output.append((char) next);
         }
-        Await.until("the script's directory exists", () -> isThere(hanging));
+        Await.until("the script's directory exists", () -> directoryExists(hanging));
         // The login shell's child is timeout(1), which forwards the signal.
         process.children().forEach(ProcessHandle::destroy);
         assertThat(process.waitFor(10, TimeUnit.SECONDS)).isTrue();
         // timeout(1) ends after the script, and the script removes its directory before it ends.
-        assertThat(isThere(hanging)).isFalse();
+        assertThat(directoryExists(hanging)).isFalse();
     }
 
     /** Simulates a broken connection: sshd closes the pipe, and the script's next write has no reader. */
@@ -404,7 +404,7 @@ final class CollectScriptTest {
             stdin.write(input(one));
         }
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(isThere(one)).isFalse();
+        assertThat(directoryExists(one)).isFalse();
 
         CollectScript late = script(one.commands());
         process = start(late);
@@ -415,7 +415,7 @@ final class CollectScriptTest {
         assertThat(process.getInputStream().readNBytes(2000)).hasSize(2000);
         process.getInputStream().close();
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(isThere(late)).isFalse();
+        assertThat(directoryExists(late)).isFalse();
     }
 
     @Test
@@ -423,10 +423,11 @@ final class CollectScriptTest {
         CollectScript one = script(List.of(COMMANDS.get(0)));
         String other = new String(concat(one.parts(Encoding.PLAIN).toArray(byte[][]::new)), StandardCharsets.UTF_8)
                 .replace("$(id -u)", "1000");
-        Printed said = run(one, concat((one.nonce() + "\n").getBytes(StandardCharsets.UTF_8), encoding.encode(other)));
-        Frames read = parse(one, said.out());
+        Printed output =
+                run(one, concat((one.nonce() + "\n").getBytes(StandardCharsets.UTF_8), encoding.encode(other)));
+        Frames read = parse(one, output.out());
         assertThat(read.uid()).contains(1000);
-        assertThat(read.answers()).isEmpty();
+        assertThat(read.outputs()).isEmpty();
     }
 
     @Test

@@ -30,12 +30,12 @@ public final class FramesFuzz {
         Frames.parse(SCRIPT, data);
         Frames.parse(SCRIPT, new String(data, ISO_8859_1).replace("@", NONCE).getBytes(ISO_8859_1));
         if (data.length > 3) {
-            answers(data);
+            checkResults(data);
         }
     }
 
     /** Checks two results as the script prints them, surrounded by noise and possibly truncated. */
-    private static void answers(byte... data) {
+    private static void checkResults(byte... data) {
         int third = (data.length - 3) / 3;
         byte[] noise = Arrays.copyOfRange(data, 3, 3 + third);
         if (new String(noise, ISO_8859_1).contains(NONCE)) {
@@ -68,13 +68,13 @@ public final class FramesFuzz {
         Frames frames = Frames.parse(SCRIPT, Arrays.copyOf(printed.toByteArray(), end));
         for (int i = 0; i < NAMES.size(); i++) {
             // The exit status is the last part of a result.
-            boolean whole = end >= start + ends.get(2 * NAMES.size() + i);
+            boolean complete = end >= start + ends.get(2 * NAMES.size() + i);
             boolean ended = !List.of("124", "137").contains(status);
-            boolean told = frames.answers().get(NAMES.get(i)) instanceof Reading.Known<Output>(var output)
+            boolean known = frames.outputs().get(NAMES.get(i)) instanceof Reading.Known<Output>(var output)
                     && output.stdout()
                             .equals(Output.of(0, outputs.get(i), noise, false).stdout());
-            boolean silent = !(frames.answers().get(NAMES.get(i)) instanceof Reading.Known<Output>);
-            require((whole && ended) ? told : silent, "exactly the complete results are known");
+            boolean unknown = !(frames.outputs().get(NAMES.get(i)) instanceof Reading.Known<Output>);
+            require((complete && ended) ? known : unknown, "exactly the complete results are known");
         }
     }
 

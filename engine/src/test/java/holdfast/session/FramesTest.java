@@ -19,16 +19,16 @@ final class FramesTest {
     @Test
     void probeOutputCanContainNonce() {
         for (String word : List.of("nowhere", "hello 1", "index\n1 one.o\n", "data\n", "end\n")) {
-            String answer = "\n%s %s".formatted(script.nonce(), word);
+            String output = "\n%s %s".formatted(script.nonce(), word);
             String printed =
                     "\n%1$s hello 0 1766311200.5\n\n%1$s index\n%2$d one.o\n0 one.e\n2 one.r\n%1$s data\n%3$s0\n\n%1$s end\n"
-                            .formatted(script.nonce(), answer.length(), answer);
+                            .formatted(script.nonce(), output.length(), output);
 
             Frames frames = Frames.parse(script, printed.getBytes(ISO_8859_1));
 
-            assertThat(frames.trouble()).isNull();
-            assertThat(frames.answers().get("one"))
-                    .isEqualTo(Reading.known(Output.of(0, answer.getBytes(ISO_8859_1), new byte[0], false)));
+            assertThat(frames.failure()).isNull();
+            assertThat(frames.outputs().get("one"))
+                    .isEqualTo(Reading.known(Output.of(0, output.getBytes(ISO_8859_1), new byte[0], false)));
         }
     }
 }

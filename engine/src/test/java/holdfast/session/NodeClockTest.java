@@ -26,17 +26,17 @@ final class NodeClockTest {
     private static final Instant NOW = Instant.parse("2026-12-17T12:00:00Z");
 
     /** A connection that returns the time after each of the given delays, in milliseconds. */
-    private static final class Slow implements Connection {
+    private static final class SlowConnection implements Connection {
         private final Deque<Long> millis;
-        private int asked;
+        private int queries;
 
-        Slow(Long... millis) {
+        SlowConnection(Long... millis) {
             this.millis = new ArrayDeque<>(List.of(millis));
         }
 
         @Override
         public Execution execute(Command command) {
-            asked++;
+            queries++;
             long sent = System.nanoTime();
             String line =
                     new String(command.input().get(0), UTF_8).strip() + " " + NOW.getEpochSecond() + ".000000000\n";
@@ -76,8 +76,8 @@ final class NodeClockTest {
         }
     }
 
-    private static double doubt(double first, Slow connection) {
-        Reading<ClockOffset> clock = NodeClock.sharpened(
+    private static double uncertainty(double first, SlowConnection connection) {
+        Reading<ClockOffset> clock = NodeClock.refined(
                 Reading.known(new ClockOffset(0, first)), connection, Clock.fixed(NOW, ZoneOffset.UTC));
         assertThat(clock).isInstanceOf(Reading.Known.class);
         return ((Reading.Known<ClockOffset>) clock).value().uncertaintyMillis();
@@ -85,22 +85,23 @@ final class NodeClockTest {
 
     @Test
     void impreciseMeasurementIsRepeatedUntilPrecise() {
-        Slow connection = new Slow(900L, 600L, 40L, 1L);
+        SlowConnection connection = new SlowConnection(900L, 600L, 40L, 1L);
 
-        assertThat(doubt(400, connection)).isEqualTo(20);
-        assertThat(connection.asked).isEqualTo(3);
+        assertThat(uncertainty(400, connection)).isEqualTo(20);
+        assertThat(connection.queries).isEqualTo(3);
     }
 
     @Test
     void bestOfLimitedAttemptsIsUsed() {
-        assertThat(doubt(400, new Slow(900L, 600L, 700L, 1000L))).isEqualTo(300);
+        assertThat(uncertainty(400, new SlowConnection(900L, 600L, 700L, 1000L)))
+                .isEqualTo(300);
     }
 
     @Test
     void preciseMeasurementIsNotRepeated() {
-        Slow connection = new Slow();
+        SlowConnection connection = new SlowConnection();
 
-        assertThat(doubt(30, connection)).isEqualTo(30);
-        assertThat(connection.asked).isZero();
+        assertThat(uncertainty(30, connection)).isEqualTo(30);
+        assertThat(connection.queries).isZero();
     }
 }

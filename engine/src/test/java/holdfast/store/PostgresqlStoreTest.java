@@ -3,7 +3,7 @@ package holdfast.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import holdfast.testkit.OwnJvm;
+import holdfast.testkit.ForkedJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -54,7 +54,7 @@ final class PostgresqlStoreTest extends StoreContract {
     }
 
     @Override
-    Connection behind() throws SQLException {
+    Connection directConnection() throws SQLException {
         return server.connect(database);
     }
 
@@ -75,7 +75,7 @@ final class PostgresqlStoreTest extends StoreContract {
         Path file = Files.writeString(state.resolve("pgpass"), server.passwordFileLine());
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
 
-        assertThat(OwnJvm.withVariable("PGPASSFILE=" + file, Login.class, server.urlWithoutPassword(database)))
+        assertThat(ForkedJvm.withVariable("PGPASSFILE=" + file, Login.class, server.urlWithoutPassword(database)))
                 .containsExactly(PostgresqlServer.USER);
     }
 
@@ -141,11 +141,11 @@ final class PostgresqlStoreTest extends StoreContract {
     @Test
     void lockTimeoutIsReported() throws SQLException, StoreException {
         try (Store store = open();
-                Connection other = behind();
+                Connection other = directConnection();
                 Statement holding = other.createStatement();
-                Connection waiting = behind();
+                Connection waiting = directConnection();
                 Statement statement = waiting.createStatement()) {
-            assertThat(store.list(Filter.ALL)).isEmpty();
+            assertThat(store.list(RunFilter.ALL)).isEmpty();
             other.setAutoCommit(false);
             new PostgresqlDatabase("").beginWriting(other);
             statement.execute("SET lock_timeout = 300");
@@ -162,7 +162,7 @@ final class PostgresqlStoreTest extends StoreContract {
 
     @Test
     void foreignTablesAreNotTouched() throws SQLException {
-        try (Connection connection = behind();
+        try (Connection connection = directConnection();
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE entry (x INTEGER)");
         }
@@ -179,7 +179,7 @@ final class PostgresqlStoreTest extends StoreContract {
             int number = i;
             threads[i] = Thread.ofPlatform().start(() -> {
                 try (Store store = open()) {
-                    store.add(SomeRuns.fleet(number, 2, 3), Optional.empty());
+                    store.add(SampleRuns.fleet(number, 2, 3), Optional.empty());
                 } catch (StoreException e) {
                     problems[number] = e;
                 }
@@ -190,7 +190,7 @@ final class PostgresqlStoreTest extends StoreContract {
         }
         assertThat(problems).containsOnlyNulls();
         try (Store store = open()) {
-            assertThat(store.list(Filter.ALL)).hasSize(threads.length);
+            assertThat(store.list(RunFilter.ALL)).hasSize(threads.length);
         }
     }
 }

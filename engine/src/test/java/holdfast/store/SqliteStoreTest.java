@@ -30,7 +30,7 @@ final class SqliteStoreTest extends StoreContract {
     }
 
     @Override
-    Connection behind() throws SQLException {
+    Connection directConnection() throws SQLException {
         return DriverManager.getConnection("jdbc:sqlite:" + file());
     }
 
@@ -43,12 +43,12 @@ final class SqliteStoreTest extends StoreContract {
         Path own = state.resolve("history.db");
         String forged;
         try (Store store = Store.open(new StoreAddress.File(own), state)) {
-            store.add(SomeRuns.fleet(1, 2, 3), Optional.empty());
-            store.add(SomeRuns.fleet(2, 2, 3), Optional.empty());
-            store.approve(SomeRuns.id(1), "ann", "because", Instant.EPOCH);
-            assertThat(store.verify(Claims.NONE).faults()).isEmpty();
-            assertThat(store.verify(Claims.NONE).notes()).isEmpty();
-            store.approve(SomeRuns.id(2), "eve", "because", Instant.EPOCH);
+            store.add(SampleRuns.fleet(1, 2, 3), Optional.empty());
+            store.add(SampleRuns.fleet(2, 2, 3), Optional.empty());
+            store.approve(SampleRuns.id(1), "ann", "because", Instant.EPOCH);
+            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
+            assertThat(store.verify(VerificationInputs.NONE).notes()).isEmpty();
+            store.approve(SampleRuns.id(2), "eve", "because", Instant.EPOCH);
             forged = Files.readString(noted());
         }
         // Simulate an approval appended without holdfast: the recorded head is the previous entry.
@@ -58,12 +58,12 @@ final class SqliteStoreTest extends StoreContract {
             Files.writeString(noted(), forged.replaceFirst("^\\S+ \\S+", row.getString(1) + " 3"));
         }
         try (Store store = Store.open(new StoreAddress.File(own), state)) {
-            assertThat(store.verify(Claims.NONE).faults())
+            assertThat(store.verify(VerificationInputs.NONE).faults())
                     .singleElement()
                     .satisfies(fault ->
                             assertThat(fault.what()).contains("1 entry newer than the last one", "approval of run"));
             Files.delete(noted());
-            assertThat(store.verify(Claims.NONE).notes())
+            assertThat(store.verify(VerificationInputs.NONE).notes())
                     .anyMatch(note -> note.contains("no record of the last history entry"));
         }
     }
@@ -72,16 +72,17 @@ final class SqliteStoreTest extends StoreContract {
     void recordedHeadMovesWithStore() throws Exception {
         Path former = state.resolve("history.db");
         try (Store store = Store.open(new StoreAddress.File(former), state)) {
-            store.add(SomeRuns.fleet(1, 2, 3), Optional.empty());
+            store.add(SampleRuns.fleet(1, 2, 3), Optional.empty());
         }
         Path moved = Files.move(former, state.resolve("moved.db"));
         Store.moved(former, moved, state);
 
-        assertThat(Store.witnessed(new StoreAddress.File(former), state)).isEmpty();
-        assertThat(Store.witnessed(new StoreAddress.File(moved), state)).isPresent();
+        assertThat(Store.lastWrittenDigest(new StoreAddress.File(former), state))
+                .isEmpty();
+        assertThat(Store.lastWrittenDigest(new StoreAddress.File(moved), state)).isPresent();
         try (Store store = Store.open(new StoreAddress.File(moved), state)) {
-            assertThat(store.verify(Claims.NONE).faults()).isEmpty();
-            assertThat(store.verify(Claims.NONE).notes()).isEmpty();
+            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
+            assertThat(store.verify(VerificationInputs.NONE).notes()).isEmpty();
         }
     }
 
@@ -135,14 +136,14 @@ final class SqliteStoreTest extends StoreContract {
     @Tag("exhaustive")
     void similarSecondRunAddsLittleData() throws StoreException, IOException {
         try (Store store = open()) {
-            store.add(SomeRuns.fleet(1, 200, 60), Optional.empty());
+            store.add(SampleRuns.fleet(1, 200, 60), Optional.empty());
             long first = Files.size(file());
-            store.add(SomeRuns.fleet(2, 200, 60), Optional.empty());
+            store.add(SampleRuns.fleet(2, 200, 60), Optional.empty());
             long second = Files.size(file()) - first;
             // Five checks on every node have a different measurement.
             assertThat(second).isLessThan(first / 10).isLessThan(200 * 5 * 120);
             for (int day = 3; day < 12; day++) {
-                store.add(SomeRuns.fleet(day, 200, 60), Optional.empty());
+                store.add(SampleRuns.fleet(day, 200, 60), Optional.empty());
             }
             assertThat((Files.size(file()) - first) / 10).isLessThan(200 * 5 * 120);
         }
@@ -177,7 +178,7 @@ final class SqliteStoreTest extends StoreContract {
     @Test
     void readOnlyVersionOneStoreOpens() throws StoreException, SQLException {
         open().close();
-        try (Connection connection = behind();
+        try (Connection connection = directConnection();
                 Statement statement = connection.createStatement()) {
             statement.execute("DROP TABLE api_use");
             statement.execute("DROP TABLE answer");

@@ -6,17 +6,17 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import holdfast.journal.Entry;
 import holdfast.journal.Journal;
+import holdfast.journal.JournalDirectory;
 import holdfast.journal.JournalEnd;
 import holdfast.journal.JournalException;
-import holdfast.journal.Runs;
-import holdfast.memory.KeptAnswer;
-import holdfast.memory.Memory;
+import holdfast.memory.ApiUsageHistory;
+import holdfast.memory.CachedProbeResult;
 import holdfast.report.json.JsonReport;
 import holdfast.result.ClusterResult;
-import holdfast.result.Merge;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.result.Shard;
+import holdfast.result.ShardMerge;
 import holdfast.result.TrendPoint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -58,14 +58,14 @@ abstract class StoreContract {
     abstract StoreAddress address();
 
     /** Opens a direct connection to the tables, bypassing the store. */
-    abstract Connection behind() throws SQLException;
+    abstract Connection directConnection() throws SQLException;
 
     final Store open() throws StoreException {
         return Store.open(address(), state);
     }
 
     private void tamper(String... statements) throws SQLException {
-        try (Connection connection = behind();
+        try (Connection connection = directConnection();
                 Statement statement = connection.createStatement()) {
             for (String sql : statements) {
                 assertThat(statement.executeUpdate(sql)).as(sql).isPositive();
@@ -81,7 +81,7 @@ abstract class StoreContract {
 
     private Verification verified() throws StoreException {
         try (Store store = open()) {
-            return store.verify(Claims.NONE);
+            return store.verify(VerificationInputs.NONE);
         }
     }
 
@@ -89,10 +89,10 @@ abstract class StoreContract {
     void storedRunRendersSameReport() throws StoreException {
         for (int seed = 0; seed < 12; seed++) {
             List<Run> runs = new ArrayList<>();
-            Random chance = new Random(seed);
+            Random random = new Random(seed);
             try (Store store = open()) {
                 for (int i = 0; i < 8; i++) {
-                    Run run = SomeRuns.anything(1000 * seed + i, chance.nextBoolean() ? "lab" : "office", chance);
+                    Run run = SampleRuns.anything(1000 * seed + i, random.nextBoolean() ? "lab" : "office", random);
                     runs.add(run);
                     add(store, run);
                     assertThat(JsonReport.render(store.read(run.id()))).isEqualTo(JsonReport.render(run));
@@ -106,21 +106,21 @@ abstract class StoreContract {
             }
         }
         try (Store store = open()) {
-            assertThat(store.verify(Claims.NONE).faults()).isEmpty();
+            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
         }
     }
 
     @Test
     void unchangedFindingsAddNoRows() throws StoreException, SQLException {
         try (Store store = open()) {
-            add(store, SomeRuns.fleet(0, 40, 30));
+            add(store, SampleRuns.fleet(0, 40, 30));
             long rows = rows("change");
             assertThat(rows).isEqualTo(40 * 31);
-            Run same = SomeRuns.fleet(0, 40, 30);
+            Run same = SampleRuns.fleet(0, 40, 30);
             add(
                     store,
                     new Run(
-                            SomeRuns.id(1),
+                            SampleRuns.id(1),
                             "scan",
                             same.startedAt(),
                             same.finishedAt(),
@@ -129,12 +129,12 @@ abstract class StoreContract {
                             same.nodes(),
                             same.clusters()));
             assertThat(rows("change")).isEqualTo(rows);
-            assertThat(store.read(SomeRuns.id(1)).nodes()).hasSize(40);
+            assertThat(store.read(SampleRuns.id(1)).nodes()).hasSize(40);
         }
     }
 
     private long rows(String table) throws SQLException {
-        try (Connection connection = behind()) {
+        try (Connection connection = directConnection()) {
             return Sql.number(connection, "SELECT count(*) FROM " + table);
         }
     }
@@ -142,39 +142,40 @@ abstract class StoreContract {
     @Test
     void runsAreListedAndFoundByIdPrefix() throws StoreException {
         try (Store store = open()) {
-            assertThat(store.list(Filter.ALL)).isEmpty();
+            assertThat(store.list(RunFilter.ALL)).isEmpty();
             assertThat(store.latest("fleet", Optional.empty(), Optional.empty()))
                     .isEmpty();
             add(
                     store,
-                    SomeRuns.fleet(1, 2, 3),
-                    SomeRuns.empty(2, "scan", "other"),
-                    SomeRuns.fleet(3, 2, 3),
-                    SomeRuns.empty(4, "fix", "fleet"));
-            store.addWithoutReport(SomeRuns.empty(5, "token", ""), Optional.empty());
-            assertThat(store.list(Filter.ALL)).extracting(StoredRun::id).containsExactly(ids(1, 2, 3, 4, 5));
-            assertThat(store.list(Filter.ALL.newest(2)))
+                    SampleRuns.fleet(1, 2, 3),
+                    SampleRuns.empty(2, "scan", "other"),
+                    SampleRuns.fleet(3, 2, 3),
+                    SampleRuns.empty(4, "fix", "fleet"));
+            store.addWithoutReport(SampleRuns.empty(5, "token", ""), Optional.empty());
+            assertThat(store.list(RunFilter.ALL)).extracting(StoredRun::id).containsExactly(ids(1, 2, 3, 4, 5));
+            assertThat(store.list(RunFilter.ALL.newest(2)))
                     .extracting(StoredRun::id)
                     .containsExactly(ids(4, 5));
-            assertThat(store.list(Filter.ALL.ofSeries("fleet").ofCommand("scan").before(SomeRuns.id(3))))
+            assertThat(store.list(
+                            RunFilter.ALL.ofSeries("fleet").ofCommand("scan").before(SampleRuns.id(3))))
                     .extracting(StoredRun::id)
                     .containsExactly(ids(1));
             assertThat(store.latest("fleet", Optional.of("scan"), Optional.empty())
                             .map(StoredRun::id))
-                    .contains(SomeRuns.id(3));
-            assertThat(store.latest("fleet", Optional.of("scan"), Optional.of(SomeRuns.id(3)))
+                    .contains(SampleRuns.id(3));
+            assertThat(store.latest("fleet", Optional.of("scan"), Optional.of(SampleRuns.id(3)))
                             .map(StoredRun::id))
-                    .contains(SomeRuns.id(1));
-            assertThat(store.trend("fleet", Optional.of(SomeRuns.id(3)), 5))
+                    .contains(SampleRuns.id(1));
+            assertThat(store.trend("fleet", Optional.of(SampleRuns.id(3)), 5))
                     .extracting(TrendPoint::run)
                     .containsExactly(ids(1, 3));
             StoredRun found =
-                    store.find(SomeRuns.id(3).substring(0, SomeRuns.id(3).length()));
+                    store.find(SampleRuns.id(3).substring(0, SampleRuns.id(3).length()));
             assertThat(found.operator()).isEqualTo("ops");
             assertThat(found.controller()).isEqualTo("desk");
             assertThat(found.counts().orElseThrow().nodes()).isEqualTo(2);
-            assertThat(store.find(SomeRuns.id(5)).counts()).isEmpty();
-            assertThatThrownBy(() -> store.read(SomeRuns.id(5))).hasMessageContaining("has no report");
+            assertThat(store.find(SampleRuns.id(5)).counts()).isEmpty();
+            assertThatThrownBy(() -> store.read(SampleRuns.id(5))).hasMessageContaining("has no report");
             assertThatThrownBy(() -> store.read("20260101")).hasMessageContaining("is ambiguous");
             assertThatThrownBy(() -> store.read("2027")).hasMessageContaining("run '2027' not found");
             assertThatThrownBy(() -> store.read("%")).hasMessageContaining("is not a valid run ID");
@@ -182,36 +183,36 @@ abstract class StoreContract {
     }
 
     private static String[] ids(int... numbers) {
-        return Arrays.stream(numbers).mapToObj(SomeRuns::id).toArray(String[]::new);
+        return Arrays.stream(numbers).mapToObj(SampleRuns::id).toArray(String[]::new);
     }
 
     @Test
     void runIsStoredOnceAndAtomically() throws StoreException {
         try (Store store = open()) {
-            add(store, SomeRuns.fleet(1, 2, 3));
-            assertThatThrownBy(() -> add(store, SomeRuns.fleet(1, 2, 3)))
+            add(store, SampleRuns.fleet(1, 2, 3));
+            assertThatThrownBy(() -> add(store, SampleRuns.fleet(1, 2, 3)))
                     .isInstanceOf(StoreException.class)
                     .hasMessageContaining("already");
-            assertThat(store.list(Filter.ALL)).hasSize(1);
-            add(store, SomeRuns.fleet(2, 2, 3));
-            assertThat(store.verify(Claims.NONE).faults()).isEmpty();
+            assertThat(store.list(RunFilter.ALL)).hasSize(1);
+            add(store, SampleRuns.fleet(2, 2, 3));
+            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
         }
     }
 
     @Test
     void latestApprovalOfSeriesWins() throws StoreException {
         try (Store store = open()) {
-            add(store, SomeRuns.fleet(1, 2, 3), SomeRuns.fleet(2, 2, 3), SomeRuns.empty(3, "scan", "other"));
+            add(store, SampleRuns.fleet(1, 2, 3), SampleRuns.fleet(2, 2, 3), SampleRuns.empty(3, "scan", "other"));
             assertThat(store.approved("fleet")).isEmpty();
-            store.approve(SomeRuns.id(1), "ann", "as agreed", NOW);
-            Approval second = store.approve(SomeRuns.id(2), "bob", "after the move", NOW.plusSeconds(1));
-            store.approve(SomeRuns.id(3), "bob", "other fleet", NOW.plusSeconds(2));
+            store.approve(SampleRuns.id(1), "ann", "as agreed", NOW);
+            Approval second = store.approve(SampleRuns.id(2), "bob", "after the move", NOW.plusSeconds(1));
+            store.approve(SampleRuns.id(3), "bob", "other fleet", NOW.plusSeconds(2));
             assertThat(store.approved("fleet")).contains(second);
             assertThat(second)
-                    .isEqualTo(new Approval(SomeRuns.id(2), "fleet", "bob", "after the move", NOW.plusSeconds(1)));
-            assertThat(store.find(SomeRuns.id(1)).approval().orElseThrow().who())
+                    .isEqualTo(new Approval(SampleRuns.id(2), "fleet", "bob", "after the move", NOW.plusSeconds(1)));
+            assertThat(store.find(SampleRuns.id(1)).approval().orElseThrow().who())
                     .isEqualTo("ann");
-            assertThat(store.verify(Claims.NONE).approvals()).isEqualTo(3);
+            assertThat(store.verify(VerificationInputs.NONE).approvals()).isEqualTo(3);
         }
     }
 
@@ -253,17 +254,17 @@ abstract class StoreContract {
 
     private void fillFour() throws StoreException {
         try (Store store = open()) {
-            add(store, SomeRuns.fleet(1, 3, 8), SomeRuns.fleet(2, 3, 8), SomeRuns.fleet(3, 3, 8));
-            store.approve(SomeRuns.id(2), "ann", "as agreed", NOW);
-            add(store, SomeRuns.fleet(4, 3, 8));
-            assertThat(store.verify(Claims.NONE).faults()).isEmpty();
+            add(store, SampleRuns.fleet(1, 3, 8), SampleRuns.fleet(2, 3, 8), SampleRuns.fleet(3, 3, 8));
+            store.approve(SampleRuns.id(2), "ann", "as agreed", NOW);
+            add(store, SampleRuns.fleet(4, 3, 8));
+            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
         }
     }
 
     @Test
     void modifiedStatusIsDetected() throws StoreException, SQLException {
         fillFour();
-        try (Connection connection = behind();
+        try (Connection connection = directConnection();
                 Statement statement = connection.createStatement()) {
             List<Integer> ids = new ArrayList<>();
             List<byte[]> bodies = new ArrayList<>();
@@ -289,7 +290,7 @@ abstract class StoreContract {
                     ids.getFirst());
         }
         assertThat(verified().faults()).singleElement().satisfies(fault -> {
-            assertThat(fault.where()).isEqualTo("run " + SomeRuns.id(1));
+            assertThat(fault.where()).isEqualTo("run " + SampleRuns.id(1));
             assertThat(fault.what()).contains("do not match the run's digest");
         });
     }
@@ -300,7 +301,9 @@ abstract class StoreContract {
         tamper(
                 "UPDATE change SET patch = (SELECT b.patch FROM change b WHERE b.run = 2 AND b.slot <> change.slot AND b.patch IS NOT NULL ORDER BY b.slot LIMIT 1) "
                         + "WHERE run = 2 AND patch IS NOT NULL AND slot = (SELECT min(c.slot) FROM change c WHERE c.run = 2 AND c.patch IS NOT NULL)");
-        assertThat(verified().faults()).extracting(Verification.Fault::where).containsExactly("run " + SomeRuns.id(2));
+        assertThat(verified().faults())
+                .extracting(Verification.Fault::where)
+                .containsExactly("run " + SampleRuns.id(2));
     }
 
     @Test
@@ -317,12 +320,13 @@ abstract class StoreContract {
     void modifiedEntryIsDetected() throws StoreException, SQLException {
         for (String column : List.of("body", "command", "series", "journal", "contents", "roster")) {
             tamperOne(
-                    "UPDATE entry SET %s = %s || '1' WHERE seq = 2".formatted(column, column), "run " + SomeRuns.id(2));
+                    "UPDATE entry SET %s = %s || '1' WHERE seq = 2".formatted(column, column),
+                    "run " + SampleRuns.id(2));
         }
-        tamperOne("UPDATE entry SET at = at + 1 WHERE seq = 2", "run " + SomeRuns.id(2));
+        tamperOne("UPDATE entry SET at = at + 1 WHERE seq = 2", "run " + SampleRuns.id(2));
         tamperOne("UPDATE entry SET body = '{\"who\":\"eve\",\"why\":\"\"}' WHERE kind = 'approval'", "approval");
-        tamperOne("UPDATE entry SET run = '%s' WHERE kind = 'approval'".formatted(SomeRuns.id(3)), "approval");
-        tamperOne("UPDATE entry SET kind = 'operation' WHERE seq = 2", "run " + SomeRuns.id(2));
+        tamperOne("UPDATE entry SET run = '%s' WHERE kind = 'approval'".formatted(SampleRuns.id(3)), "approval");
+        tamperOne("UPDATE entry SET kind = 'operation' WHERE seq = 2", "run " + SampleRuns.id(2));
     }
 
     private void tamperOne(String statement, String where) throws StoreException, SQLException {
@@ -336,7 +340,7 @@ abstract class StoreContract {
 
     private void clear() throws StoreException, SQLException {
         open().close();
-        try (Connection connection = behind()) {
+        try (Connection connection = directConnection()) {
             for (String table : List.of("entry", "change", "slot", "subject", "content")) {
                 Sql.update(connection, "DELETE FROM " + table);
             }
@@ -348,7 +352,7 @@ abstract class StoreContract {
         fillFour();
         tamper("DELETE FROM entry WHERE seq = 2");
         assertThat(verified().faults()).anySatisfy(fault -> {
-            assertThat(fault.where()).isEqualTo("run " + SomeRuns.id(3));
+            assertThat(fault.where()).isEqualTo("run " + SampleRuns.id(3));
             assertThat(fault.what()).contains("1 entry is missing");
         });
         // It is also detected if the later entries are renumbered.
@@ -374,10 +378,10 @@ abstract class StoreContract {
         String head = verified().head().orElseThrow();
         tamper("DELETE FROM entry WHERE seq = 5", "DELETE FROM change WHERE run = 5");
         assertThat(verified().faults()).extracting(Verification.Fault::where).containsExactly("end of history");
-        try (Store elsewhere = Store.open(address(), state.resolve("elsewhere"))) {
-            assertThat(elsewhere.verify(Claims.NONE).faults()).isEmpty();
-            assertThat(elsewhere
-                            .verify(new Claims(Optional.empty(), Optional.of(head)))
+        try (Store otherController = Store.open(address(), state.resolve("elsewhere"))) {
+            assertThat(otherController.verify(VerificationInputs.NONE).faults()).isEmpty();
+            assertThat(otherController
+                            .verify(new VerificationInputs(Optional.empty(), Optional.of(head)))
                             .faults())
                     .extracting(Verification.Fault::what)
                     .containsExactly("no entry has the digest " + head);
@@ -386,35 +390,37 @@ abstract class StoreContract {
 
     @Test
     void journalsAreComparedWithStoredDigests() throws Exception {
-        Runs journals = new Runs(state.resolve("runs"));
-        Claims claims = new Claims(Optional.of(new Claims.Journals(journals, "ops", "desk")), Optional.empty());
+        JournalDirectory journals = new JournalDirectory(state.resolve("runs"));
+        VerificationInputs claims = new VerificationInputs(
+                Optional.of(new VerificationInputs.Journals(journals, "ops", "desk")), Optional.empty());
         try (Store store = open()) {
             for (int number : List.of(1, 2, 3)) {
-                store.add(SomeRuns.empty(number, "fix", "fleet"), Optional.of(journal(journals, number)));
+                store.add(SampleRuns.empty(number, "fix", "fleet"), Optional.of(journal(journals, number)));
             }
             journal(journals, 4);
             Verification before = store.verify(claims);
             assertThat(before.faults()).isEmpty();
             assertThat(before.journals()).isEqualTo(3);
             assertThat(before.notes()).singleElement().asString().contains("1 journal");
-            Path second = journals.directory().resolve(SomeRuns.id(2)).resolve("journal.jsonl");
+            Path second = journals.directory().resolve(SampleRuns.id(2)).resolve("journal.jsonl");
             Files.writeString(
                     second, Files.readString(second).lines().findFirst().orElseThrow() + "\n");
-            Files.delete(journals.directory().resolve(SomeRuns.id(3)).resolve("journal.jsonl"));
+            Files.delete(journals.directory().resolve(SampleRuns.id(3)).resolve("journal.jsonl"));
             assertThat(store.verify(claims).faults())
                     .extracting(Verification.Fault::where)
-                    .containsExactly("journal of run " + SomeRuns.id(2), "journal of run " + SomeRuns.id(3));
+                    .containsExactly("journal of run " + SampleRuns.id(2), "journal of run " + SampleRuns.id(3));
             // Another operator's journals are not reported as missing.
-            assertThat(store.verify(new Claims(
-                                    Optional.of(new Claims.Journals(new Runs(state.resolve("none")), "ann", "desk")),
+            assertThat(store.verify(new VerificationInputs(
+                                    Optional.of(new VerificationInputs.Journals(
+                                            new JournalDirectory(state.resolve("none")), "ann", "desk")),
                                     Optional.empty()))
                             .faults())
                     .isEmpty();
         }
     }
 
-    private static JournalEnd journal(Runs journals, int number) throws JournalException {
-        String id = SomeRuns.id(number);
+    private static JournalEnd journal(JournalDirectory journals, int number) throws JournalException {
+        String id = SampleRuns.id(number);
         try (Journal journal = journals.create(id)) {
             journal.add(new Entry.Started(
                     NOW,
@@ -444,13 +450,15 @@ abstract class StoreContract {
         List<Run> runs = new ArrayList<>();
         try (Store store = open()) {
             for (int day = 0; day < 12; day++) {
-                Run run = day % 4 == 3 ? SomeRuns.anything(day, "other", new Random(day)) : SomeRuns.fleet(day, 6, 12);
+                Run run = day % 4 == 3
+                        ? SampleRuns.anything(day, "other", new Random(day))
+                        : SampleRuns.fleet(day, 6, 12);
                 runs.add(run);
                 add(store, run);
             }
-            store.approve(SomeRuns.id(2), "ann", "as agreed", NOW);
+            store.approve(SampleRuns.id(2), "ann", "as agreed", NOW);
             long rows = rows("change");
-            Keep keep = new Keep.Since(SomeRuns.empty(6, "scan", "").startedAt());
+            Retention keep = new Retention.Since(SampleRuns.empty(6, "scan", "").startedAt());
             List<String> announced =
                     store.pruner().prunable(keep).stream().map(StoredRun::id).toList();
             assertThat(announced).containsExactly(ids(0, 1, 3, 4, 5));
@@ -464,19 +472,19 @@ abstract class StoreContract {
                     assertThat(JsonReport.render(store.read(run.id()))).isEqualTo(JsonReport.render(run));
                 }
             }
-            Verification after = store.verify(Claims.NONE);
+            Verification after = store.verify(VerificationInputs.NONE);
             assertThat(after.faults()).isEmpty();
             assertThat(after.pruned()).isEqualTo(5);
             // Prune again, on top of the first pruning.
-            add(store, SomeRuns.fleet(20, 6, 12));
-            store.pruner().prune(new Keep.Last(1), "ann", NOW);
-            add(store, SomeRuns.fleet(21, 7, 12));
-            assertThat(store.verify(Claims.NONE).faults()).isEmpty();
-            assertThat(JsonReport.render(store.read(SomeRuns.id(2)))).isEqualTo(JsonReport.render(runs.get(2)));
-            assertThat(JsonReport.render(store.read(SomeRuns.id(21))))
-                    .isEqualTo(JsonReport.render(SomeRuns.fleet(21, 7, 12)));
+            add(store, SampleRuns.fleet(20, 6, 12));
+            store.pruner().prune(new Retention.Last(1), "ann", NOW);
+            add(store, SampleRuns.fleet(21, 7, 12));
+            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
+            assertThat(JsonReport.render(store.read(SampleRuns.id(2)))).isEqualTo(JsonReport.render(runs.get(2)));
+            assertThat(JsonReport.render(store.read(SampleRuns.id(21))))
+                    .isEqualTo(JsonReport.render(SampleRuns.fleet(21, 7, 12)));
         }
-        tamper("DELETE FROM entry WHERE run = '%s' AND kind = 'run'".formatted(SomeRuns.id(2)));
+        tamper("DELETE FROM entry WHERE run = '%s' AND kind = 'run'".formatted(SampleRuns.id(2)));
         assertThat(verified().faults()).isNotEmpty();
     }
 
@@ -491,7 +499,7 @@ abstract class StoreContract {
             work.add(() -> {
                 for (int i = 0; i < 5; i++) {
                     try (Store store = open()) {
-                        store.add(SomeRuns.fleet(100 * number + i, 5, 8), Optional.empty());
+                        store.add(SampleRuns.fleet(100 * number + i, 5, 8), Optional.empty());
                     }
                 }
                 return "";
@@ -515,11 +523,11 @@ abstract class StoreContract {
     void concurrentApiUsageUpdatesAreAllStored() throws Exception {
         List<Callable<String>> work = new ArrayList<>();
         for (int i = 1; i <= 4; i++) {
-            Memory seen = uses("ann@pve", "192.0.2." + i, i);
+            ApiUsageHistory seen = uses("ann@pve", "192.0.2." + i, i);
             work.add(() -> {
                 try (Store store = open()) {
                     store.uses()
-                            .remember(
+                            .update(
                                     Map.of("lab", before -> both(before, seen), "other", before -> seen),
                                     Instant.now());
                 }
@@ -532,35 +540,37 @@ abstract class StoreContract {
             }
         }
         try (Store store = open()) {
-            Memory known = store.uses().memory("lab");
+            ApiUsageHistory known = store.uses().memory("lab");
             assertThat(known.usesOf("ann@pve"))
                     .hasSize(4)
-                    .containsEntry("192.0.2.3", new Memory.Days(DAY.plusDays(3), DAY.plusDays(3)));
-            assertThat(known.told()).contains(new Memory.Days(DAY, DAY.plusDays(4)));
+                    .containsEntry("192.0.2.3", new ApiUsageHistory.DateRange(DAY.plusDays(3), DAY.plusDays(3)));
+            assertThat(known.coverage()).contains(new ApiUsageHistory.DateRange(DAY, DAY.plusDays(4)));
             assertThat(known.found()).containsOnlyKeys("ann@pve");
             assertThat(store.uses().memory("other").usesOf("ann@pve")).hasSize(1);
-            assertThat(store.uses().memory("nobody")).isEqualTo(Memory.NONE);
-            store.uses().remember(Map.of("lab", before -> Memory.NONE), Instant.now());
-            assertThat(store.uses().memory("lab")).isEqualTo(Memory.NONE);
-            assertThat(store.uses().memory("other")).isNotEqualTo(Memory.NONE);
+            assertThat(store.uses().memory("nobody")).isEqualTo(ApiUsageHistory.NONE);
+            store.uses().update(Map.of("lab", before -> ApiUsageHistory.NONE), Instant.now());
+            assertThat(store.uses().memory("lab")).isEqualTo(ApiUsageHistory.NONE);
+            assertThat(store.uses().memory("other")).isNotEqualTo(ApiUsageHistory.NONE);
         }
     }
 
     private static final LocalDate DAY = LocalDate.of(2026, 11, 1);
 
-    private static Memory uses(String who, String address, int day) {
-        Memory.Days days = new Memory.Days(DAY.plusDays(day), DAY.plusDays(day));
-        return new Memory(
-                Optional.of(new Memory.Days(DAY, days.last())),
+    private static ApiUsageHistory uses(String who, String address, int day) {
+        ApiUsageHistory.DateRange days = new ApiUsageHistory.DateRange(DAY.plusDays(day), DAY.plusDays(day));
+        return new ApiUsageHistory(
+                Optional.of(new ApiUsageHistory.DateRange(DAY, days.last())),
                 new TreeMap<>(Map.of(who, days)),
                 new TreeMap<>(Map.of(who, new TreeMap<>(Map.of(address, days)))));
     }
 
-    private static Memory both(Memory one, Memory other) {
-        TreeMap<String, Memory.Days> addresses = new TreeMap<>(one.usesOf("ann@pve"));
+    private static ApiUsageHistory both(ApiUsageHistory one, ApiUsageHistory other) {
+        TreeMap<String, ApiUsageHistory.DateRange> addresses = new TreeMap<>(one.usesOf("ann@pve"));
         addresses.putAll(other.usesOf("ann@pve"));
-        return new Memory(
-                one.told().map(days -> days.and(other.told().orElseThrow())).or(other::told),
+        return new ApiUsageHistory(
+                one.coverage()
+                        .map(days -> days.union(other.coverage().orElseThrow()))
+                        .or(other::coverage),
                 other.found(),
                 new TreeMap<>(Map.of("ann@pve", addresses)));
     }
@@ -568,9 +578,9 @@ abstract class StoreContract {
     @Test
     void cachedOutputIsKeptUntilReplacedOrExpired() throws StoreException {
         Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-        KeptAnswer first = new KeptAnswer("q", now, "it's\tfine\n");
-        KeptAnswer second = new KeptAnswer("q", now, "");
-        KeptAnswer old = new KeptAnswer("q", now.minus(Duration.ofDays(31)), "old");
+        CachedProbeResult first = new CachedProbeResult("q", now, "it's\tfine\n");
+        CachedProbeResult second = new CachedProbeResult("q", now, "");
+        CachedProbeResult old = new CachedProbeResult("q", now.minus(Duration.ofDays(31)), "old");
         try (Store store = open()) {
             assertThat(store.probeCache().read("pve1")).isEmpty();
             store.probeCache().write(Map.of("pve2", Map.of("log", old)), /* isLast= */ true, old.at());
@@ -580,7 +590,7 @@ abstract class StoreContract {
             assertThat(store.probeCache().read("pve1"))
                     .containsExactlyInAnyOrderEntriesOf(Map.of("dear", first, "log", second));
             assertThat(store.probeCache().read("pve2")).isEmpty();
-            assertThat(store.verify(Claims.NONE).faults()).isEmpty();
+            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
         }
     }
 
@@ -588,59 +598,62 @@ abstract class StoreContract {
 
     /** Nodes 4n to 4n+3 of a fleet. */
     private static Run part(int number, int day) {
-        Run whole = SomeRuns.fleet(day, 12, 5);
-        List<NodeResult> nodes = whole.nodes().subList(4 * number - 4, 4 * number);
+        Run complete = SampleRuns.fleet(day, 12, 5);
+        List<NodeResult> nodes = complete.nodes().subList(4 * number - 4, 4 * number);
         return new Run(
-                whole.id() + "-" + number,
+                complete.id() + "-" + number,
                 "scan",
-                whole.startedAt(),
-                whole.finishedAt(),
-                whole.context().of(new Shard(number, 3, 12)),
-                whole.checks(),
+                complete.startedAt(),
+                complete.finishedAt(),
+                complete.context().of(new Shard(number, 3, 12)),
+                complete.checks(),
                 nodes,
                 List.of());
     }
 
     private static Run joined(List<Run> parts) {
-        return Merge.of(parts, new Merge.Checks(List.of(), check -> false, check -> false))
+        return ShardMerge.of(parts, new ShardMerge.Checks(List.of(), check -> false, check -> false))
                 .run();
     }
 
     @Test
     void shardsAreMergedWhenLastOneArrives() throws StoreException {
-        Round round = new Round("fleet", "", 3);
+        ShardRound round = new ShardRound("fleet", "", 3);
         try (Store store = open()) {
             assertThat(store.shards().addPart(round, 3, part(3, 1), NOW)).containsExactly(1, 2);
             assertThat(store.shards().addPart(round, 1, part(1, 1), NOW)).containsExactly(2);
             assertThat(store.shards().join(round, StoreContract::joined, NOW)).isEmpty();
-            assertThat(store.list(Filter.ALL)).isEmpty();
+            assertThat(store.list(RunFilter.ALL)).isEmpty();
             assertThat(store.shards().addPart(round, 1, part(1, 2), NOW))
                     .as("the shard is rerun after being killed")
                     .containsExactly(2);
             assertThat(store.shards().addPart(round, 2, part(2, 1), NOW)).isEmpty();
 
-            Run whole = store.shards()
+            Run complete = store.shards()
                     .join(round, StoreContract::joined, NOW)
                     .orElseThrow()
                     .run();
-            assertThat(whole.nodes()).extracting(NodeResult::name).hasSize(12).doesNotHaveDuplicates();
-            assertThat(whole.nodes())
+            assertThat(complete.nodes())
+                    .extracting(NodeResult::name)
+                    .hasSize(12)
+                    .doesNotHaveDuplicates();
+            assertThat(complete.nodes())
                     .as("the latest result of a shard wins")
-                    .containsAll(store.read(whole.id()).nodes())
+                    .containsAll(store.read(complete.id()).nodes())
                     .extracting(NodeResult::name, NodeResult::durationMillis)
                     .contains(tuple(
                             part(1, 2).nodes().getFirst().name(),
                             part(1, 2).nodes().getFirst().durationMillis()));
-            assertThat(JsonReport.render(store.read(whole.id()))).isEqualTo(JsonReport.render(whole));
+            assertThat(JsonReport.render(store.read(complete.id()))).isEqualTo(JsonReport.render(complete));
             assertThat(store.shards().join(round, StoreContract::joined, NOW)).isEmpty();
-            assertThat(store.list(Filter.ALL)).hasSize(1);
-            assertThat(store.verify(Claims.NONE).faults()).isEmpty();
+            assertThat(store.list(RunFilter.ALL)).hasSize(1);
+            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
         }
     }
 
     @Test
     void concurrentShardsProduceOneRun() throws Exception {
-        Round round = new Round("fleet", "4711", 3);
+        ShardRound round = new ShardRound("fleet", "4711", 3);
         List<Callable<Optional<Shards.Joined>>> shards = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
             int shard = number;
@@ -660,20 +673,20 @@ abstract class StoreContract {
             assertThat(made).isEqualTo(1);
         }
         try (Store store = open()) {
-            assertThat(store.list(Filter.ALL)).hasSize(1);
-            assertThat(store.verify(Claims.NONE).faults()).isEmpty();
+            assertThat(store.list(RunFilter.ALL)).hasSize(1);
+            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
         }
     }
 
     @Test
     void shardsOfOtherRoundsAreNotMerged() throws StoreException {
-        Round unnamed = new Round("fleet", "", 2);
+        ShardRound unnamed = new ShardRound("fleet", "", 2);
         Instant tomorrow = NOW.plus(Duration.ofHours(24));
         try (Store store = open()) {
             store.shards().addPart(unnamed, 1, part(1, 1), NOW);
-            assertThat(store.shards().addPart(new Round("fleet", "a", 2), 2, part(2, 1), NOW))
+            assertThat(store.shards().addPart(new ShardRound("fleet", "a", 2), 2, part(2, 1), NOW))
                     .containsExactly(1);
-            assertThat(store.shards().addPart(new Round("other", "", 2), 2, part(2, 1), NOW))
+            assertThat(store.shards().addPart(new ShardRound("other", "", 2), 2, part(2, 1), NOW))
                     .containsExactly(1);
             assertThat(store.shards().addPart(unnamed, 2, part(2, 2), tomorrow))
                     .as("yesterday's shard is not part of today's run")
@@ -691,8 +704,8 @@ abstract class StoreContract {
 
     @Test
     void namedRoundIsDividedOnceAndIncompleteRoundIsReported() throws StoreException {
-        Round monday = new Round("fleet", "monday", 3);
-        Round tuesday = new Round("fleet", "tuesday", 3);
+        ShardRound monday = new ShardRound("fleet", "monday", 3);
+        ShardRound tuesday = new ShardRound("fleet", "tuesday", 3);
         try (Store store = open()) {
             assertThat(store.shards().unfinished(monday, NOW)).isEmpty();
             store.shards().begin(monday, 1, NOW, known -> "first");
@@ -710,38 +723,39 @@ abstract class StoreContract {
             store.shards().begin(tuesday, 1, NOW.plusSeconds(60), known -> "");
             store.shards().addPart(tuesday, 1, part(1, 2), NOW.plusSeconds(60));
             Instant later = NOW.plus(Duration.ofDays(2));
-            Round unnamed = new Round("fleet", "", 2);
+            ShardRound unnamed = new ShardRound("fleet", "", 2);
             assertThat(store.shards().unfinished(unnamed, later))
-                    .contains(new Unfinished(tuesday, NOW.plusSeconds(60), List.of(1)));
+                    .contains(new IncompleteRound(tuesday, NOW.plusSeconds(60), List.of(1)));
             store.shards().begin(unnamed, 1, later, known -> "");
             assertThat(store.shards().unfinished(unnamed, later))
                     .as("the first shard has already reported it")
                     .isEmpty();
             store.shards().addPart(unnamed, 1, part(1, 3), later);
             Instant next = later.plus(Duration.ofDays(1));
-            assertThat(store.shards().unfinished(unnamed, next)).contains(new Unfinished(unnamed, later, List.of(1)));
+            assertThat(store.shards().unfinished(unnamed, next))
+                    .contains(new IncompleteRound(unnamed, later, List.of(1)));
         }
     }
 
     @Test
     void wrongClockDoesNotExpireOtherSeries() throws StoreException {
-        Round round = new Round("fleet", "", 2);
+        ShardRound round = new ShardRound("fleet", "", 2);
         try (Store store = open()) {
             store.shards().addPart(round, 1, part(1, 1), NOW);
-            store.shards().addPart(new Round("other", "", 2), 1, part(1, 1), NOW.plus(Duration.ofDays(900)));
+            store.shards().addPart(new ShardRound("other", "", 2), 1, part(1, 1), NOW.plus(Duration.ofDays(900)));
             assertThat(store.shards().addPart(round, 2, part(2, 1), NOW)).isEmpty();
         }
     }
 
     @Test
     void runIsReturnedEvenIfHeadCannotBeRecorded() throws StoreException, IOException {
-        Round round = new Round("fleet", "", 1);
+        ShardRound round = new ShardRound("fleet", "", 1);
         try (Store store = open()) {
             Files.createFile(state.resolve("history-heads"));
             store.shards().addPart(round, 1, part(1, 1), NOW);
             Shards.Joined joined =
                     store.shards().join(round, StoreContract::joined, NOW).orElseThrow();
-            assertThat(joined.trouble()).isPresent();
+            assertThat(joined.chainHeadError()).isPresent();
             assertThat(store.read(joined.run().id()).nodes())
                     .hasSameSizeAs(joined.run().nodes());
         }
@@ -749,14 +763,14 @@ abstract class StoreContract {
 
     @Test
     void unreachableHostAndCorruptContentDoNotBlockSharding() throws StoreException, SQLException {
-        Run run = SomeRuns.fleet(1, 3, 2);
+        Run run = SampleRuns.fleet(1, 3, 2);
         List<NodeResult> nodes = new ArrayList<>(run.nodes());
-        NodeResult silent = nodes.get(2);
+        NodeResult unreachable = nodes.get(2);
         nodes.set(
                 2,
                 new NodeResult(
-                        silent.name(),
-                        silent.address(),
+                        unreachable.name(),
+                        unreachable.address(),
                         Optional.empty(),
                         NodeResult.State.UNREACHABLE,
                         Optional.empty(),
@@ -770,7 +784,7 @@ abstract class StoreContract {
                             nodes,
                             List.of(cluster(nodes.get(0).name(), nodes.get(1).name()))),
                     Optional.empty());
-            store.shards().begin(new Round("fleet", "", 2), 1, NOW, known -> {
+            store.shards().begin(new ShardRound("fleet", "", 2), 1, NOW, known -> {
                 assertThat(known.hosts())
                         .containsExactlyInAnyOrder(
                                 nodes.get(0).name(), nodes.get(1).name());
@@ -779,7 +793,7 @@ abstract class StoreContract {
         }
         tamper("UPDATE content SET body = substr(body, 2)");
         try (Store store = open()) {
-            store.shards().begin(new Round("fleet", "", 3), 1, NOW, known -> {
+            store.shards().begin(new ShardRound("fleet", "", 3), 1, NOW, known -> {
                 assertThat(known.hosts()).hasSizeLessThan(2);
                 return "";
             });
@@ -788,14 +802,14 @@ abstract class StoreContract {
 
     @Test
     void shardKnowsClusterMembershipFromHistory() throws StoreException {
-        Run run = SomeRuns.fleet(1, 3, 2);
+        Run run = SampleRuns.fleet(1, 3, 2);
         List<String> names = run.nodes().stream().map(NodeResult::name).toList();
         try (Store store = open()) {
             store.add(run.with(run.nodes(), List.of(cluster(names.get(0), names.get(1)))), Optional.empty());
-            Run next = SomeRuns.fleet(2, 3, 2);
+            Run next = SampleRuns.fleet(2, 3, 2);
             // A member that is unreachable in this run is still a member.
             store.add(next.with(next.nodes(), List.of(cluster(names.get(0)))), Optional.empty());
-            store.shards().begin(new Round("fleet", "", 2), 1, NOW, known -> {
+            store.shards().begin(new ShardRound("fleet", "", 2), 1, NOW, known -> {
                 assertThat(known.hosts()).containsExactlyInAnyOrderElementsOf(names);
                 assertThat(known.clusterOf()).containsOnlyKeys(names.get(0), names.get(1));
                 assertThat(known.clusterOf().values())
@@ -815,11 +829,11 @@ abstract class StoreContract {
     /** Schema version 1 had no table for API usage. */
     @Test
     void versionOneStoreIsMigrated() throws StoreException, SQLException {
-        Run run = SomeRuns.fleet(1, 3, 4);
+        Run run = SampleRuns.fleet(1, 3, 4);
         try (Store store = open()) {
             add(store, run);
         }
-        try (Connection connection = behind();
+        try (Connection connection = directConnection();
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("DROP TABLE api_use");
             statement.executeUpdate("DROP TABLE answer");
@@ -829,32 +843,32 @@ abstract class StoreContract {
         }
         try (Store store = open()) {
             assertThat(JsonReport.render(store.read(run.id()))).isEqualTo(JsonReport.render(run));
-            assertThat(store.verify(Claims.NONE).faults()).isEmpty();
-            assertThat(store.uses().memory("lab")).isEqualTo(Memory.NONE);
-            store.uses().remember(Map.of("lab", before -> uses("ann@pve", "192.0.2.1", 1)), Instant.now());
-            add(store, SomeRuns.fleet(2, 3, 4));
-            assertThat(store.verify(Claims.NONE).faults()).isEmpty();
+            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
+            assertThat(store.uses().memory("lab")).isEqualTo(ApiUsageHistory.NONE);
+            store.uses().update(Map.of("lab", before -> uses("ann@pve", "192.0.2.1", 1)), Instant.now());
+            add(store, SampleRuns.fleet(2, 3, 4));
+            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
         }
     }
 
     /** Schema version 3 had no table for shard results. */
     @Test
     void migrationAddsShardTable() throws StoreException, SQLException {
-        Run run = SomeRuns.fleet(1, 3, 4);
+        Run run = SampleRuns.fleet(1, 3, 4);
         try (Store store = open()) {
             add(store, run);
         }
-        try (Connection connection = behind();
+        try (Connection connection = directConnection();
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("DROP TABLE part");
             statement.executeUpdate("DROP TABLE visit");
             statement.executeUpdate("DELETE FROM holdfast_schema WHERE version > 3");
         }
         try (Store store = open()) {
-            assertThat(store.shards().addPart(new Round("fleet", "", 2), 1, run, NOW))
+            assertThat(store.shards().addPart(new ShardRound("fleet", "", 2), 1, run, NOW))
                     .containsExactly(2);
             assertThat(JsonReport.render(store.read(run.id()))).isEqualTo(JsonReport.render(run));
-            assertThat(store.verify(Claims.NONE).faults()).isEmpty();
+            assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
         }
     }
 
@@ -862,7 +876,7 @@ abstract class StoreContract {
     @Test
     void migrationKeepsCachedOutput() throws StoreException, SQLException {
         open().close();
-        try (Connection connection = behind();
+        try (Connection connection = directConnection();
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("DROP TABLE visit");
             statement.executeUpdate("DELETE FROM holdfast_schema WHERE version > 4");
@@ -870,7 +884,7 @@ abstract class StoreContract {
         }
         try (Store store = open()) {
             assertThat(store.probeCache().read("pve1"))
-                    .isEqualTo(Map.of("dear", new KeptAnswer("q", Instant.ofEpochMilli(7), "text")));
+                    .isEqualTo(Map.of("dear", new CachedProbeResult("q", Instant.ofEpochMilli(7), "text")));
         }
     }
 

@@ -32,7 +32,7 @@ public final class YearOfScans {
         PrintStream out = System.out;
         long[] added = new long[days];
         for (int day = 0; day < days; day++) {
-            Run run = SomeRuns.fleet(day, nodes, checks);
+            Run run = SampleRuns.fleet(day, nodes, checks);
             long start = System.nanoTime();
             try (Store store = Store.open(address, state)) {
                 store.add(run, Optional.empty());
@@ -44,19 +44,19 @@ public final class YearOfScans {
         }
         long start = System.nanoTime();
         try (Store store = Store.open(address, state)) {
-            Run last = store.read(SomeRuns.id(days - 1));
+            Run last = store.read(SampleRuns.id(days - 1));
             out.printf(Locale.ROOT, "read the last run: %.2f s%n", (System.nanoTime() - start) / 1e9);
-            if (!last.equals(SomeRuns.fleet(days - 1, nodes, checks))) {
+            if (!last.equals(SampleRuns.fleet(days - 1, nodes, checks))) {
                 throw new IllegalStateException("the run that was read differs from the stored run");
             }
             start = System.nanoTime();
-            store.read(SomeRuns.id(days / 2));
+            store.read(SampleRuns.id(days / 2));
             out.printf(Locale.ROOT, "read the run in the middle: %.2f s%n", (System.nanoTime() - start) / 1e9);
             start = System.nanoTime();
-            int listed = store.list(Filter.ALL).size();
+            int listed = store.list(RunFilter.ALL).size();
             out.printf(Locale.ROOT, "list %d runs: %.2f s%n", listed, (System.nanoTime() - start) / 1e9);
             start = System.nanoTime();
-            Verification verification = store.verify(Claims.NONE);
+            Verification verification = store.verify(VerificationInputs.NONE);
             out.printf(
                     Locale.ROOT,
                     "verify %d runs, %d findings: %.1f s, %s%n",

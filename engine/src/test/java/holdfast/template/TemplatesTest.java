@@ -119,7 +119,7 @@ final class TemplatesTest {
     record OfEnum(Locale.Category category) {}
 
     /** A type that claims to be printable but is not. */
-    record Liar(Printable text) {}
+    record FalselyPrintable(Printable text) {}
 
     @Test
     void unvalidatedValueIsRejected() {
@@ -128,9 +128,9 @@ final class TemplatesTest {
                 new OfTexts(List.of("a")),
                 new OfTexts(List.of(List.of(1))),
                 new OfEnum(Locale.Category.FORMAT),
-                new Liar(() -> "a\nb"),
-                new Liar(() -> "a # b"),
-                new Liar(() -> ""))) {
+                new FalselyPrintable(() -> "a\nb"),
+                new FalselyPrintable(() -> "a # b"),
+                new FalselyPrintable(() -> ""))) {
             assertThatThrownBy(() -> rendered("x", model))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContainingAll(
@@ -299,7 +299,7 @@ final class TemplatesTest {
     @Test
     void acceptedTemplateContainsOnlyAllowedElements() {
         Property.tries(5000).forAll(pieces(), source -> {
-            if (!Strict.read(source).mistakes().isEmpty()) {
+            if (!TemplateSyntax.read(source).violations().isEmpty()) {
                 return;
             }
             Template template;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
-import holdfast.check.Judge;
+import holdfast.check.Evaluator;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policies;
@@ -86,7 +86,7 @@ public final class CheckBench {
     }
 
     public CheckBench passes(String because) {
-        says(Verdict.Pass.class, because);
+        assertResult(Verdict.Pass.class, because);
         unreadIsNeverAPass(SAMPLES);
         return this;
     }
@@ -95,12 +95,12 @@ public final class CheckBench {
      * Asserts a pass despite an unread member or section, because the rest is sufficient. The message must mention it.
      */
     public CheckBench passesThoughUnread(String because) {
-        says(Verdict.Pass.class, because);
+        assertResult(Verdict.Pass.class, because);
         return this;
     }
 
     public CheckBench fails(String because) {
-        Verdict verdict = says(Verdict.Fail.class, because);
+        Verdict verdict = assertResult(Verdict.Fail.class, because);
         if (verdict instanceof Verdict.Fail failed) {
             assertThat(failed.expected()).as("expected value").isNotBlank();
             assertThat(failed.actual()).as("actual value").isNotBlank();
@@ -121,7 +121,7 @@ public final class CheckBench {
     /** Asserts a failure with a severity other than the check's default. */
     public CheckBench failsAs(Severity severity, String because) {
         fails(because);
-        assertThat(judged())
+        assertThat(evaluated())
                 .isInstanceOfSatisfying(
                         Verdict.Fail.class,
                         failed -> assertThat(
@@ -132,13 +132,13 @@ public final class CheckBench {
 
     /** Asserts that a later run with this output reports no change. */
     public CheckBench isTheSameAfter(FakeSource... later) {
-        assertThat(identity(verdict(List.of(later)))).isEqualTo(identity(judged()));
+        assertThat(identity(verdict(List.of(later)))).isEqualTo(identity(evaluated()));
         return this;
     }
 
     /** Asserts that a later run with this output reports drift. */
     public CheckBench differsAfter(FakeSource... later) {
-        assertThat(identity(verdict(List.of(later)))).isNotEqualTo(identity(judged()));
+        assertThat(identity(verdict(List.of(later)))).isNotEqualTo(identity(evaluated()));
         return this;
     }
 
@@ -150,7 +150,7 @@ public final class CheckBench {
 
     /** Asserts that the failure's evidence contains this text. */
     public CheckBench showing(String evidence) {
-        assertThat(judged())
+        assertThat(evaluated())
                 .isInstanceOfSatisfying(
                         Verdict.Fail.class,
                         failed -> assertThat(failed.evidence())
@@ -160,7 +160,7 @@ public final class CheckBench {
 
     /** Asserts that the failure's evidence does not contain this text. */
     public CheckBench notShowing(String evidence) {
-        assertThat(judged())
+        assertThat(evaluated())
                 .isInstanceOfSatisfying(
                         Verdict.Fail.class,
                         failed -> assertThat(failed.evidence())
@@ -170,7 +170,7 @@ public final class CheckBench {
 
     /** Asserts that the failure's advice contains this text. */
     public CheckBench advising(String step) {
-        assertThat(judged())
+        assertThat(evaluated())
                 .isInstanceOfSatisfying(
                         Verdict.Fail.class,
                         failed -> assertThat(failed.advice())
@@ -180,7 +180,7 @@ public final class CheckBench {
 
     /** Asserts that the failure's advice does not contain this text. */
     public CheckBench notAdvising(String step) {
-        assertThat(judged())
+        assertThat(evaluated())
                 .isInstanceOfSatisfying(
                         Verdict.Fail.class,
                         failed -> assertThat(failed.advice())
@@ -189,8 +189,8 @@ public final class CheckBench {
     }
 
     /** Asserts that the remedy consists of steps, and passes them to the caller. */
-    public CheckBench mendedBy(Consumer<Remedy.Steps> steps) {
-        assertThat(judged())
+    public CheckBench fixedBy(Consumer<Remedy.Steps> steps) {
+        assertThat(evaluated())
                 .isInstanceOfSatisfying(
                         Verdict.Fail.class,
                         failed -> assertThat(failed.remedy()).get().isInstanceOfSatisfying(Remedy.Steps.class, steps));
@@ -198,8 +198,8 @@ public final class CheckBench {
     }
 
     /** Asserts that the fix is refused for this reason. */
-    public CheckBench refusesToMend(String why) {
-        assertThat(judged())
+    public CheckBench refusesToFix(String why) {
+        assertThat(evaluated())
                 .isInstanceOfSatisfying(
                         Verdict.Fail.class,
                         failed -> assertThat(failed.remedy())
@@ -215,7 +215,7 @@ public final class CheckBench {
 
     /** Asserts that no automatic fix is offered. */
     public CheckBench offersNoFix() {
-        assertThat(judged())
+        assertThat(evaluated())
                 .isInstanceOfSatisfying(
                         Verdict.Fail.class,
                         failed -> assertThat(failed.remedy()).isEmpty());
@@ -242,7 +242,7 @@ public final class CheckBench {
 
     /** Asserts that the failure offers a file with exactly this text. */
     public CheckBench offers(String path, String text) {
-        assertThat(judged()).isInstanceOfSatisfying(Verdict.Fail.class, failed -> {
+        assertThat(evaluated()).isInstanceOfSatisfying(Verdict.Fail.class, failed -> {
             assertThat(failed.snippets()).isNotEmpty();
             assertThat(failed.snippets().getFirst().path()).isEqualTo(path);
             assertThat(new Templates(check.getClass().getClassLoader())
@@ -254,26 +254,26 @@ public final class CheckBench {
         return this;
     }
 
-    public CheckBench cannotTell(String because) {
-        says(Verdict.Unknown.class, because);
+    public CheckBench isUnknown(String because) {
+        assertResult(Verdict.Unknown.class, because);
         return this;
     }
 
     public CheckBench skips(String because) {
-        says(Verdict.NotApplicable.class, because);
+        assertResult(Verdict.NotApplicable.class, because);
         return this;
     }
 
     /** Asserts a pass, but not after any {@link Mutation} of a part that is not declared as {@link IrrelevantInput}. */
     public CheckBench detectsMutations() {
-        says(Verdict.Pass.class, "");
+        assertResult(Verdict.Pass.class, "");
         Mutator.assertDetected(List.of(check), members, policy);
         return this;
     }
 
     /** Asserts that the result is unknown, with this unrecognized input as evidence. */
     public CheckBench doesNotRecognize(String input) {
-        assertThat(judged())
+        assertThat(evaluated())
                 .isInstanceOfSatisfying(
                         Verdict.Unknown.class,
                         unknown -> assertThat(unknown.evidence())
@@ -283,20 +283,20 @@ public final class CheckBench {
 
     /** Like {@link #passes}, but truncates every output at every position. */
     public CheckBench neverPassesUnread() {
-        says(Verdict.Pass.class, "");
+        assertResult(Verdict.Pass.class, "");
         unreadIsNeverAPass(Integer.MAX_VALUE);
         return this;
     }
 
-    private Verdict says(Class<? extends Verdict> kind, String because) {
-        Verdict verdict = judged();
+    private Verdict assertResult(Class<? extends Verdict> kind, String because) {
+        Verdict verdict = evaluated();
         assertThat(verdict).isInstanceOf(kind);
         assertThat(verdict.because()).contains(because);
-        assertThat(judged()).as("result of a second evaluation").isEqualTo(verdict);
+        assertThat(evaluated()).as("result of a second evaluation").isEqualTo(verdict);
         return verdict;
     }
 
-    private Verdict judged() {
+    private Verdict evaluated() {
         return verdict(members);
     }
 
@@ -306,33 +306,33 @@ public final class CheckBench {
             FakeSource source = members.get(i).cachingCopy();
             for (ProbeCommand command :
                     check.probe(policy).commands().distinct().toList()) {
-                spoilt(replaced, source, command, positions);
+                corrupted(replaced, source, command, positions);
             }
             if (check.probe(policy).commands().findAny().isEmpty()) {
-                without(replaced, "the clock", members.get(i).copy().clockUnread("not read"));
+                assertDoesNotPass(replaced, "the clock", members.get(i).copy().clockUnread("not read"));
             }
         }
     }
 
-    private void spoilt(
+    private void corrupted(
             Function<FakeSource, Verdict> replaced, FakeSource source, ProbeCommand command, int positions) {
         String name = command.name();
-        without(replaced, name + " did not respond", source.copy().silent(name, "no response"));
-        without(replaced, name + " failed", source.copy().fails(name, 1, "command failed"));
-        GARBAGE.forEach(noise ->
-                without(replaced, name + " printed garbage", source.copy().answers(name, noise)));
+        assertDoesNotPass(replaced, name + " did not respond", source.copy().unavailable(name, "no response"));
+        assertDoesNotPass(replaced, name + " failed", source.copy().fails(name, 1, "command failed"));
+        GARBAGE.forEach(noise -> assertDoesNotPass(
+                replaced, name + " printed garbage", source.copy().outputs(name, noise)));
         if (source.output(command) instanceof Reading.Known<Output>(var output)) {
             String text = output.stdout();
-            without(
+            assertDoesNotPass(
                     replaced,
                     name + " failed after printing",
                     source.copy().gives(name, new Output(1, text, "failed partway")));
-            without(
+            assertDoesNotPass(
                     replaced,
                     name + " printed too much",
                     source.copy().gives(name, new Output(output.exit(), text, "", true)));
             cuts(text, positions)
-                    .forEach(end -> without(
+                    .forEach(end -> assertDoesNotPass(
                             replaced,
                             "%s cut at %d of %d".formatted(name, end, text.length()),
                             source.copy().gives(name, new Output(output.exit(), text.substring(0, end), ""))));
@@ -355,8 +355,8 @@ public final class CheckBench {
         return List.copyOf(cuts);
     }
 
-    private static void without(Function<FakeSource, Verdict> replaced, String what, FakeSource spoilt) {
-        Verdict verdict = replaced.apply(spoilt);
+    private static void assertDoesNotPass(Function<FakeSource, Verdict> replaced, String what, FakeSource corrupted) {
+        Verdict verdict = replaced.apply(corrupted);
         switch (verdict) {
             case Verdict.Fail failed -> {}
             case Verdict.Unknown unknown -> {}
@@ -387,13 +387,14 @@ public final class CheckBench {
     static <F> Function<List<FakeSource>, Verdict> evaluator(Check<F> check, Policy policy) {
         Probe<F> probe = check.probe(policy);
         return sources -> switch (check) {
-            case Check.OfNode<F> ofNode -> Judge.node(ofNode, probe, sources.getFirst(), policy);
+            case Check.OfNode<F> ofNode -> Evaluator.node(ofNode, probe, sources.getFirst(), policy);
             case Check.OfCluster<F> ofCluster ->
-                Judge.cluster(
+                Evaluator.cluster(
                         ofCluster,
                         own -> probe,
                         IntStream.range(0, sources.size())
-                                .mapToObj(i -> new Judge.Read("pve" + (i + 1), Reading.known(sources.get(i)), policy))
+                                .mapToObj(
+                                        i -> new Evaluator.Read("pve" + (i + 1), Reading.known(sources.get(i)), policy))
                                 .toList(),
                         policy);
         };

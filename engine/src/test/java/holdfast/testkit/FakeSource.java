@@ -1,6 +1,6 @@
 package holdfast.testkit;
 
-import holdfast.memory.Memory;
+import holdfast.memory.ApiUsageHistory;
 import holdfast.probe.ClockOffset;
 import holdfast.probe.LoginTest;
 import holdfast.probe.LoginUsed;
@@ -24,19 +24,19 @@ public final class FakeSource implements Source {
     /** The default current time of tests: the day on which the transcripts were recorded. */
     public static final Instant NOW = Instant.parse("2026-11-22T00:00:00Z");
 
-    private final Map<String, Reading<Output>> answers = new TreeMap<>();
+    private final Map<String, Reading<Output>> outputs = new TreeMap<>();
     private Reading<ClockOffset> clock = Reading.known(new ClockOffset(0, 1));
     private Instant now = NOW;
     private LoginUsed login = new LoginUsed("ops", true);
     private final Map<String, LoginTest.Result> loginResults = new TreeMap<>();
-    private Memory memory = Memory.NONE;
+    private ApiUsageHistory memory = ApiUsageHistory.NONE;
     private @Nullable IdentityHashMap<Probe<?>, Parsed> cache;
     private final IdentityHashMap<Probe<?>, Reading<?>> combined = new IdentityHashMap<>();
 
     private record Parsed(Reading<Output> output, Reading<?> result) {}
 
     /** Makes the probe succeed with this output. */
-    public FakeSource answers(String probe, String stdout) {
+    public FakeSource outputs(String probe, String stdout) {
         return gives(probe, new Output(0, stdout, ""));
     }
 
@@ -46,13 +46,13 @@ public final class FakeSource implements Source {
     }
 
     public FakeSource gives(String probe, Output output) {
-        answers.put(probe, Reading.known(output));
+        outputs.put(probe, Reading.known(output));
         return this;
     }
 
     /** Makes the probe return no output at all. */
-    public FakeSource silent(String probe, String why) {
-        answers.put(probe, new Reading.Unknown<>(why));
+    public FakeSource unavailable(String probe, String why) {
+        outputs.put(probe, new Reading.Unknown<>(why));
         return this;
     }
 
@@ -74,7 +74,7 @@ public final class FakeSource implements Source {
     /** Returns an independent copy that a test can modify without affecting others. */
     public FakeSource copy() {
         FakeSource copy = new FakeSource();
-        copy.answers.putAll(answers);
+        copy.outputs.putAll(outputs);
         copy.clock = clock;
         copy.now = now;
         copy.login = login;
@@ -93,14 +93,14 @@ public final class FakeSource implements Source {
 
     @Override
     @SuppressWarnings("unchecked") // A probe's entry holds that probe's result.
-    public <T> Reading<T> once(Probe<T> probe, Supplier<Reading<T>> understand) {
+    public <T> Reading<T> once(Probe<T> probe, Supplier<Reading<T>> parse) {
         if (cache == null) {
-            return understand.get();
+            return parse.get();
         }
         if (!(probe instanceof Probe.Command<T> command)) {
             Reading<?> known = combined.get(probe);
             if (known == null) {
-                known = understand.get();
+                known = parse.get();
                 combined.put(probe, known);
             }
             return (Reading<T>) known;
@@ -108,7 +108,7 @@ public final class FakeSource implements Source {
         Reading<Output> output = output(command.command());
         Parsed parsed = cache.get(probe);
         if (parsed == null || !parsed.output().equals(output)) {
-            parsed = new Parsed(output, understand.get());
+            parsed = new Parsed(output, parse.get());
             cache.put(probe, parsed);
         }
         return (Reading<T>) parsed.result();
@@ -116,11 +116,11 @@ public final class FakeSource implements Source {
 
     @Override
     public Reading<Output> output(ProbeCommand command) {
-        Reading<Output> answer = answers.get(command.name());
-        if (answer == null) {
+        Reading<Output> reading = outputs.get(command.name());
+        if (reading == null) {
             throw new AssertionError("the fake node has no output for probe " + command.name());
         }
-        return answer;
+        return reading;
     }
 
     @Override
@@ -168,13 +168,13 @@ public final class FakeSource implements Source {
     }
 
     /** Sets the data retained from earlier scans. The default is none. */
-    public FakeSource remembers(Memory known) {
+    public FakeSource remembers(ApiUsageHistory known) {
         memory = known;
         return this;
     }
 
     @Override
-    public Memory memory() {
+    public ApiUsageHistory memory() {
         return memory;
     }
 }

@@ -28,11 +28,11 @@ public final class Fuzzing {
     /**
      * Fails unless an invariant holds.
      *
-     * @param promise a description of the invariant, without the parsed input
+     * @param invariant a description of the invariant, without the parsed input
      */
-    public static void require(boolean kept, String promise) {
-        if (!kept) {
-            throw new AssertionError("invariant violated: " + promise);
+    public static void require(boolean holds, String invariant) {
+        if (!holds) {
+            throw new AssertionError("invariant violated: " + invariant);
         }
     }
 }

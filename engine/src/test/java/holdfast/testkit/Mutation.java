@@ -70,16 +70,16 @@ record Mutation(Kind kind, String section, String line, String before, String af
     }
 
     private static void mutate(String name, String head, String body, String tail, List<Mutation> all) {
-        String whole = head + body + tail;
+        String original = head + body + tail;
         String extra = WORD + " " + WORD;
         all.add(new Mutation(
                 Kind.LINE,
                 name,
                 extra,
-                whole,
+                original,
                 head + (body.stripTrailing() + "\n" + extra).stripLeading() + "\n" + tail.replace("44", "0")));
         if (!body.isBlank()) {
-            all.add(new Mutation(Kind.EMPTY, name, "", whole, head + tail));
+            all.add(new Mutation(Kind.EMPTY, name, "", original, head + tail));
         }
         // Lines that differ only in numbers are mutated once.
         Set<String> shapes = new HashSet<>();
@@ -89,7 +89,7 @@ record Mutation(Kind kind, String section, String line, String before, String af
                 for (Matcher word = WORDS.matcher(line); word.find(); ) {
                     String changed = line.substring(0, word.start()) + WORD + line.substring(word.end());
                     String text = body.substring(0, start) + changed + body.substring(start + line.length());
-                    all.add(new Mutation(Kind.WORD, name, changed, whole, head + text + tail));
+                    all.add(new Mutation(Kind.WORD, name, changed, original, head + text + tail));
                 }
             }
             start += line.length() + 1;

@@ -1,7 +1,7 @@
 package holdfast.testkit;
 
-import static holdfast.testkit.Answers.finished;
-import static holdfast.testkit.Answers.section;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.probe.Output;
 import holdfast.proxmox.CorosyncConf;
@@ -27,21 +27,21 @@ public final class RecordedMember {
         String conf = read(state, "corosync.conf").orElseThrow();
         boolean quorate = quorum.contains("Quorate:          Yes");
         FakeSource source = new FakeSource()
-                .answers("cluster.corosync-conf", section("corosync.conf", conf) + section("nodename", name))
-                .answers("node.system-state", "running\n")
-                .answers("cluster.peer-states", finished())
-                .answers("cluster.members", members(conf, name, quorate))
-                .answers(
+                .outputs("cluster.corosync-conf", section("corosync.conf", conf) + section("nodename", name))
+                .outputs("node.system-state", "running\n")
+                .outputs("cluster.peer-states", finished())
+                .outputs("cluster.members", members(conf, name, quorate))
+                .outputs(
                         "cluster.files",
                         section("corosync.conf", conf)
                                 + section("vmlist", "{\"version\": 1}\n")
-                                + Answers.absent("manager")
+                                + SectionOutput.absent("manager")
                                 + section("agents", "")
                                 + section("authority", "", 2)
                                 + finished());
         if (quorum.isEmpty()) {
             return source.fails("cluster.quorum", 1, "Cannot initialize CMAP service")
-                    .answers(
+                    .outputs(
                             "cluster.corosync",
                             section("map", "Failed to initialize the cmap API. Error CS_ERR_LIBRARY", 1)
                                     + section("links", "Could not initialize corosync configuration API error 2", 1)
@@ -49,7 +49,7 @@ public final class RecordedMember {
         }
         Optional<String> device = read(state, "corosync-qdevice-tool-s.txt");
         return source.gives("cluster.quorum", new Output(quorate ? 0 : 2, quorum, ""))
-                .answers(
+                .outputs(
                         "cluster.corosync",
                         section("map", read(state, "corosync-cmapctl.txt").orElseThrow())
                                 + section(

@@ -26,9 +26,9 @@ final class AdviceTest {
                 "name it: pveum user modify a --comment 'runs on ci and it' § name it § pveum user modify a --comment 'runs on ci and it'",
                 "an open quote: cat 'a § an open quote: cat 'a § ``",
             })
-    void commandFollowsColonOrIsEntireLine(String step, String say, String copy) {
+    void commandFollowsColonOrIsEntireLine(String step, String prose, String copy) {
         Advice advice = Advice.of(step);
-        assertThat(advice.say()).isEqualTo(say);
-        assertThat(advice.copy()).isEqualTo(copy);
+        assertThat(advice.instruction()).isEqualTo(prose);
+        assertThat(advice.command()).isEqualTo(copy);
     }
 }

@@ -2,8 +2,8 @@ package holdfast.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.testkit.ForkedJvm;
 import holdfast.testkit.Gen;
-import holdfast.testkit.OwnJvm;
 import holdfast.testkit.Property;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -58,8 +58,13 @@ final class CidrTest {
     @Test
     void invalidAddressIsNotResolvedAsName(@TempDir Path directory) throws IOException {
         Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 999.1.1.1 1.2.3.256 .a:b\n");
-        assertThat(OwnJvm.run(
-                        "-Djdk.net.hosts.file=" + hosts, Asking.class, "999.1.1.1", "1.2.3.256", ".a:b", "192.0.2.1"))
+        assertThat(ForkedJvm.run(
+                        "-Djdk.net.hosts.file=" + hosts,
+                        AddressPrinter.class,
+                        "999.1.1.1",
+                        "1.2.3.256",
+                        ".a:b",
+                        "192.0.2.1"))
                 .containsExactly("999.1.1.1: none", "1.2.3.256: none", ".a:b: none", "192.0.2.1: /192.0.2.1");
     }
 
@@ -84,7 +89,7 @@ final class CidrTest {
     }
 
     /** Prints how each argument is parsed. */
-    static final class Asking {
+    static final class AddressPrinter {
         public static void main(String[] texts) {
             for (String text : texts) {
                 System.out.println(text + ": "

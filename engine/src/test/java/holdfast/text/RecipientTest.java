@@ -12,10 +12,10 @@ final class RecipientTest {
 
     @Test
     void ageAndGpgPublicKeysAreAccepted() {
-        assertThat(Recipient.parse(AGE)).get().extracting(Recipient::isOfAge).isEqualTo(true);
+        assertThat(Recipient.parse(AGE)).get().extracting(Recipient::isAgeKey).isEqualTo(true);
         assertThat(Recipient.parse("EA73E63AEA41A59CAC3A0903811EE982580015D5"))
                 .get()
-                .extracting(Recipient::isOfAge)
+                .extracting(Recipient::isAgeKey)
                 .isEqualTo(false);
     }
 

@@ -23,9 +23,9 @@ final class ShellTest {
         Process process = new ProcessBuilder("/bin/sh", "-c", "printf %s " + word)
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), charset);
+        String output = new String(process.getInputStream().readAllBytes(), charset);
         assertThat(process.waitFor()).isZero();
-        return said;
+        return output;
     }
 
     @ParameterizedTest

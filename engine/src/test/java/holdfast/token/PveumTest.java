@@ -43,17 +43,17 @@ final class PveumTest {
     void utf8UserNameIsEncodedAsProxmoxStoresIt() throws Exception {
         byte[] file = "user:j\u00f8rn@pve:1:0::::::\ntoken:j\u00f8rn@pve!api:0:1::\n".getBytes(StandardCharsets.UTF_8);
         UserConfig config = UserConfig.parse(new String(file, StandardCharsets.ISO_8859_1), Privileges.PVE_8);
-        Principal own = config.own(Principal.token("j\u00f8rn@pve!api"));
+        Principal own = config.nativeForm(Principal.token("j\u00f8rn@pve!api"));
         assertThat(config.tokens()).containsKey("j\u00f8rn@pve!api");
         assertThat(words(Pveum.remove(own))).containsExactly("user", "token", "remove", "j\u00c3\u00b8rn@pve", "api");
         assertThat(new ApiCall("/version", "it").script(own, Secret.of("0123-4567-89ab".toCharArray()), 8006))
                 .contains("'j%C3%B8rn@pve!api=0123-4567-89ab'");
-        assertThat(config.own(Principal.token("ci@pve!api"))).isEqualTo(Principal.token("ci@pve!api"));
+        assertThat(config.nativeForm(Principal.token("ci@pve!api"))).isEqualTo(Principal.token("ci@pve!api"));
 
         Path there = Files.write(Files.createTempFile("user", ".cfg"), file);
         try {
-            String asked = Pveum.there(own).replace("/etc/pve/user.cfg", there.toString());
-            assertThat(new ProcessBuilder("/bin/sh", "-c", asked).start().waitFor())
+            String command = Pveum.exists(own).replace("/etc/pve/user.cfg", there.toString());
+            assertThat(new ProcessBuilder("/bin/sh", "-c", command).start().waitFor())
                     .isZero();
         } finally {
             Files.delete(there);

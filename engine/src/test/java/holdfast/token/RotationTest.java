@@ -46,7 +46,7 @@ final class RotationTest {
                 "token:ci@pve!deploy:0:1:owner=ops purpose=deploy created=2026-01-01:",
                 "token:ci@pve!deploy-r2:0:1:owner=ops rotated=2026-11-01 replaces=deploy:");
         Token old = token(config, "ci@pve!deploy");
-        assertThat(Rotation.begun(config, old)).hasValue(token(config, "ci@pve!deploy-r2"));
+        assertThat(Rotation.pendingSuccessor(config, old)).hasValue(token(config, "ci@pve!deploy-r2"));
         TokenNote note = Rotation.note(old, Optional.empty(), Optional.empty(), MONDAY);
         assertThat(note.comment())
                 .isEqualTo("owner=ops purpose=deploy created=2026-01-01 rotated=2026-11-16 replaces=deploy");
@@ -63,13 +63,13 @@ final class RotationTest {
     }
 
     private static final Instant NOON = Instant.parse("2026-11-16T12:00:00Z");
-    private static final String ASKS = "GET /api*/json/cluster/resources";
-    private static final String PROVES = "GET /api*/json/version";
+    private static final String POLL = "GET /api*/json/cluster/resources";
+    private static final String VERIFY = "GET /api*/json/version";
 
     /** Returns calls of one kind: their count, and the first and last call in minutes before noon. */
-    private static TokenCalls.Kind calls(
+    private static TokenCalls.RequestSeries calls(
             String token, String address, String request, int times, long first, long last, long longest) {
-        return new TokenCalls.Kind(
+        return new TokenCalls.RequestSeries(
                 "ci@pve!" + token,
                 address,
                 request,
@@ -79,7 +79,7 @@ final class RotationTest {
                 Duration.ofMinutes(longest));
     }
 
-    private static Rotation.Readiness readiness(TokenCalls.Kind... calls) {
+    private static Rotation.Readiness readiness(TokenCalls.RequestSeries... calls) {
         return readiness(new TokenCalls(List.of(calls), false, NOON));
     }
 
@@ -91,18 +91,18 @@ final class RotationTest {
 
     @Test
     void oldTokenIsKeptUntilNewTokenIsUsed() {
-        Rotation.Readiness unused = readiness(calls("old", "192.0.2.9", ASKS, 500, 5000, 60, 10));
+        Rotation.Readiness unused = readiness(calls("old", "192.0.2.9", POLL, 500, 5000, 60, 10));
         assertThat(unused.ready()).isFalse();
         assertThat(unused.because()).contains("no use of ci@pve!new yet");
     }
 
     @Test
     void oldTokenIsRevocableAfterSeveralIdleIntervals() {
-        TokenCalls.Kind moved = calls("new", "192.0.2.9", ASKS, 5, 25, 1, 5);
-        assertThat(readiness(calls("old", "192.0.2.9", ASKS, 500, 5000, 16, 5), moved)
+        TokenCalls.RequestSeries moved = calls("new", "192.0.2.9", POLL, 5, 25, 1, 5);
+        assertThat(readiness(calls("old", "192.0.2.9", POLL, 500, 5000, 16, 5), moved)
                         .ready())
                 .isTrue();
-        Rotation.Readiness early = readiness(calls("old", "192.0.2.9", ASKS, 500, 5000, 14, 5), moved);
+        Rotation.Readiness early = readiness(calls("old", "192.0.2.9", POLL, 500, 5000, 14, 5), moved);
         assertThat(early.ready()).isFalse();
         assertThat(early.because())
                 .contains("at intervals of up to 300 s", "can be revoked after 2026-11-16T12:01:00Z");
@@ -112,9 +112,9 @@ final class RotationTest {
     @Test
     void clientsBehindOneAddressAreTrackedSeparately() {
         Rotation.Readiness readiness = readiness(
-                calls("old", "192.0.2.9", ASKS, 500, 5000, 45, 1),
+                calls("old", "192.0.2.9", POLL, 500, 5000, 45, 1),
                 calls("old", "192.0.2.9", "POST /api*/json/nodes/pve*/vzdump", 40, 5000, 40, 60),
-                calls("new", "192.0.2.9", ASKS, 45, 44, 1, 1));
+                calls("new", "192.0.2.9", POLL, 45, 44, 1, 1));
         assertThat(readiness.ready()).isFalse();
         assertThat(readiness.because()).contains("POST /api*/json/nodes/pve*/vzdump");
     }
@@ -123,28 +123,28 @@ final class RotationTest {
     @Test
     void clientThatSwitchedLateDoesNotDelayRevocation() {
         assertThat(readiness(
-                                calls("old", "192.0.2.9", ASKS, 500, 5000, 600, 5),
-                                calls("old", "192.0.2.8", ASKS, 500, 5000, 100, 5),
-                                calls("new", "192.0.2.9", ASKS, 500, 599, 1, 5),
-                                calls("new", "192.0.2.8", ASKS, 500, 99, 1, 5))
+                                calls("old", "192.0.2.9", POLL, 500, 5000, 600, 5),
+                                calls("old", "192.0.2.8", POLL, 500, 5000, 100, 5),
+                                calls("new", "192.0.2.9", POLL, 500, 599, 1, 5),
+                                calls("new", "192.0.2.8", POLL, 500, 99, 1, 5))
                         .ready())
                 .isTrue();
     }
 
     @Test
     void everyAddressOfOldTokenMustUseNewToken() {
-        TokenCalls.Kind hourly = calls("old", "192.0.2.7", ASKS, 100, 6000, 600, 60);
-        TokenCalls.Kind moved = calls("new", "192.0.2.9", ASKS, 5, 30, 10, 5);
+        TokenCalls.RequestSeries hourly = calls("old", "192.0.2.7", POLL, 100, 6000, 600, 60);
+        TokenCalls.RequestSeries moved = calls("new", "192.0.2.9", POLL, 5, 30, 10, 5);
         assertThat(readiness(hourly, moved).because()).contains("but not yet from 192.0.2.7, which used ci@pve!old");
-        assertThat(readiness(hourly, moved, calls("new", "192.0.2.7", ASKS, 1, 5, 5, 0))
+        assertThat(readiness(hourly, moved, calls("new", "192.0.2.7", POLL, 1, 5, 5, 0))
                         .ready())
                 .isTrue();
     }
 
     @Test
     void singleCallDelaysRevocationEvenIfNewTokenRepeatsIt() {
-        TokenCalls.Kind once = calls("old", "192.0.2.9", "POST /api*/json/pools", 1, 60, 60, 0);
-        assertThat(readiness(once, calls("new", "192.0.2.9", ASKS, 5, 30, 10, 5))
+        TokenCalls.RequestSeries once = calls("old", "192.0.2.9", "POST /api*/json/pools", 1, 60, 60, 0);
+        assertThat(readiness(once, calls("new", "192.0.2.9", POLL, 5, 30, 10, 5))
                         .because())
                 .contains("seen only once");
         // Two clients behind one address may each make this call once a week.
@@ -156,7 +156,7 @@ final class RotationTest {
     /** A short report that runs every Sunday looks like this for the rest of the week. */
     @Test
     void burstOfCallsDoesNotDefineInterval() {
-        TokenCalls.Kind moved = calls("new", "192.0.2.9", ASKS, 500, 5000, 1, 5);
+        TokenCalls.RequestSeries moved = calls("new", "192.0.2.9", POLL, 500, 5000, 1, 5);
         Rotation.Readiness readiness = readiness(
                 calls("old", "192.0.2.9", "GET /api*/json/nodes", 30, 4 * 24 * 60 + 1, 4 * 24 * 60, 0), moved);
         assertThat(readiness.ready()).isFalse();
@@ -165,13 +165,13 @@ final class RotationTest {
 
     @Test
     void jobOnNodeIsTreatedLikeAnyOtherClient() {
-        TokenCalls.Kind nightly = calls("old", "192.0.2.11", "POST /api*/json/pools", 5, 6000, 600, 1440);
-        assertThat(readiness(nightly, calls("new", "192.0.2.9", ASKS, 5, 30, 10, 5))
+        TokenCalls.RequestSeries nightly = calls("old", "192.0.2.11", "POST /api*/json/pools", 5, 6000, 600, 1440);
+        assertThat(readiness(nightly, calls("new", "192.0.2.9", POLL, 5, 30, 10, 5))
                         .ready())
                 .isFalse();
         assertThat(readiness(
-                                calls("old", "192.0.2.11", ASKS, 500, 5000, 60, 5),
-                                calls("new", "192.0.2.11", ASKS, 10, 55, 5, 5))
+                                calls("old", "192.0.2.11", POLL, 500, 5000, 60, 5),
+                                calls("new", "192.0.2.11", POLL, 10, 55, 5, 5))
                         .ready())
                 .isTrue();
     }
@@ -179,7 +179,7 @@ final class RotationTest {
     @Test
     void truncatedLogPreventsRevocation() {
         Rotation.Readiness readiness =
-                readiness(new TokenCalls(List.of(calls("new", "192.0.2.9", ASKS, 5, 30, 10, 5)), true, NOON));
+                readiness(new TokenCalls(List.of(calls("new", "192.0.2.9", POLL, 5, 30, 10, 5)), true, NOON));
         assertThat(readiness.ready()).isFalse();
         assertThat(readiness.because()).contains("cannot determine whether ci@pve!old is still in use");
     }
@@ -187,7 +187,7 @@ final class RotationTest {
     @Test
     void verificationCallsDoNotCountAsUse() {
         for (String own : List.of("127.0.0.1", "::1", "192.0.2.11")) {
-            assertThat(readiness(calls("new", own, PROVES, 2, 30, 10, 5)).ready())
+            assertThat(readiness(calls("new", own, VERIFY, 2, 30, 10, 5)).ready())
                     .as(own)
                     .isFalse();
         }
@@ -196,11 +196,11 @@ final class RotationTest {
     /** The old token's verification calls also came from the node, but before the new token was first used. */
     @Test
     void localClientStillUsingOldTokenPreventsRevocation() {
-        TokenCalls.Kind moved = calls("new", "192.0.2.9", ASKS, 5, 30, 10, 5);
-        assertThat(readiness(calls("old", "127.0.0.1", PROVES, 1, 60, 60, 0), moved)
+        TokenCalls.RequestSeries moved = calls("new", "192.0.2.9", POLL, 5, 30, 10, 5);
+        assertThat(readiness(calls("old", "127.0.0.1", VERIFY, 1, 60, 60, 0), moved)
                         .ready())
                 .isTrue();
-        assertThat(readiness(calls("old", "127.0.0.1", ASKS, 50, 60, 5, 5), moved)
+        assertThat(readiness(calls("old", "127.0.0.1", POLL, 50, 60, 5, 5), moved)
                         .ready())
                 .isFalse();
     }
@@ -211,7 +211,8 @@ final class RotationTest {
                 "user:ci@pve:1:0::::::",
                 "token:ci@pve!deploy:0:1:created=2026-11-10:",
                 "token:ci@pve!deploy-r2:0:1:rotated=2026-11-01 replaces=deploy:");
-        assertThat(Rotation.begun(config, token(config, "ci@pve!deploy"))).isEmpty();
+        assertThat(Rotation.pendingSuccessor(config, token(config, "ci@pve!deploy")))
+                .isEmpty();
     }
 
     @Test
@@ -220,9 +221,10 @@ final class RotationTest {
                 config("user:ci@pve:1:0::::::", "token:ci@pve!deploy:0:1::", "acl:1:/vms:ci@pve!deploy:PVEVMAdmin:"));
         Principal next = Principal.token("ci@pve!deploy-r2");
         List<UserConfig.Grant> grants = List.of(TokenRequest.grant("/vms", next, "PVEVMAdmin", true));
-        assertThat(new TokenRequest(next, 0, true, TokenNote.of("replaces=deploy"), grants).against(permissions, 1000))
+        assertThat(new TokenRequest(next, 0, true, TokenNote.of("replaces=deploy"), grants)
+                        .objections(permissions, 1000))
                 .isEmpty();
-        assertThat(new TokenRequest(next, 0, true, TokenNote.of("owner=ops"), grants).against(permissions, 1000))
+        assertThat(new TokenRequest(next, 0, true, TokenNote.of("owner=ops"), grants).objections(permissions, 1000))
                 .hasSize(1);
     }
 
@@ -232,18 +234,19 @@ final class RotationTest {
         Principal token = Principal.token("ci@pve!t1");
         TokenRequest auditor = new TokenRequest(
                 token, 0, true, TokenNote.of("owner=a"), List.of(TokenRequest.grant("/", token, "PVEAuditor", true)));
-        assertThat(auditor.against(permissions, 1000)).isEmpty();
+        assertThat(auditor.objections(permissions, 1000)).isEmpty();
         TokenRequest more = new TokenRequest(
                 token, 0, true, TokenNote.of("owner=a"), List.of(TokenRequest.grant("/", token, "PVEVMUser", true)));
-        assertThat(more.against(permissions, 1000))
+        assertThat(more.objections(permissions, 1000))
                 .singleElement()
                 .asString()
                 .contains("ci@pve lacks VM.Backup, VM.Config.CDROM, VM.Config.Cloudinit, VM.Console, VM.PowerMgmt on /")
                 .contains("LC_ALL=C.UTF-8 pveum acl modify '/' --users 'ci@pve' --roles 'PVEVMUser'");
         TokenRequest past = new TokenRequest(token, 31536000, true, TokenNote.of(""), List.of());
-        assertThat(past.against(permissions, 1800000000L)).containsExactly("the expiry date 1971-01-01 is in the past");
-        TokenRequest nobody = new TokenRequest(Principal.token("x@pve!t1"), 0, true, TokenNote.of(""), List.of());
-        assertThat(nobody.against(permissions, 1000))
+        assertThat(past.objections(permissions, 1800000000L))
+                .containsExactly("the expiry date 1971-01-01 is in the past");
+        TokenRequest unknownUser = new TokenRequest(Principal.token("x@pve!t1"), 0, true, TokenNote.of(""), List.of());
+        assertThat(unknownUser.objections(permissions, 1000))
                 .singleElement()
                 .asString()
                 .startsWith("user x@pve does not exist");
@@ -272,9 +275,9 @@ final class RotationTest {
 
     @Test
     void forwardedCallIsAttributedToClient() {
-        TokenCalls.Kind forwarded = calls("old", "192.0.2.11", ASKS, 5, 30, 1, 5);
-        TokenCalls.Kind moved = calls("new", "203.0.113.10", ASKS, 5, 25, 1, 5);
-        assertThat(readiness(forwarded, calls("old", "203.0.113.10", ASKS, 5, 30, 1, 5), moved)
+        TokenCalls.RequestSeries forwarded = calls("old", "192.0.2.11", POLL, 5, 30, 1, 5);
+        TokenCalls.RequestSeries moved = calls("new", "203.0.113.10", POLL, 5, 25, 1, 5);
+        assertThat(readiness(forwarded, calls("old", "203.0.113.10", POLL, 5, 30, 1, 5), moved)
                         .because())
                 .contains("from 203.0.113.10 (forwarded by member 192.0.2.11)");
         assertThat(readiness(forwarded, moved).because())

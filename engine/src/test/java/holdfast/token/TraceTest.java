@@ -119,9 +119,9 @@ final class TraceTest {
                 ::ffff:192.0.2.9 - - [22/11/2026:10:00:09 +0000] "GET /a HTTP/1.1" 401 -
                 ::ffff:192.0.2.8 - alice@pve [22/11/2026:10:00:09 +0000] "GET /a HTTP/1.1" 200 5
                 """);
-        Output output = run(AttemptsFrom.script("20261122100000"));
-        assertThat(AttemptsFrom.parse(output.stdout()))
-                .containsExactly(new AttemptsFrom("192.0.2.9", 2, "22/11/2026:10:00:09"));
+        Output output = run(RejectedRequests.script("20261122100000"));
+        assertThat(RejectedRequests.parse(output.stdout()))
+                .containsExactly(new RejectedRequests("192.0.2.9", 2, "22/11/2026:10:00:09"));
     }
 
     @Test

@@ -13,7 +13,7 @@ final class ConfusablesTest {
 
     private final Problems problems = new Problems();
 
-    private String told() {
+    private String messages() {
         return problems.list().stream().map(Problem::toString).collect(Collectors.joining("\n"));
     }
 
@@ -34,7 +34,7 @@ final class ConfusablesTest {
     void lookAlikeSpaceOrQuoteIsReported(String text, String message) {
         assertThat(Yaml.read("f", text.replace("\\n", "\n").replace('_', '\u00a0'), problems))
                 .isEmpty();
-        assertThat(told()).startsWith(message);
+        assertThat(messages()).startsWith(message);
     }
 
     @ParameterizedTest
@@ -51,7 +51,7 @@ final class ConfusablesTest {
             })
     void lookAlikesInValueAreOrdinaryText(String text, String value) {
         Value.Mapping map = (Value.Mapping)
-                Yaml.read("f", text.replace('_', '\u00a0'), problems).orElseThrow(() -> new AssertionError(told()));
+                Yaml.read("f", text.replace('_', '\u00a0'), problems).orElseThrow(() -> new AssertionError(messages()));
         assertThat(((Value.Scalar) map.get("a").orElseThrow()).text()).isEqualTo(value.replace('_', '\u00a0'));
     }
 

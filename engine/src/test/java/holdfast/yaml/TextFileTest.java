@@ -23,7 +23,7 @@ final class TextFileTest {
         return TextFile.decode(bytes, "f", problems);
     }
 
-    private String told() {
+    private String messages() {
         return problems.list().stream().map(Problem::toString).collect(Collectors.joining("\n"));
     }
 
@@ -36,26 +36,26 @@ final class TextFileTest {
         assertThat(decode(TEXT.replace("\n", "\r\n").getBytes(UTF_8))).contains(TEXT);
         assertThat(decode(TEXT.replace('\n', '\r').getBytes(UTF_8))).contains(TEXT);
         assertThat(decode(new byte[0])).contains("");
-        assertThat(told()).isEmpty();
+        assertThat(messages()).isEmpty();
     }
 
     @Test
     void otherEncodingIsReportedAtFirstInvalidByte() {
         assertThat(decode("a:\r\n  b: Jörg\r\n".getBytes(ISO_8859_1))).isEmpty();
-        assertThat(told())
+        assertThat(messages())
                 .isEqualTo("f:2:7: invalid UTF-8 at byte value f6 (Latin-1 or Windows-1252?); save the file as UTF-8");
     }
 
     @Test
     void truncatedFinalCharacterIsReported() {
         assertThat(decode(new byte[] {'a', (byte) 0xc3})).isEmpty();
-        assertThat(told()).startsWith("f:1:2: invalid UTF-8 at byte value c3");
+        assertThat(messages()).startsWith("f:1:2: invalid UTF-8 at byte value c3");
     }
 
     @Test
     void utf16WithoutByteOrderMarkIsReported() {
         assertThat(decode("a: 1\n".getBytes(UTF_16LE))).isEmpty();
-        assertThat(told())
+        assertThat(messages())
                 .isEqualTo(
                         "f:1:2: unexpected NUL byte (a binary file, or UTF-16 without a byte order mark); save the file as UTF-8");
     }

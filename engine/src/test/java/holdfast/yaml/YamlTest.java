@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import holdfast.problem.Problem;
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.testkit.Gen;
 import holdfast.testkit.Property;
 import holdfast.yaml.Value.Kind;
@@ -28,9 +28,9 @@ final class YamlTest {
     void everyValueHasLocation() {
         Mapping map = (Mapping) read("a: 1\nb:\n  c: yes\n");
 
-        assertThat(map.get("a")).contains(new Scalar(new Where("f", 1, 4), "1", Kind.INT));
+        assertThat(map.get("a")).contains(new Scalar(new SourceLocation("f", 1, 4), "1", Kind.INT));
         assertThat(((Mapping) map.get("b").orElseThrow()).get("c"))
-                .contains(new Scalar(new Where("f", 3, 6), "yes", Kind.BOOL));
+                .contains(new Scalar(new SourceLocation("f", 3, 6), "yes", Kind.BOOL));
     }
 
     @Test
@@ -114,7 +114,7 @@ final class YamlTest {
 
         assertThat(Json.read("j", "{\"a\": [1, true, null, \"x\"]}", problems)).hasValueSatisfying(value -> {
             Value list = ((Mapping) value).get("a").orElseThrow();
-            assertThat(list.where()).isEqualTo(new Where("j", 1, 7));
+            assertThat(list.where()).isEqualTo(new SourceLocation("j", 1, 7));
         });
         assertThat(problems.list()).isEmpty();
         assertThat(Json.read("j", "{\"a\": 1, \"a\": 2}", problems)).isEmpty();

@@ -37,9 +37,9 @@ final class LauncherTest {
     private Path made = Path.of("");
     private Path cache = Path.of("");
 
-    private record Ended(int code, String out, String err) {}
+    private record LaunchResult(int code, String out, String err) {}
 
-    private Ended start(String before, Map<String, String> environment, String... words)
+    private LaunchResult start(String before, Map<String, String> environment, String... words)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", before + "exec ./holdfast \"$@\"", "sh"));
         command.addAll(List.of(words));
@@ -56,14 +56,14 @@ final class LauncherTest {
         Process process = builder.start();
         process.getOutputStream().close();
         assertThat(process.waitFor(180, TimeUnit.SECONDS)).isTrue();
-        return new Ended(
+        return new LaunchResult(
                 process.exitValue(),
                 Files.readString(out, StandardCharsets.UTF_8),
                 Files.readString(err, StandardCharsets.UTF_8));
     }
 
     @BeforeAll
-    void layAndMakeACache() throws IOException, InterruptedException {
+    void createCheckoutAndCache() throws IOException, InterruptedException {
         Files.createDirectories(checkout.resolve(".mvn"));
         Files.createDirectories(checkout.resolve("cli/target"));
         Files.copy(ROOT.resolve("holdfast"), checkout.resolve("holdfast"), StandardCopyOption.COPY_ATTRIBUTES);
@@ -80,7 +80,7 @@ final class LauncherTest {
 
     /** Each test gets a copy that it may damage. */
     @BeforeEach
-    void copyIt() throws IOException {
+    void copyCache() throws IOException {
         cache = Files.createTempDirectory(checkout, "caches").resolve(made.getFileName());
         Files.createDirectory(cache);
         try (Stream<Path> all = Files.list(made)) {
@@ -96,16 +96,16 @@ final class LauncherTest {
 
     @Test
     void cachedVersionAndHelpMatchJavaOutput() throws IOException, InterruptedException {
-        for (String question : List.of("--version", "--help", "-V", "-h")) {
-            Ended fresh = start("", Map.of("HOLDFAST_CACHE", "none"), question);
-            assertThat(start("", cached(), question)).as(question).isEqualTo(fresh);
+        for (String option : List.of("--version", "--help", "-V", "-h")) {
+            LaunchResult fresh = start("", Map.of("HOLDFAST_CACHE", "none"), option);
+            assertThat(start("", cached(), option)).as(option).isEqualTo(fresh);
             assertThat(fresh.out()).isNotEmpty();
         }
     }
 
     @Test
     void damagedCacheDoesNotChangeOutput() throws IOException, InterruptedException {
-        Ended expected = start("", Map.of("HOLDFAST_CACHE", "none"), "checks");
+        LaunchResult expected = start("", Map.of("HOLDFAST_CACHE", "none"), "checks");
         assertThat(expected.code()).isZero();
         assertThat(start("", cached(), "checks")).isEqualTo(expected);
         try (FileChannel classes = FileChannel.open(cache.resolve("classes"), StandardOpenOption.WRITE)) {
@@ -127,22 +127,22 @@ final class LauncherTest {
         assertThat(start("", cached(), "--version").out()).startsWith("holdfast ");
         // A cache behind a symbolic link is also ignored, even if the current user owns it.
         Files.setAttribute(cache, "unix:uid", 0);
-        Path elsewhere = Files.move(cache, cache.resolveSibling("elsewhere"));
-        Files.createSymbolicLink(cache, elsewhere);
+        Path moved = Files.move(cache, cache.resolveSibling("moved"));
+        Files.createSymbolicLink(cache, moved);
         assertThat(start("", cached(), "--version").out()).startsWith("holdfast ");
         // So is a cache in a world-writable directory.
         Files.delete(cache);
-        Files.move(elsewhere, cache);
+        Files.move(moved, cache);
         Files.setPosixFilePermissions(cache.getParent(), PosixFilePermissions.fromString("rwxrwxrwx"));
         assertThat(start("", cached(), "--version").out()).startsWith("holdfast ");
     }
 
     @Test
     void launcherWorksWithoutSpaceForCache() throws IOException, InterruptedException {
-        Ended expected = start("", Map.of("HOLDFAST_CACHE", "none"), "checks");
+        LaunchResult expected = start("", Map.of("HOLDFAST_CACHE", "none"), "checks");
         // Limit files to one megabyte to simulate a full disk.
         Path empty = Files.createTempDirectory(checkout, "empty");
-        Ended made = start("ulimit -f 2048; ", Map.of("HOLDFAST_CACHE", empty.toString()), "--make-cache");
+        LaunchResult made = start("ulimit -f 2048; ", Map.of("HOLDFAST_CACHE", empty.toString()), "--make-cache");
         assertThat(made.code()).isNotZero();
         assertThat(start("", Map.of("HOLDFAST_CACHE", empty.toString()), "checks"))
                 .isEqualTo(expected);

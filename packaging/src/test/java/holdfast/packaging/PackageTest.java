@@ -2,7 +2,7 @@ package holdfast.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.lab.container.Ran;
+import holdfast.lab.container.ExecOutcome;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
@@ -41,9 +41,9 @@ final class PackageTest {
         builder.environment().put("DEBEMAIL", "packages@example.org");
         Process process = builder.start();
         process.getOutputStream().close();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
-        return said;
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
     }
 
     private List<Path> made(String directory) throws IOException, InterruptedException {
@@ -56,7 +56,7 @@ final class PackageTest {
     }
 
     @BeforeAll
-    void makeThem() throws IOException, InterruptedException {
+    void buildPackages() throws IOException, InterruptedException {
         List<Path> first = made("first");
         List<Path> second = made("second");
         assertThat(first).hasSize(2);
@@ -115,7 +115,7 @@ final class PackageTest {
             controller.writeFile("/home/jo/.ssh/known_hosts", target.knownHosts());
             controller.sh("chown -R jo: /home/jo/.ssh && chmod 700 /home/jo/.ssh && chmod 600 /home/jo/.ssh/*");
             String scan = "scan -i ops@%s, -b -t sshd".formatted(target.address());
-            Ran first = as(controller, scan);
+            ExecOutcome first = as(controller, scan);
             assertThat(first.exit()).as(first.out() + first.err()).isEqualTo(1);
             assertThat(first.out()).contains("sshd.password-authentication");
             assertThat(controller.exec("ls /home/jo/.cache/holdfast").exit())
@@ -143,7 +143,7 @@ final class PackageTest {
         }
     }
 
-    private static Ran as(RealNode node, String words) {
+    private static ExecOutcome as(RealNode node, String words) {
         return node.exec("su - jo -c 'holdfast " + words + "'");
     }
 

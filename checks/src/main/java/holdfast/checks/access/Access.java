@@ -15,7 +15,7 @@ import holdfast.access.UserConfig.User;
 import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
-import holdfast.memory.Memory;
+import holdfast.memory.ApiUsageHistory;
 import holdfast.policy.Policy;
 import holdfast.probe.ExpectedLines;
 import holdfast.probe.Probe;
@@ -50,26 +50,26 @@ import java.util.stream.Stream;
 final class Access {
 
     /** The maximum number of violations named in a message. */
-    private static final int NAMED = 10;
+    private static final int MAX_NAMES = 10;
 
     /**
      * The maximum number of violations in the evidence. Reports retain a few more lines, for what could not be read.
      */
-    private static final int SHOWN = 36;
+    private static final int MAX_EVIDENCE_LINES = 36;
 
     /** The maximum number of commands in the advice. */
-    private static final int COMMANDS = 12;
+    private static final int MAX_COMMANDS = 12;
 
     /** The maximum length of a suggested command. */
-    private static final int LONGEST = 10_000;
+    private static final int MAX_COMMAND_LENGTH = 10_000;
 
     /** The limit on permission lookups. Ten thousand users and two thousand guests take a few seconds. */
-    private static final long ANSWERS = 20_000_000;
+    private static final long MAX_LOOKUPS = 20_000_000;
 
     private static final long DAY = 86_400;
 
     /** The end of the year 9999. Later times have no readable date. */
-    private static final long LAST = 253_402_300_799L;
+    private static final long MAX_EPOCH = 253_402_300_799L;
 
     /**
      * The data collected from one member.
@@ -84,19 +84,19 @@ final class Access {
             Membership membership,
             Instant now,
             Reading<AccessLog> log,
-            Memory memory,
+            ApiUsageHistory memory,
             Reading<Certificates> certificates) {}
 
     /** Reads only the files, so that slow certificate or log probes cannot delay the result. */
     static final Probe<Facts> FILES = Probe.both(
             ExpectedLines.of(AccessFiles.PROBE, "access.files", AccessFiles.LINES),
-            Probe.both(Membership.PROBE, new Probe.Now(), Visit::new),
-            (files, visit) -> new Facts(
+            Probe.both(Membership.PROBE, new Probe.Now(), NodeState::new),
+            (files, state) -> new Facts(
                     files,
-                    visit.membership(),
-                    visit.now(),
+                    state.membership(),
+                    state.now(),
                     Reading.unknown("the access log was not collected"),
-                    Memory.NONE,
+                    ApiUsageHistory.NONE,
                     Reading.unknown("certificates were not collected")));
 
     /** Like {@link #FILES}, for checks of two-factor authentication. */
@@ -121,7 +121,7 @@ final class Access {
     private static Probe<Facts> withLog(Probe<Facts> files) {
         return Probe.both(
                 files,
-                Probe.both(Probe.attempt(AccessLog.PROBE), new Probe.Remembered(), Used::new),
+                Probe.both(Probe.attempt(AccessLog.PROBE), new Probe.Remembered(), ApiUsage::new),
                 (facts, used) -> new Facts(
                         facts.files(),
                         facts.membership(),
@@ -131,9 +131,9 @@ final class Access {
                         facts.certificates()));
     }
 
-    private record Visit(Membership membership, Instant now) {}
+    private record NodeState(Membership membership, Instant now) {}
 
-    private record Used(Reading<AccessLog> log, Memory memory) {}
+    private record ApiUsage(Reading<AccessLog> log, ApiUsageHistory memory) {}
 
     private final ClusterAccess cluster;
     private final Map<String, Facts> facts;
@@ -160,7 +160,7 @@ final class Access {
     }
 
     /** Evaluates the majority's files. Missing or possibly stale data never passes. */
-    static Verdict judge(List<Member<Facts>> members, Function<Access, Verdict> question) {
+    static Verdict evaluate(List<Member<Facts>> members, Function<Access, Verdict> evaluation) {
         Map<String, Reading<ClusterAccess.OfMember>> parts = new LinkedHashMap<>();
         Map<String, Facts> known = new LinkedHashMap<>();
         for (Member<Facts> member : members) {
@@ -173,7 +173,7 @@ final class Access {
         }
         return switch (ClusterAccess.of(parts)) {
             case Reading.Unknown<ClusterAccess>(var why) -> Verdict.unknown("%s", why);
-            case Reading.Known<ClusterAccess>(var cluster) -> new Access(cluster, known).withCaveats(question);
+            case Reading.Known<ClusterAccess>(var cluster) -> new Access(cluster, known).withCaveats(evaluation);
         };
     }
 
@@ -187,23 +187,26 @@ final class Access {
         return names;
     }
 
-    private Verdict withCaveats(Function<Access, Verdict> question) {
+    private Verdict withCaveats(Function<Access, Verdict> evaluation) {
         List<String> remarks = remarks();
         String also = remarks.isEmpty() ? "" : "; " + String.join("; ", remarks);
-        return switch (question.apply(this)) {
+        return switch (evaluation.apply(this)) {
             case Verdict.Unknown unknown -> unknown;
-            case Verdict.Fail fail -> typed(fail).alsoEvidence(remarks);
-            case Verdict.Pass pass -> doubt().<Verdict>map(Verdict.Unknown::new).orElseGet(() -> pass.and(also));
+            case Verdict.Fail fail -> withExactNames(fail).alsoEvidence(remarks);
+            case Verdict.Pass pass ->
+                staleReason().<Verdict>map(Verdict.Unknown::new).orElseGet(() -> pass.and(also));
             case Verdict.NotApplicable(var because) ->
-                doubt().<Verdict>map(Verdict.Unknown::new).orElseGet(() -> new Verdict.NotApplicable(because + also));
+                staleReason()
+                        .<Verdict>map(Verdict.Unknown::new)
+                        .orElseGet(() -> new Verdict.NotApplicable(because + also));
         };
     }
 
     /** Rewrites the suggested commands to spell user names as Proxmox VE does. */
-    private Verdict.Fail typed(Verdict.Fail fail) {
-        Map<String, String> names = config().ownNames();
+    private Verdict.Fail withExactNames(Verdict.Fail fail) {
+        Map<String, String> names = config().nativeNames();
         List<String> steps = fail.advice().stream()
-                .map(step -> PveumAdvice.typed(step, names))
+                .map(step -> PveumAdvice.withExactNames(step, names))
                 .toList();
         return fail.remedy()
                 .map(remedy -> fail.remedy(remedy.advising(steps)))
@@ -211,7 +214,7 @@ final class Access {
     }
 
     /** Returns why the data may be stale. A member without quorum has the files from when it lost quorum. */
-    private Optional<String> doubt() {
+    private Optional<String> staleReason() {
         List<String> why = new ArrayList<>();
         for (String node : cluster.consistentMembers()) {
             switch (of(node).membership().members()) {
@@ -236,7 +239,7 @@ final class Access {
     /** Notes on members that could not be queried or have different files. */
     private List<String> remarks() {
         List<String> remarks = new ArrayList<>();
-        cluster.silent()
+        cluster.unreadable()
                 .forEach((node, why) -> remarks.add(
                         "%s could not be queried (%s), but all quorate members share /etc/pve".formatted(node, why)));
         cluster.others()
@@ -249,15 +252,15 @@ final class Access {
      * Evaluates a check that examines every user on every path. The result is unknown if user.cfg is so large that this
      * would take minutes.
      */
-    static Verdict judgeEverywhere(List<Member<Facts>> members, Function<Access, Verdict> question) {
-        return judge(members, access -> {
+    static Verdict evaluateEverywhere(List<Member<Facts>> members, Function<Access, Verdict> evaluation) {
+        return evaluate(members, access -> {
             long users = (long) access.config().users().size()
                     + access.config().tokens().size();
-            return access.isTooMuch(users)
+            return access.exceedsLookupLimit(users)
                     ? Verdict.unknown(
                             "user.cfg is too large to evaluate: %d users and tokens, %d paths",
-                            users, access.places().size())
-                    : question.apply(access);
+                            users, access.paths().size())
+                    : evaluation.apply(access);
         });
     }
 
@@ -286,7 +289,7 @@ final class Access {
                         files().with(config),
                         cluster.consistentMembers(),
                         cluster.others(),
-                        cluster.silent(),
+                        cluster.unreadable(),
                         cluster.names()),
                 facts);
     }
@@ -321,26 +324,26 @@ final class Access {
     Reading<AccessLog> log() {
         List<AccessLog> logs = new ArrayList<>();
         List<String> missing = new ArrayList<>();
-        Set<String> asked = new LinkedHashSet<>();
+        Set<String> queried = new LinkedHashSet<>();
         Set<String> wanted = new LinkedHashSet<>();
         facts.forEach((node, one) -> {
-            asked.add(one.membership().nodeName());
+            queried.add(one.membership().nodeName());
             wanted.addAll(one.membership().memberNames());
             switch (one.log()) {
                 case Reading.Known<AccessLog>(var log) -> logs.add(log);
                 case Reading.Unknown<AccessLog>(var why) -> missing.add("%s (%s)".formatted(node, why));
             }
         });
-        cluster.silent().forEach((node, why) -> missing.add("%s (%s)".formatted(node, why)));
-        wanted.removeAll(asked);
-        if (cluster.silent().isEmpty()) {
+        cluster.unreadable().forEach((node, why) -> missing.add("%s (%s)".formatted(node, why)));
+        wanted.removeAll(queried);
+        if (cluster.unreadable().isEmpty()) {
             wanted.forEach(node -> missing.add(node + " (not selected or unreachable)"));
         }
         if (!missing.isEmpty()) {
             return Reading.unknown("the access log of %s could not be read", String.join(", ", missing));
         }
-        AccessLog all = AccessLog.together(logs);
-        return all.cut()
+        AccessLog all = AccessLog.merge(logs);
+        return all.truncated()
                 ? Reading.unknown("the access log has too many users and addresses to evaluate")
                 : Reading.known(all);
     }
@@ -350,15 +353,15 @@ final class Access {
      * members were not selected or are reported as unknown themselves.
      */
     Verdict unknown(String why) {
-        boolean chosen = cluster.silent().isEmpty()
+        boolean chosen = cluster.unreadable().isEmpty()
                 && facts.values().stream()
-                        .allMatch(one -> one.log() instanceof Reading.Known<AccessLog>(var log) && !log.cut());
+                        .allMatch(one -> one.log() instanceof Reading.Known<AccessLog>(var log) && !log.truncated());
         return chosen ? Verdict.notApplicable("%s", why) : Verdict.unknown("%s", why);
     }
 
     /** The merged logs that could be read; members may be missing. */
     AccessLog readLogs() {
-        return AccessLog.together(facts.values().stream()
+        return AccessLog.merge(facts.values().stream()
                 .flatMap(one -> one.log() instanceof Reading.Known<AccessLog>(var log)
                         ? java.util.stream.Stream.of(log)
                         : java.util.stream.Stream.<AccessLog>empty())
@@ -366,16 +369,16 @@ final class Access {
     }
 
     /** API usage according to all members' logs and earlier scans. */
-    Reading<Memory> uses() {
+    Reading<ApiUsageHistory> uses() {
         return log().then(log -> Reading.known(uses(log, /* complete= */ true)));
     }
 
     /** Like {@link #uses}, but from the logs that could be read; members may be missing. */
-    Memory readUses() {
+    ApiUsageHistory readUses() {
         return uses(readLogs(), log() instanceof Reading.Known<AccessLog>);
     }
 
-    private Memory uses(AccessLog log, boolean complete) {
+    private ApiUsageHistory uses(AccessLog log, boolean complete) {
         Set<String> accounts = new HashSet<>(config().users().keySet());
         accounts.addAll(config().tokens().keySet());
         return new ApiUse(log, complete, accounts, today())
@@ -388,7 +391,7 @@ final class Access {
     }
 
     /** Whether the address is a loopback address or a member's. Members forward requests to each other. */
-    boolean isOwn(String address) {
+    boolean isMemberAddress(String address) {
         return Cidr.parse(address).filter(Cidr::isLoopback).isPresent()
                 || facts.values().stream()
                         .anyMatch(one -> one.membership().peerAddresses().values().stream()
@@ -407,16 +410,16 @@ final class Access {
     }
 
     /** All paths of ACL entries, pools, guests and storages. */
-    SortedSet<String> places() {
-        SortedSet<String> places = new TreeSet<>(permissions.listedPaths());
-        config().pools().values().forEach(pool -> places.add(pool.path()));
+    SortedSet<String> paths() {
+        SortedSet<String> paths = new TreeSet<>(permissions.listedPaths());
+        config().pools().values().forEach(pool -> paths.add(pool.path()));
         if (files().guests() instanceof Reading.Known<List<Guest>>(var guests)) {
-            guests.forEach(guest -> places.add("/vms/" + guest.id()));
+            guests.forEach(guest -> paths.add("/vms/" + guest.id()));
         }
         if (files().storages() instanceof Reading.Known<SortedSet<String>>(var storages)) {
-            storages.forEach(storage -> places.add("/storage/" + storage));
+            storages.forEach(storage -> paths.add("/storage/" + storage));
         }
-        return places;
+        return paths;
     }
 
     // ------------------------------------------------------------------ users and tokens
@@ -448,7 +451,10 @@ final class Access {
      */
     boolean canLogIn(User user) {
         Optional<Realm> realm = files().realm(user.realm());
-        if (!user.isActive(now()) || realm.isEmpty() || realm.get().type().equals("openid") || isStranger(user)) {
+        if (!user.isActive(now())
+                || realm.isEmpty()
+                || realm.get().type().equals("openid")
+                || lacksLinuxAccount(user)) {
             return false;
         }
         return !realm.get().type().equals("pve")
@@ -457,7 +463,7 @@ final class Access {
     }
 
     /** An extra condition for advice to disable a user, because that also disables the user's tokens. */
-    String tokensToo(User user) {
+    String tokenCondition(User user) {
         List<String> tokens = liveTokens().stream()
                 .filter(token -> token.user().equals(user.id()))
                 .map(Token::name)
@@ -466,10 +472,11 @@ final class Access {
     }
 
     /** Whether this is a pam user without a Linux account on any member, and therefore without a password. */
-    private boolean isStranger(User user) {
+    private boolean lacksLinuxAccount(User user) {
         return facts.values().stream()
-                .allMatch(one -> one.files().strangers() instanceof Reading.Known<SortedSet<String>>(var strangers)
-                        && strangers.contains(user.id()));
+                .allMatch(one -> one.files().withoutLinuxAccount()
+                                instanceof Reading.Known<SortedSet<String>>(var withoutAccount)
+                        && withoutAccount.contains(user.id()));
     }
 
     /**
@@ -485,8 +492,8 @@ final class Access {
     }
 
     /** Whether evaluating this many users and tokens on every path would exceed the lookup limit. */
-    boolean isTooMuch(long users) {
-        return users * places().size() > ANSWERS;
+    boolean exceedsLookupLimit(long users) {
+        return users * paths().size() > MAX_LOOKUPS;
     }
 
     // ------------------------------------------------------------------ messages
@@ -515,18 +522,19 @@ final class Access {
     }
 
     /** Builds a failure that names its violations. If all of them have a severity, the highest applies. */
-    static Verdict.Fail failFor(String sentence, List<Violation> violations) {
+    static Verdict.Fail failFor(String message, List<Violation> violations) {
         String names = names(violations.stream().map(Violation::name).toList());
         Set<String> commands = new LinkedHashSet<>();
         violations.forEach(
                 violation -> violation.advice().stream().map(Access::bounded).forEach(commands::add));
-        List<String> advice = new ArrayList<>(commands.stream().limit(COMMANDS).toList());
-        if (commands.size() > COMMANDS) {
-            advice.add("and " + Plural.count(commands.size() - COMMANDS, "more similar step"));
+        List<String> advice =
+                new ArrayList<>(commands.stream().limit(MAX_COMMANDS).toList());
+        if (commands.size() > MAX_COMMANDS) {
+            advice.add("and " + Plural.count(commands.size() - MAX_COMMANDS, "more similar step"));
         }
-        Verdict.Fail fail = Verdict.fail("%s: %s", sentence, names)
+        Verdict.Fail fail = Verdict.fail("%s: %s", message, names)
                 .actual(names)
-                .evidence(shown(violations.stream().map(Violation::evidence).toList()))
+                .evidence(truncated(violations.stream().map(Violation::evidence).toList()))
                 .advice(advice.toArray(String[]::new));
         fail = comparedOn(fail, violations);
         return violations.stream().allMatch(violation -> violation.severity().isPresent())
@@ -554,36 +562,37 @@ final class Access {
      * complete one.
      */
     private static String bounded(String advice) {
-        return advice.length() <= LONGEST
+        return advice.length() <= MAX_COMMAND_LENGTH
                 ? advice
                 : "%s… (%d characters)".formatted(Clean.line(advice, 80), advice.length());
     }
 
-    private static List<String> shown(List<String> lines) {
-        if (lines.size() <= SHOWN) {
+    private static List<String> truncated(List<String> lines) {
+        if (lines.size() <= MAX_EVIDENCE_LINES) {
             return lines;
         }
-        List<String> some = new ArrayList<>(lines.subList(0, SHOWN));
-        some.add("and %d more".formatted(lines.size() - SHOWN));
-        return some;
+        List<String> abbreviate = new ArrayList<>(lines.subList(0, MAX_EVIDENCE_LINES));
+        abbreviate.add("and %d more".formatted(lines.size() - MAX_EVIDENCE_LINES));
+        return abbreviate;
     }
 
     /** Lists the first names and counts the rest. */
     static String names(List<String> all) {
-        return some(all.stream().map(Access::name));
+        return abbreviate(all.stream().map(Access::name));
     }
 
     /** Like {@link #names}, with the line of user.cfg for each name. */
     static String withLines(Map<String, Integer> all) {
-        return some(all.entrySet().stream().map(one -> "%s (line %s)".formatted(name(one.getKey()), one.getValue())));
+        return abbreviate(all.entrySet().stream()
+                .map(one -> "%s (line %s)".formatted(name(one.getKey()), one.getValue())));
     }
 
     private static String name(String text) {
         return Clean.line(text, 120);
     }
 
-    private static String some(Stream<String> names) {
-        return Plural.list(names.toList(), NAMED);
+    private static String abbreviate(Stream<String> names) {
+        return Plural.list(names.toList(), MAX_NAMES);
     }
 
     static String line(int number, String text) {
@@ -592,7 +601,7 @@ final class Access {
 
     /** Formats a time as a UTC date. */
     static String day(long epoch) {
-        return epoch > LAST
+        return epoch > MAX_EPOCH
                 ? "a date after the year 9999"
                 : Instant.ofEpochSecond(epoch).toString().substring(0, 10);
     }

@@ -14,7 +14,7 @@ interface AccessCheck extends Check.OfCluster<Access.Facts> {
     }
 
     @Override
-    default boolean asksStandalone() {
+    default boolean appliesToStandalone() {
         return true;
     }
 }

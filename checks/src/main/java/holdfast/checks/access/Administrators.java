@@ -6,7 +6,7 @@ import static holdfast.checks.access.Access.names;
 import static holdfast.text.Plural.count;
 
 import holdfast.access.AccessList;
-import holdfast.access.Permissions.Held;
+import holdfast.access.Permissions.HeldRole;
 import holdfast.access.Principal;
 import holdfast.access.Privileges;
 import holdfast.access.UserConfig;
@@ -51,11 +51,11 @@ public final class Administrators implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         Map<Principal, Violation> violations = violations(access, policy);
         if (violations.isEmpty()) {
             long administrators = access.config().users().keySet().stream()
@@ -65,7 +65,7 @@ public final class Administrators implements AccessCheck {
                     "%s on /, limited to root@pam and access.administrators",
                     count(administrators, "administrator", "administrators"));
         }
-        return mending(access, policy, violations.keySet())
+        return planFix(access, policy, violations.keySet())
                 .on(failFor(
                                 "administrators on / that are not in access.administrators",
                                 List.copyOf(violations.values()))
@@ -100,14 +100,14 @@ public final class Administrators implements AccessCheck {
             Principal subject = Principal.user(user.id());
             if (access.isAdministrative(subject)
                     && !access.isListed(subject, policy)
-                    && !(throughGroups.contains(user.id()) && hasItFromGroups(access, subject))) {
+                    && !(throughGroups.contains(user.id()) && isOnlyThroughGroups(access, subject))) {
                 violations.put(subject, violationOf(access, subject, "", remark(access, user)));
             }
         }
         for (Token token : config.tokens().values()) {
             Principal subject = Principal.token(token.id());
             // The token's own entries count, even if its user currently lacks the privileges.
-            if (!giving(access, subject).isEmpty() && !access.isListed(subject, policy)) {
+            if (!administratorRoles(access, subject).isEmpty() && !access.isListed(subject, policy)) {
                 violations.put(subject, violationOf(access, subject, "", remark(access, token)));
             }
         }
@@ -116,21 +116,21 @@ public final class Administrators implements AccessCheck {
 
     // ------------------------------------------------------------------ the fix
 
-    private static Mending mending(Access access, Policy policy, Set<Principal> violations) {
+    private static AdvisedRemedy planFix(Access access, Policy policy, Set<Principal> violations) {
         return switch (access.list(policy)) {
             case Reading.Unknown<Optional<AccessList>>(var why) ->
-                Mending.refused(
+                AdvisedRemedy.refused(
                         "the fix requires an access list; " + why,
                         "scan again, so that the replacement permissions can be determined");
             case Reading.Known<Optional<AccessList>>(var list) ->
                 list.map(known -> narrowed(access, policy, known, violations))
-                        .orElseGet(() ->
-                                Mending.refused("no access list defines replacement permissions for these accounts"));
+                        .orElseGet(() -> AdvisedRemedy.refused(
+                                "no access list defines replacement permissions for these accounts"));
         };
     }
 
     /** Adds the permissions from the access list first, then removes the administrator entries. */
-    private static Mending narrowed(Access access, Policy policy, AccessList list, Set<Principal> violations) {
+    private static AdvisedRemedy narrowed(Access access, Policy policy, AccessList list, Set<Principal> violations) {
         PermissionSimulation simulation = new PermissionSimulation(access.config());
         FixBlockers blockers = new FixBlockers();
         for (Principal subject : violations) {
@@ -149,12 +149,12 @@ public final class Administrators implements AccessCheck {
                     "%s would remain an administrator through the entry on %s"
                             .formatted(
                                     left,
-                                    giving(after, left).stream()
-                                            .map(Held::source)
+                                    administratorRoles(after, left).stream()
+                                            .map(HeldRole::source)
                                             .distinct()
                                             .collect(Collectors.joining("; "))),
                     left.kind() == Principal.Kind.USER
-                            ? leave(after, left)
+                            ? leaveAdministratorGroups(after, left)
                             : "add the account to access.administrators, or remove the entry that makes it an administrator");
         }
         subjects(access)
@@ -171,7 +171,7 @@ public final class Administrators implements AccessCheck {
                                                                 "/", subject, Privileges.ADMINISTRATOR, true))),
                                         violations.stream()
                                                 .filter(group -> group.kind() == Principal.Kind.GROUP)
-                                                .flatMap(group -> unnamed(access, policy, group)))
+                                                .flatMap(group -> removeUnapprovedMembers(access, policy, group)))
                                 .toArray(String[]::new)));
         if (!after.hasAdministrator()) {
             blockers.add(
@@ -184,7 +184,7 @@ public final class Administrators implements AccessCheck {
         List<String> notes = new ArrayList<>(Losses.of(access, after));
         notes.add("%s: the permissions from the access list are added first, then the administrator entries are removed"
                 .formatted(names(violations.stream().map(Principal::toString).toList())));
-        return simulation.mending(access, notes);
+        return simulation.toRemedy(access, notes);
     }
 
     private static Stream<Principal> subjects(Access access) {
@@ -203,17 +203,17 @@ public final class Administrators implements AccessCheck {
     private static Optional<String> narrow(
             Access access, PermissionSimulation simulation, AccessList list, Principal subject) {
         UserConfig config = access.config();
-        if (!ListedRights.knows(list, subject)) {
+        if (!ListedPermissions.contains(list, subject)) {
             return Optional.of("%s is not in the access list".formatted(subject));
         }
-        Optional<String> blocker = ListedRights.of(list, subject).stream()
+        Optional<String> blocker = ListedPermissions.of(list, subject).stream()
                 .filter(entry -> entry.path().equals("/") && isAdministrative(config, entry.role(), entry.propagate()))
                 .map(entry -> "the access list grants %s on / to %s, which is not in access.administrators"
                         .formatted(entry.role(), subject))
                 .findFirst()
                 .or(() -> config.token(subject.id())
                         .map(token -> TokenPrivilegeSeparation.separate(simulation, config, list, token))
-                        .orElseGet(() -> ListedRights.put(simulation, config, list, subject)));
+                        .orElseGet(() -> ListedPermissions.put(simulation, config, list, subject)));
         if (blocker.isEmpty()) {
             config.grants().stream()
                     .filter(grant -> grant.subject().equals(subject)
@@ -224,22 +224,22 @@ public final class Administrators implements AccessCheck {
         return blocker;
     }
 
-    private static boolean isAdministrative(UserConfig config, String role, boolean below) {
+    private static boolean isAdministrative(UserConfig config, String role, boolean propagate) {
         return config.role(role)
-                .filter(known -> Privileges.areAdministrativeOnRoot(known.privileges(), below))
+                .filter(known -> Privileges.areAdministrativeOnRoot(known.privileges(), propagate))
                 .isPresent();
     }
 
     /** Commands that remove unapproved members from a group that others still need. */
-    private static Stream<String> unnamed(Access access, Policy policy, Principal group) {
-        return access.permissions().usersBehind(group).stream()
+    private static Stream<String> removeUnapprovedMembers(Access access, Policy policy, Principal group) {
+        return access.permissions().usersOf(group).stream()
                 .filter(member -> !policy.access().administrators().contains(member))
-                .map(member -> stay(access, member, Set.of(group.id())));
+                .map(member -> setGroups(access, member, Set.of(group.id())));
     }
 
     /** The command that removes a user from all administrator groups. */
-    private static String leave(Access access, Principal user) {
-        return stay(
+    private static String leaveAdministratorGroups(Access access, Principal user) {
+        return setGroups(
                 access,
                 user.id(),
                 access.config().groupsOf(user.id()).stream()
@@ -248,11 +248,11 @@ public final class Administrators implements AccessCheck {
                         .collect(Collectors.toSet()));
     }
 
-    private static String stay(Access access, String user, Set<String> without) {
+    private static String setGroups(Access access, String user, Set<String> without) {
         return PveumAdvice.modifyUser(
                 user,
                 "--groups %s"
-                        .formatted(PveumAdvice.word(access.config().groupsOf(user).stream()
+                        .formatted(PveumAdvice.quote(access.config().groupsOf(user).stream()
                                 .map(Group::name)
                                 .filter(group -> !without.contains(group))
                                 .collect(Collectors.joining(",")))));
@@ -268,19 +268,19 @@ public final class Administrators implements AccessCheck {
                                 .allMatch(member -> access.isListed(Principal.user(member), policy)));
     }
 
-    private static boolean hasItFromGroups(Access access, Principal user) {
-        return giving(access, user).stream()
+    private static boolean isOnlyThroughGroups(Access access, Principal user) {
+        return administratorRoles(access, user).stream()
                 .flatMap(held -> held.grants().stream())
                 .allMatch(grant -> grant.subject().kind() == Principal.Kind.GROUP);
     }
 
-    private static boolean hasItAllItself(List<Held> giving, Principal subject) {
-        return giving.stream()
+    private static boolean isOnlyDirect(List<HeldRole> administratorRoles, Principal subject) {
+        return administratorRoles.stream()
                 .flatMap(held -> held.grants().stream())
                 .allMatch(grant -> grant.subject().equals(subject));
     }
 
-    private static List<Held> giving(Access access, Principal subject) {
+    private static List<HeldRole> administratorRoles(Access access, Principal subject) {
         return access.permissions().at(subject, "/").roles().values().stream()
                 .filter(held -> isAdministrative(access.config(), held.role(), held.propagate()))
                 .toList();
@@ -298,11 +298,11 @@ public final class Administrators implements AccessCheck {
                         : " (currently limited by the permissions of %s)".formatted(token.user());
     }
 
-    private static Fault fault(Access access, Principal subject, List<Held> giving) {
-        Fault fault = Fault.of("unlisted-administrator", subject).with("acl", giving);
+    private static Fault fault(Access access, Principal subject, List<HeldRole> administratorRoles) {
+        Fault fault = Fault.of("unlisted-administrator", subject).with("acl", administratorRoles);
         UserConfig config = access.config();
         return switch (subject.kind()) {
-            case GROUP -> fault.with("member", access.permissions().usersBehind(subject));
+            case GROUP -> fault.with("member", access.permissions().usersOf(subject));
             case USER -> {
                 User user = config.user(subject.id()).orElseThrow();
                 yield fault.with("enable", user.enabled()).with("expired", user.isExpired(access.now()));
@@ -316,41 +316,42 @@ public final class Administrators implements AccessCheck {
         };
     }
 
-    private static Violation violationOf(Access access, Principal subject, String who, String remark) {
-        List<Held> giving = giving(access, subject);
-        Optional<Token> open = access.config().token(subject.id()).filter(token -> !token.separated());
+    private static Violation violationOf(Access access, Principal subject, String members, String remark) {
+        List<HeldRole> administratorRoles = administratorRoles(access, subject);
+        Optional<Token> unseparated = access.config().token(subject.id()).filter(token -> !token.separated());
         List<String> advice = new ArrayList<>();
         if (!access.config().user(UserConfig.ROOT).orElseThrow().isActive(access.now())) {
             advice.add("root@pam is disabled or expired: first make sure that another administrator can log in");
         }
-        if (open.isPresent()) {
+        if (unseparated.isPresent()) {
             // The token inherits the privileges from its user, who may be an approved administrator.
             advice.add("grant the token only what it needs, then enable privilege separation: "
-                    + PveumAdvice.inOrder(List.of(
+                    + PveumAdvice.chain(List.of(
                             PveumAdvice.addAcl("PATH", subject, "ROLE", true),
-                            PveumAdvice.modifyToken(open.get(), "--privsep 1"))));
+                            PveumAdvice.modifyToken(unseparated.get(), "--privsep 1"))));
         } else {
-            giving.stream()
+            administratorRoles.stream()
                     .flatMap(held -> held.grants().stream())
                     .filter(grant -> grant.subject().equals(subject))
                     .forEach(
                             grant -> advice.add("replace the entry with a narrower one: " + PveumAdvice.narrow(grant)));
-            if (subject.kind() == Principal.Kind.USER && !hasItAllItself(giving, subject)) {
-                advice.add("or remove the user from the administrator groups: " + leave(access, subject));
+            if (subject.kind() == Principal.Kind.USER && !isOnlyDirect(administratorRoles, subject)) {
+                advice.add("or remove the user from the administrator groups: "
+                        + leaveAdministratorGroups(access, subject));
             }
         }
         advice.add("or, if this is intended, approve the account in the policy: access: { administrators: [%s] }"
-                .formatted(PveumAdvice.word(subject.toString())));
+                .formatted(PveumAdvice.quote(subject.toString())));
         return new Violation(
-                fault(access, subject, giving),
-                subject + who + remark,
+                fault(access, subject, administratorRoles),
+                subject + members + remark,
                 "%s: %s%s"
                         .formatted(
                                 subject,
-                                giving.stream()
+                                administratorRoles.stream()
                                         .map(held -> "%s on %s".formatted(held.role(), held.source()))
                                         .collect(Collectors.joining("; ")),
-                                open.isPresent() ? ", inherited from its user (no privilege separation)" : ""),
+                                unseparated.isPresent() ? ", inherited from its user (no privilege separation)" : ""),
                 advice,
                 Optional.empty());
     }

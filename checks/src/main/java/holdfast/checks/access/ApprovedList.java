@@ -52,21 +52,21 @@ public final class ApprovedList implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         return switch (access.list(policy)) {
             case Reading.Unknown<Optional<AccessList>>(var why) -> unknown("%s", why);
             case Reading.Known<Optional<AccessList>>(var list) ->
                 list.isEmpty()
                         ? notApplicable("the policy has no access list for this cluster (access.lists)")
-                        : judge(access, policy, list.get());
+                        : evaluate(access, policy, list.get());
         };
     }
 
-    private static Verdict judge(Access access, Policy policy, AccessList list) {
+    private static Verdict evaluate(Access access, Policy policy, AccessList list) {
         Map<Difference, String> identities = AccessDiff.withIdentities(list, access.config());
         List<Difference> differences = List.copyOf(identities.keySet());
         if (differences.isEmpty()) {
@@ -76,7 +76,7 @@ public final class ApprovedList implements AccessCheck {
                     count(access.config().tokens().size(), "token", "tokens"),
                     count(access.config().grants().size(), "ACL entry", "ACL entries"));
         }
-        return mending(access, policy, list, differences)
+        return planFix(access, policy, list, differences)
                 .on(failFor(
                                 "differences from the access list",
                                 identities.entrySet().stream()
@@ -91,26 +91,26 @@ public final class ApprovedList implements AccessCheck {
      * Restores roles and ACL entries from the list. Created or deleted objects, group memberships, and user and token
      * settings are left to the operator, because changing them cannot be undone exactly.
      */
-    private static Mending mending(Access access, Policy policy, AccessList list, List<Difference> differences) {
+    private static AdvisedRemedy planFix(Access access, Policy policy, AccessList list, List<Difference> differences) {
         UserConfig config = access.config();
         PermissionSimulation simulation = new PermissionSimulation(config);
         FixBlockers blockers = new FixBlockers();
         for (Difference difference : differences) {
-            if (difference.what() != AccessDiff.What.ACL) {
-                Optional<Token> open = config.token(difference.id()).filter(token -> !token.separated());
-                if (difference.what() == AccessDiff.What.ROLE && difference.kind() != AccessDiff.Kind.MORE) {
+            if (difference.what() != AccessDiff.ObjectType.ACL) {
+                Optional<Token> unseparated = config.token(difference.id()).filter(token -> !token.separated());
+                if (difference.what() == AccessDiff.ObjectType.ROLE && difference.kind() != AccessDiff.Kind.MORE) {
                     role(config, list, difference.id(), simulation, blockers);
-                } else if (difference.what() == AccessDiff.What.TOKEN
+                } else if (difference.what() == AccessDiff.ObjectType.TOKEN
                         && difference.kind() == AccessDiff.Kind.OTHERWISE
-                        && open.isPresent()
-                        && !ListedRights.of(list, Principal.token(difference.id()))
+                        && unseparated.isPresent()
+                        && !ListedPermissions.of(list, Principal.token(difference.id()))
                                 .isEmpty()) {
-                    simulation.separate(open.get());
+                    simulation.separate(unseparated.get());
                 } else {
                     blockers.add(
                             "%s %s requires a manual change: %s"
-                                    .formatted(difference.what().label(), difference.id(), how(difference)),
-                            undone(config, difference)
+                                    .formatted(difference.what().label(), difference.id(), describe(difference)),
+                            removalCommand(config, difference)
                                     .map("if this is not intended, run: "::concat)
                                     .orElse("change %s %s to match the access list"
                                             .formatted(difference.what().label(), difference.id())),
@@ -120,35 +120,35 @@ public final class ApprovedList implements AccessCheck {
         }
         // An entry may refer to a role that this same fix creates.
         UserConfig withRoles = simulation.after();
-        Map<Place, AclEntry> wanted = new LinkedHashMap<>();
-        list.acl().forEach(entry -> wanted.put(new Place(entry.path(), entry.subject(), entry.role()), entry));
-        Set<AclEntry> there = new HashSet<>();
+        Map<EntryKey, AclEntry> wanted = new LinkedHashMap<>();
+        list.acl().forEach(entry -> wanted.put(new EntryKey(entry.path(), entry.subject(), entry.role()), entry));
+        Set<AclEntry> existing = new HashSet<>();
         config.grants()
                 .forEach(grant ->
-                        there.add(new AclEntry(grant.path(), grant.subject(), grant.role(), grant.propagate())));
+                        existing.add(new AclEntry(grant.path(), grant.subject(), grant.role(), grant.propagate())));
         wanted.values().stream()
-                .filter(entry -> !there.contains(entry))
-                .forEach(entry -> ListedRights.blocker(withRoles, entry)
+                .filter(entry -> !existing.contains(entry))
+                .forEach(entry -> ListedPermissions.blocker(withRoles, entry)
                         .ifPresentOrElse(
                                 why -> blockers.add(
                                         why, "create the missing object, or remove the entry from the access list"),
-                                () -> ListedRights.add(simulation, List.of(entry))));
-        List<Grant> tooMuch = config.grants().stream()
-                .filter(grant -> !wanted.containsKey(new Place(grant.path(), grant.subject(), grant.role())))
+                                () -> ListedPermissions.add(simulation, List.of(entry))));
+        List<Grant> extra = config.grants().stream()
+                .filter(grant -> !wanted.containsKey(new EntryKey(grant.path(), grant.subject(), grant.role())))
                 .toList();
-        for (Grant grant : tooMuch) {
-            keeping(config, list, grant)
+        for (Grant grant : extra) {
+            removalBlocker(config, list, grant)
                     .ifPresentOrElse(
                             why -> blockers.add(
                                     "%s is not in the access list but cannot be removed: %s"
-                                            .formatted(grant.words(), why),
+                                            .formatted(grant.description(), why),
                                     config.exists(grant.subject())
                                             ? "approve intended changes by updating the access list: holdfast access export"
                                             : "holdfast fix --checks access.orphaned-acls"),
                             () -> simulation.remove(grant));
         }
         Access after = access.with(simulation.after());
-        if (!tooMuch.isEmpty() && !after.hasAdministrator()) {
+        if (!extra.isEmpty() && !after.hasAdministrator()) {
             blockers.add(
                     "no administrator would be able to log in after the fix",
                     PveumAdvice.modifyUser(UserConfig.ROOT, "--enable 1 --expire 0"));
@@ -165,45 +165,46 @@ public final class ApprovedList implements AccessCheck {
             AccessDiff.of(list, simulation.after())
                     .forEach(left -> blockers.add(
                             "%s %s requires a manual change: %s"
-                                    .formatted(left.what().label(), left.id(), how(left)),
+                                    .formatted(left.what().label(), left.id(), describe(left)),
                             "make the change manually, or approve the current state: holdfast access export"));
         }
         if (!blockers.isEmpty()) {
             // Subjects with pending replacement entries are skipped: the fix must add those first.
-            tooMuch.stream()
+            extra.stream()
                     .filter(grant -> config.exists(grant.subject())
-                            && ListedRights.of(list, grant.subject()).stream().allMatch(there::contains))
+                            && ListedPermissions.of(list, grant.subject()).stream()
+                                    .allMatch(existing::contains))
                     .forEach(grant -> blockers.advise("if this is not intended, run: " + PveumAdvice.deleteAcl(grant)));
             return blockers.refused();
         }
         List<String> notes = new ArrayList<>(Losses.of(access, after));
         notes.add("missing entries are added first, then extra entries are removed");
-        tooMuch.forEach(grant -> notes.add("%s will be removed: the access list does not grant it to %s"
-                .formatted(grant.words(), grant.subject())));
-        return simulation.mending(access, notes);
+        extra.forEach(grant -> notes.add("%s will be removed: the access list does not grant it to %s"
+                .formatted(grant.description(), grant.subject())));
+        return simulation.toRemedy(access, notes);
     }
 
-    private record Place(String path, Principal subject, String role) {}
+    private record EntryKey(String path, Principal subject, String role) {}
 
     private static void role(
             UserConfig config, AccessList list, String name, PermissionSimulation simulation, FixBlockers blockers) {
         // If the list has no such role, it is a built-in role that a line of user.cfg modifies.
-        SortedSet<String> privileges = ListedRights.privileges(list, name).orElseGet(TreeSet::new);
-        ListedRights.blocker(config, name, privileges)
+        SortedSet<String> privileges = ListedPermissions.privileges(list, name).orElseGet(TreeSet::new);
+        ListedPermissions.blocker(config, name, privileges)
                 .ifPresentOrElse(
                         why -> blockers.add(why, "review the role in user.cfg, or change it in the access list"),
                         () -> simulation.role(name, privileges));
     }
 
     /** Returns why an entry that is not in the list must not be removed. */
-    private static Optional<String> keeping(UserConfig config, AccessList list, Grant grant) {
+    private static Optional<String> removalBlocker(UserConfig config, AccessList list, Grant grant) {
         if (list.acl().isEmpty()) {
             return Optional.of("the access list has no ACL entries");
         }
         if (!config.exists(grant.subject())) {
             return Optional.of("pveum cannot remove entries of a nonexistent user or group; see access.orphaned-acls");
         }
-        if (!ListedRights.knows(list, grant.subject())) {
+        if (!ListedPermissions.contains(list, grant.subject())) {
             return Optional.of("%s is not in the access list".formatted(grant.subject()));
         }
         return AclPaths.isKnown(grant.path())
@@ -214,7 +215,7 @@ public final class ApprovedList implements AccessCheck {
 
     // ------------------------------------------------------------------ messages
 
-    private static String how(Difference difference) {
+    private static String describe(Difference difference) {
         return switch (difference.kind()) {
             case MORE -> "not in the access list (%s)".formatted(difference.actual());
             case LESS -> "missing (%s)".formatted(difference.expected());
@@ -235,22 +236,22 @@ public final class ApprovedList implements AccessCheck {
                                     case OTHERWISE -> "~";
                                 },
                                 what),
-                line(difference.line(), "%s: %s".formatted(what, how(difference))),
+                line(difference.line(), "%s: %s".formatted(what, describe(difference))),
                 List.of("review the differences with 'holdfast access diff', or approve them: holdfast access export"),
                 Optional.of(difference.administrative() ? Severity.HIGH : Severity.MEDIUM));
     }
 
     /** The command that removes an extra object. Missing objects get none: they may have been deleted on purpose. */
-    private static Optional<String> undone(UserConfig config, Difference difference) {
+    private static Optional<String> removalCommand(UserConfig config, Difference difference) {
         if (difference.kind() != AccessDiff.Kind.MORE) {
             return Optional.empty();
         }
         return switch (difference.what()) {
             case USER -> Optional.of(PveumAdvice.modifyUser(difference.id(), "--enable 0"));
-            case GROUP -> Optional.of("pveum group delete %s".formatted(PveumAdvice.word(difference.id())));
+            case GROUP -> Optional.of("pveum group delete %s".formatted(PveumAdvice.quote(difference.id())));
             case MEMBER -> Optional.empty();
             case TOKEN -> config.token(difference.id()).map(token -> PveumAdvice.removeToken(config, token));
-            case ROLE -> Optional.of("pveum role delete %s".formatted(PveumAdvice.word(difference.id())));
+            case ROLE -> Optional.of("pveum role delete %s".formatted(PveumAdvice.quote(difference.id())));
             case ACL ->
                 config.grants().stream()
                         .filter(grant -> "%s on %s for %s"

@@ -26,11 +26,11 @@ import java.util.stream.Collectors;
 public final class Consistency implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access));
     }
 
-    private static Verdict judge(Access access) {
+    private static Verdict evaluate(Access access) {
         ClusterAccess cluster = access.cluster();
         if (!cluster.others().isEmpty()) {
             return Verdict.fail(
@@ -73,11 +73,12 @@ public final class Consistency implements AccessCheck {
                             "if the difference persists, run on each member: pvecm status; systemctl status pve-cluster; sha256sum /etc/pve/user.cfg /etc/pve/domains.cfg /etc/pve/datacenter.cfg",
                             "restore quorum so that the member can resynchronize: see cluster.quorum and cluster.partition");
         }
-        if (!cluster.silent().isEmpty()) {
+        if (!cluster.unreadable().isEmpty()) {
             return unknown(
                     "the other members have the same files, but %s",
-                    cluster.silent().entrySet().stream()
-                            .map(silent -> "%s could not be queried (%s)".formatted(silent.getKey(), silent.getValue()))
+                    cluster.unreadable().entrySet().stream()
+                            .map(unreachable -> "%s could not be queried (%s)"
+                                    .formatted(unreachable.getKey(), unreachable.getValue()))
                             .collect(Collectors.joining("; ")));
         }
         return cluster.consistentMembers().size() == 1

@@ -9,7 +9,7 @@ import static holdfast.text.Plural.count;
 
 import holdfast.access.AccessList;
 import holdfast.access.AccessList.TokenEntry;
-import holdfast.access.Permissions.Held;
+import holdfast.access.Permissions.HeldRole;
 import holdfast.access.Principal;
 import holdfast.access.Privileges;
 import holdfast.access.UserConfig;
@@ -21,7 +21,7 @@ import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.access.Access.Violation;
-import holdfast.checks.access.GuestReach.Rights;
+import holdfast.checks.access.GuestReach.GuestPrivilege;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -61,23 +61,23 @@ public final class DestructiveReach implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judgeEverywhere(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluateEverywhere(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         return switch (access.files().guests()) {
             case Reading.Unknown<List<Guest>>(var why) -> unknown("the list of guests could not be read: %s", why);
             case Reading.Known<List<Guest>>(var guests) ->
-                guests.isEmpty() ? notApplicable("the cluster has no guests") : judge(access, policy, guests);
+                guests.isEmpty() ? notApplicable("the cluster has no guests") : evaluate(access, policy, guests);
         };
     }
 
-    private static Verdict judge(Access access, Policy policy, List<Guest> guests) {
+    private static Verdict evaluate(Access access, Policy policy, List<Guest> guests) {
         Reading<Optional<AccessList>> list = access.list(policy);
         List<Excess> found = found(access, policy, guests, list);
         if (!found.isEmpty()) {
-            return mending(access, policy, guests, list, found)
+            return planFix(access, policy, guests, list, found)
                     .on(failFor(
                                     "destructive permissions are too broad",
                                     found.stream()
@@ -102,14 +102,14 @@ public final class DestructiveReach implements AccessCheck {
      * @param identities the subjects whose entries apply
      * @param scope a token's scope in the access list; empty if it has none
      */
-    private record Alike(List<Principal> identities, List<String> scope) {}
+    private record PermissionProfile(List<Principal> identities, List<String> scope) {}
 
     /**
      * What the subjects can do beyond their scope.
      *
      * @param deleted the guests they can delete
      * @param stopped the guests they can stop
-     * @param forGood whether they can also delete the backups of those guests
+     * @param includesBackups whether they can also delete the backups of those guests
      * @param pruned the storages outside the scope on which they can prune backups
      */
     private record Excess(
@@ -118,20 +118,20 @@ public final class DestructiveReach implements AccessCheck {
             GuestReach reach,
             Set<Integer> deleted,
             Set<Integer> stopped,
-            boolean forGood,
+            boolean includesBackups,
             List<String> pruned) {
 
         /** Whether the privileges on guests are too broad, not only those on storages. */
         boolean reachesGuests() {
-            return forGood || !deleted.isEmpty() || !stopped.isEmpty();
+            return includesBackups || !deleted.isEmpty() || !stopped.isEmpty();
         }
 
-        Stream<Held> pruningRoles() {
+        Stream<HeldRole> pruningRoles() {
             return pruned.stream().flatMap(storage -> reach.pruned().getOrDefault(storage, Set.of()).stream());
         }
 
         Severity severity() {
-            return forGood
+            return includesBackups
                     ? Severity.CRITICAL
                     : deleted.isEmpty() && scope.isEmpty() && pruned.isEmpty()
                             // A stopped guest can be started again.
@@ -140,8 +140,8 @@ public final class DestructiveReach implements AccessCheck {
         }
 
         /** The most severe excess privilege. */
-        Rights rights() {
-            return deleted.isEmpty() && !forGood ? reach.stop() : reach.delete();
+        GuestPrivilege worstPrivilege() {
+            return deleted.isEmpty() && !includesBackups ? reach.stop() : reach.delete();
         }
 
         /** The entries that are too broad. */
@@ -155,7 +155,7 @@ public final class DestructiveReach implements AccessCheck {
 
         private List<Grant> guestEntries() {
             List<Grant> all = Stream.concat(
-                            rights().grants().stream(),
+                            worstPrivilege().grants().stream(),
                             stopped.isEmpty() ? Stream.empty() : reach.stop().grants().stream())
                     .distinct()
                     .toList();
@@ -174,9 +174,9 @@ public final class DestructiveReach implements AccessCheck {
                         ? known
                         : new TreeMap<>();
         List<Excess> found = new ArrayList<>();
-        alike(access, policy, list).forEach((alike, subjects) -> {
-            Excess excess =
-                    excess(access, alike.scope(), subjects, GuestReach.of(access, subjects.get(0), guests, storages));
+        profiles(access, policy, list).forEach((profiles, subjects) -> {
+            Excess excess = excess(
+                    access, profiles.scope(), subjects, GuestReach.of(access, subjects.get(0), guests, storages));
             if (excess.reachesGuests() || !excess.pruned().isEmpty()) {
                 found.add(excess);
             }
@@ -200,11 +200,11 @@ public final class DestructiveReach implements AccessCheck {
                         .toList());
     }
 
-    private static Set<Integer> beyond(Access access, List<String> scope, Rights rights, int guests) {
+    private static Set<Integer> beyond(Access access, List<String> scope, GuestPrivilege worstPrivilege, int guests) {
         if (scope.isEmpty()) {
-            return rights.isEverywhere(guests) ? rights.on() : Set.of();
+            return worstPrivilege.isEverywhere(guests) ? worstPrivilege.on() : Set.of();
         }
-        SortedSet<Integer> beyond = new TreeSet<>(rights.on());
+        SortedSet<Integer> beyond = new TreeSet<>(worstPrivilege.on());
         beyond.removeIf(guest -> isIn(scope, "/vms/" + guest)
                 || access.config()
                         .poolOf(guest)
@@ -222,11 +222,12 @@ public final class DestructiveReach implements AccessCheck {
      * The active users and tokens that are not approved administrators. A token without privilege separation counts as
      * its user.
      */
-    private static Map<Alike, List<Principal>> alike(Access access, Policy policy, Reading<Optional<AccessList>> list) {
+    private static Map<PermissionProfile, List<Principal>> profiles(
+            Access access, Policy policy, Reading<Optional<AccessList>> list) {
         UserConfig config = access.config();
         Set<Principal> given =
                 config.grants().stream().map(Grant::subject).collect(Collectors.toCollection(HashSet::new));
-        Map<Alike, List<Principal>> alike = new LinkedHashMap<>();
+        Map<PermissionProfile, List<Principal>> profiles = new LinkedHashMap<>();
         for (User user : config.users().values()) {
             Principal subject = Principal.user(user.id());
             boolean listed = access.isListed(subject, policy);
@@ -235,7 +236,7 @@ public final class DestructiveReach implements AccessCheck {
             }
             List<Principal> identities = identities(config, subject, given);
             if (!listed) {
-                add(alike, identities, List.of(), subject);
+                add(profiles, identities, List.of(), subject);
             }
             for (Token token : config.tokensOf(user.id())) {
                 Principal named = Principal.token(token.id());
@@ -249,7 +250,7 @@ public final class DestructiveReach implements AccessCheck {
                         .map(TokenEntry::scope)
                         .orElse(List.of());
                 add(
-                        alike,
+                        profiles,
                         token.separated()
                                 ? Stream.concat(Stream.of(named), identities.stream())
                                         .toList()
@@ -258,13 +259,16 @@ public final class DestructiveReach implements AccessCheck {
                         named);
             }
         }
-        return alike;
+        return profiles;
     }
 
     private static void add(
-            Map<Alike, List<Principal>> alike, List<Principal> identities, List<String> scope, Principal subject) {
+            Map<PermissionProfile, List<Principal>> profiles,
+            List<Principal> identities,
+            List<String> scope,
+            Principal subject) {
         if (!identities.isEmpty()) {
-            alike.computeIfAbsent(new Alike(identities, scope), unused -> new ArrayList<>())
+            profiles.computeIfAbsent(new PermissionProfile(identities, scope), unused -> new ArrayList<>())
                     .add(subject);
         }
     }
@@ -279,35 +283,37 @@ public final class DestructiveReach implements AccessCheck {
 
     // ------------------------------------------------------------------ the fix
 
-    private static Mending mending(
+    private static AdvisedRemedy planFix(
             Access access, Policy policy, List<Guest> guests, Reading<Optional<AccessList>> list, List<Excess> found) {
         return switch (list) {
             case Reading.Unknown<Optional<AccessList>>(var why) ->
-                Mending.refused(
+                AdvisedRemedy.refused(
                         "the fix requires an access list; " + why,
                         "scan again, so that the replacement permissions can be determined");
             case Reading.Known<Optional<AccessList>>(var known) ->
                 known.map(one -> narrowed(access, policy, guests, one, found))
-                        .orElseGet(() ->
-                                Mending.refused("no access list defines replacement permissions for these accounts"));
+                        .orElseGet(() -> AdvisedRemedy.refused(
+                                "no access list defines replacement permissions for these accounts"));
         };
     }
 
     /** Adds the permissions from the access list first, then removes the entries that are too broad. */
-    private static Mending narrowed(
+    private static AdvisedRemedy narrowed(
             Access access, Policy policy, List<Guest> guests, AccessList list, List<Excess> found) {
         PermissionSimulation simulation = new PermissionSimulation(access.config());
         FixBlockers blockers = new FixBlockers();
         Set<Grant> entries = new LinkedHashSet<>();
         for (Excess excess : found) {
             if (excess.subjects().stream().anyMatch(access::isAdministrative)) {
-                blockers.add("%s can obtain all privileges".formatted(who(excess)), "fix access.administrators first");
+                blockers.add(
+                        "%s can obtain all privileges".formatted(subjectNames(excess)),
+                        "fix access.administrators first");
             }
             entries.addAll(excess.entries());
         }
         for (Principal subject : entries.stream().map(Grant::subject).distinct().toList()) {
-            (ListedRights.knows(list, subject)
-                            ? ListedRights.put(simulation, access.config(), list, subject)
+            (ListedPermissions.contains(list, subject)
+                            ? ListedPermissions.put(simulation, access.config(), list, subject)
                             : Optional.of("%s is not in the access list".formatted(subject)))
                     .ifPresent(why -> blockers.add(
                             why,
@@ -315,16 +321,16 @@ public final class DestructiveReach implements AccessCheck {
                                     .formatted(Clean.line(subject.toString()))));
         }
         // Members of an affected group get their individual entries from the list.
-        List<Principal> behind = behind(access, entries);
-        for (Principal one : behind) {
-            if (ListedRights.of(list, one).stream()
+        List<Principal> affectedMembers = affectedMembers(access, entries);
+        for (Principal one : affectedMembers) {
+            if (ListedPermissions.of(list, one).stream()
                     .anyMatch(entry -> !entry.role().equals(Privileges.NO_ACCESS))) {
-                ListedRights.put(simulation, access.config(), list, one)
+                ListedPermissions.put(simulation, access.config(), list, one)
                         .ifPresent(why -> blockers.add(why, "correct that entry in the access list"));
             }
         }
         entries.stream()
-                .filter(entry -> ListedRights.of(list, entry.subject()).stream()
+                .filter(entry -> ListedPermissions.of(list, entry.subject()).stream()
                         .noneMatch(wanted -> wanted.path().equals(entry.path())
                                 && wanted.role().equals(entry.role())))
                 .forEach(simulation::remove);
@@ -332,7 +338,7 @@ public final class DestructiveReach implements AccessCheck {
             return blockers.refused();
         }
         Access after = access.with(simulation.after());
-        for (Principal one : behind) {
+        for (Principal one : affectedMembers) {
             if (access.isListed(one, policy) && losesGuests(access, after, one, guests)) {
                 blockers.add(
                         "approved administrator %s would lose permissions on guests".formatted(one),
@@ -342,23 +348,24 @@ public final class DestructiveReach implements AccessCheck {
         }
         for (Excess left : found(after, policy, guests, Reading.known(Optional.of(list)))) {
             blockers.add(
-                    "even with only the permissions from the access list, %s %s".formatted(who(left), could(left)),
-                    meant(left));
+                    "even with only the permissions from the access list, %s %s"
+                            .formatted(subjectNames(left), capability(left)),
+                    approvalAdvice(left));
         }
         if (!blockers.isEmpty()) {
             return blockers.refused();
         }
         List<String> notes = new ArrayList<>(Losses.of(access, after));
         notes.add("the permissions from the access list are added first, then the overly broad entries are removed");
-        return simulation.mending(access, notes);
+        return simulation.toRemedy(access, notes);
     }
 
     /** The members of the groups that lose entries, and their tokens. */
-    private static List<Principal> behind(Access access, Set<Grant> entries) {
+    private static List<Principal> affectedMembers(Access access, Set<Grant> entries) {
         return entries.stream()
                 .map(Grant::subject)
                 .filter(subject -> subject.kind() == Principal.Kind.GROUP)
-                .flatMap(group -> access.permissions().usersBehind(group).stream())
+                .flatMap(group -> access.permissions().usersOf(group).stream())
                 .distinct()
                 .flatMap(user -> Stream.concat(
                         Stream.of(Principal.user(user)),
@@ -384,11 +391,11 @@ public final class DestructiveReach implements AccessCheck {
             advice.add("limit %s to a pool that contains only the guests it manages: %s"
                     .formatted(grant.subject(), PveumAdvice.narrow(grant)));
         }
-        advice.add(meant(excess));
+        advice.add(approvalAdvice(excess));
         return new Violation(
                 fault(excess),
-                "%s %s".formatted(who(excess), could(excess)),
-                "%s: %s".formatted(who(excess), evidence(access, excess)),
+                "%s %s".formatted(subjectNames(excess), capability(excess)),
+                "%s: %s".formatted(subjectNames(excess), evidence(access, excess)),
                 advice,
                 Optional.of(excess.severity()));
     }
@@ -398,85 +405,87 @@ public final class DestructiveReach implements AccessCheck {
         Fault fault = Fault.of("destructive-reach", excess.subjects())
                 .with("prune", excess.pruned())
                 .with("prune-acl", excess.pruningRoles().toList())
-                .with("backups", excess.forGood() ? reach.storages() : List.of())
+                .with("backups", excess.includesBackups() ? reach.storages() : List.of())
                 .with("pbs", reach.servers());
         if (!excess.reachesGuests()) {
             return fault;
         }
         // Without a scope, the guests are left out: a new guest is not a new fault.
-        return fault.with("privilege", excess.rights().privilege())
-                .with("acl", excess.rights().by())
+        return fault.with("privilege", excess.worstPrivilege().privilege())
+                .with("acl", excess.worstPrivilege().by())
                 .with("scope", excess.scope())
                 .with("guest", excess.scope().isEmpty() ? Set.of() : excess.deleted())
                 .with(
                         "all-guests",
-                        excess.scope().isEmpty() && excess.rights().on().size() == reach.guests());
+                        excess.scope().isEmpty() && excess.worstPrivilege().on().size() == reach.guests());
     }
 
-    private static String who(Excess excess) {
+    private static String subjectNames(Excess excess) {
         return names(excess.subjects().stream().map(Principal::toString).toList());
     }
 
-    private static String could(Excess excess) {
-        return excess.reachesGuests() ? couldToGuests(excess) : "can prune the backups on " + names(excess.pruned());
+    private static String capability(Excess excess) {
+        return excess.reachesGuests() ? guestCapability(excess) : "can prune the backups on " + names(excess.pruned());
     }
 
-    private static String couldToGuests(Excess excess) {
-        String which = !excess.scope().isEmpty() && !(excess.deleted().isEmpty() && excess.forGood())
+    private static String guestCapability(Excess excess) {
+        String which = !excess.scope().isEmpty() && !(excess.deleted().isEmpty() && excess.includesBackups())
                 ? "guests outside its scope (%s)".formatted(names(excess.scope()))
-                : excess.rights().on().size() == excess.reach().guests() ? "all guests" : "guests across the cluster";
-        return excess.forGood()
+                : excess.worstPrivilege().on().size() == excess.reach().guests()
+                        ? "all guests"
+                        : "guests across the cluster";
+        return excess.includesBackups()
                 ? "can delete %s and their backups".formatted(which)
                 : "can %s %s".formatted(excess.deleted().isEmpty() ? "stop" : "delete", which);
     }
 
     private static String evidence(Access access, Excess excess) {
         GuestReach reach = excess.reach();
-        List<String> said = new ArrayList<>();
+        List<String> parts = new ArrayList<>();
         if (excess.reachesGuests()) {
-            said.add("%s on %s of %s through %s"
+            parts.add("%s on %s of %s through %s"
                     .formatted(
-                            excess.rights().privilege(),
-                            excess.rights().on().size(),
+                            excess.worstPrivilege().privilege(),
+                            excess.worstPrivilege().on().size(),
                             count(reach.guests(), "guest", "guests"),
-                            roles(excess.rights().by().stream())));
+                            roles(excess.worstPrivilege().by().stream())));
         }
         if (!excess.pruned().isEmpty()) {
-            said.add("%s on %s through %s"
+            parts.add("%s on %s through %s"
                     .formatted(GuestReach.PRUNE, names(excess.pruned()), roles(excess.pruningRoles())));
         }
         if (!excess.scope().isEmpty() && !excess.deleted().isEmpty()) {
-            said.add("out of scope: "
+            parts.add("out of scope: "
                     + names(excess.deleted().stream().map(String::valueOf).toList()));
         }
-        if (excess.forGood()) {
-            said.add("backups on " + names(reach.storages()));
+        if (excess.includesBackups()) {
+            parts.add("backups on " + names(reach.storages()));
         }
         if (!reach.servers().isEmpty()) {
-            said.add("backups on %s, if the backup server allows the storage's user to delete them"
+            parts.add("backups on %s, if the backup server allows the storage's user to delete them"
                     .formatted(names(reach.servers())));
         }
         if (access.files().backupStorages() instanceof Reading.Unknown<SortedMap<String, String>>(var why)) {
-            said.add("the backup storages could not be read: " + why);
+            parts.add("the backup storages could not be read: " + why);
         }
-        return String.join("; ", said);
+        return String.join("; ", parts);
     }
 
-    private static String roles(Stream<Held> roles) {
+    private static String roles(Stream<HeldRole> roles) {
         return roles.map(held -> "%s on %s".formatted(held.role(), held.source()))
                 .distinct()
                 .collect(Collectors.joining("; "));
     }
 
     /** Advice on how to approve the permissions in the policy. */
-    private static String meant(Excess excess) {
+    private static String approvalAdvice(Excess excess) {
         List<String> users = excess.subjects().stream()
                 .filter(subject -> subject.kind() == Principal.Kind.USER)
-                .map(subject -> PveumAdvice.word(subject.toString()))
+                .map(subject -> PveumAdvice.quote(subject.toString()))
                 .toList();
         return users.isEmpty()
                 ? "or, if this is intended, set the token's scope in the access list: tokens: [{ id: %s, scope: [PATH] }]"
-                        .formatted(PveumAdvice.word(excess.subjects().get(0).toString()))
+                        .formatted(PveumAdvice.quote(excess.subjects().get(0).toString()))
                 : "or, if this is intended, approve the account in the policy: access: { administrators: [%s] }"
                         .formatted(String.join(", ", users));
     }

@@ -24,11 +24,11 @@ import java.util.List;
 public final class DroppedLines implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access));
     }
 
-    private static Verdict judge(Access access) {
+    private static Verdict evaluate(Access access) {
         List<Violation> lines = access.config().dropped().stream()
                 .filter(dropped -> dropped.kind() == Dropped.Kind.OTHER)
                 .map(

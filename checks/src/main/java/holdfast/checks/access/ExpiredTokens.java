@@ -45,21 +45,21 @@ public final class ExpiredTokens implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access, policy));
     }
 
     /** The first release, Proxmox VE 0.9, came out in 2008, so an earlier expiry date cannot be intended. */
     private static final long FIRST_RELEASE = 1_199_145_600L;
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         List<Token> tokens = access.config().tokens().values().stream()
                 .filter(token -> token.isExpired(access.now()))
                 .toList();
         if (tokens.isEmpty()) {
             return pass("no API token has expired");
         }
-        return Mending.of(remedy(access, policy, tokens))
+        return AdvisedRemedy.of(remedy(access, policy, tokens))
                 .on(failFor(
                                 "expired API tokens",
                                 tokens.stream()
@@ -113,7 +113,7 @@ public final class ExpiredTokens implements AccessCheck {
                 access, tokens, (policy, token) -> token.separated() ? List.of() : policy.againstFullPrivileges()));
         return PveumFix.remedy(
                 access,
-                PveumFix.oddTokens(tokens),
+                PveumFix.unsafeTokens(tokens),
                 tokens.stream()
                         .<Change>map(token -> PveumFix.removeToken(token, entries(access, token)))
                         .toList(),
@@ -127,14 +127,14 @@ public final class ExpiredTokens implements AccessCheck {
     }
 
     private static Violation violationOf(UserConfig config, Token token) {
-        boolean born = token.expires() < FIRST_RELEASE;
+        boolean neverValid = token.expires() < FIRST_RELEASE;
         String since = "token %s expired on %s".formatted(token.id(), day(token.expires()));
         return violation(
                 Fault.of("expired-token", token.id()).with("expire", token.expires()),
-                born ? token.id() + " (never valid)" : token.id(),
+                neverValid ? token.id() + " (never valid)" : token.id(),
                 line(
                         token.line(),
-                        born
+                        neverValid
                                 ? since + ": --expire was probably given a duration instead of seconds since 1970"
                                 : since),
                 PveumAdvice.removeToken(config, token));

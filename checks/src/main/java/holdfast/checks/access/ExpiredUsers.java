@@ -37,11 +37,11 @@ import java.util.Optional;
 public final class ExpiredUsers implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access));
     }
 
-    private static Verdict judge(Access access) {
+    private static Verdict evaluate(Access access) {
         UserConfig config = access.config();
         List<Violation> violations = new ArrayList<>();
         for (User user : config.users().values()) {

@@ -28,11 +28,11 @@ import java.util.List;
 public final class ExpiringTokens implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         int warn = policy.access().tokenWarnDays();
         TokenPolicy tokenPolicy = access.files().knownTokenPolicy();
         List<Violation> tokens = access.liveTokens().stream()

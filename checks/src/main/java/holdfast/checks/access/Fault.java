@@ -1,6 +1,6 @@
 package holdfast.checks.access;
 
-import holdfast.access.Permissions.Held;
+import holdfast.access.Permissions.HeldRole;
 import holdfast.access.UserConfig.Grant;
 import java.util.Collection;
 import java.util.List;
@@ -40,7 +40,7 @@ record Fault(String key, List<String> details) {
     private static Stream<String> raw(Object value) {
         return switch (value) {
             case Collection<?> all -> all.stream().flatMap(Fault::raw);
-            case Held held -> held.grants().isEmpty() ? Stream.of(held.role()) : raw(held.grants());
+            case HeldRole held -> held.grants().isEmpty() ? Stream.of(held.role()) : raw(held.grants());
             case Grant grant ->
                 Stream.of("%d:%s:%s:%s"
                         .formatted(grant.propagate() ? 1 : 0, grant.path(), grant.subject(), grant.role()));

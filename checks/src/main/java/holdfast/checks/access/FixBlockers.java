@@ -13,8 +13,8 @@ import java.util.Set;
  */
 final class FixBlockers {
 
-    private static final int SHOWN = 6;
-    private static final int STEPS = 12;
+    private static final int MAX_REASONS = 6;
+    private static final int MAX_STEPS = 12;
 
     private final List<String> reasons = new ArrayList<>();
     private final Set<String> steps = new LinkedHashSet<>();
@@ -33,13 +33,13 @@ final class FixBlockers {
         return reasons.isEmpty();
     }
 
-    Mending refused() {
-        List<String> why = new ArrayList<>(reasons.stream().limit(SHOWN).toList());
-        if (reasons.size() > SHOWN) {
-            why.add("and " + Plural.count(reasons.size() - SHOWN, "more similar reason"));
+    AdvisedRemedy refused() {
+        List<String> why = new ArrayList<>(reasons.stream().limit(MAX_REASONS).toList());
+        if (reasons.size() > MAX_REASONS) {
+            why.add("and " + Plural.count(reasons.size() - MAX_REASONS, "more similar reason"));
         }
-        List<String> instead = new ArrayList<>(steps.stream().limit(STEPS).toList());
+        List<String> instead = new ArrayList<>(steps.stream().limit(MAX_STEPS).toList());
         instead.add("then run the fix again");
-        return Mending.refused(String.join("; ", why), instead.toArray(String[]::new));
+        return AdvisedRemedy.refused(String.join("; ", why), instead.toArray(String[]::new));
     }
 }

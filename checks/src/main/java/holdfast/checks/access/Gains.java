@@ -21,9 +21,9 @@ final class Gains {
      *
      * @param of the principal that has them
      * @param example one of them
-     * @param total whether they lead to all privileges
+     * @param grantsAll whether they lead to all privileges
      */
-    record Gain(Principal of, Permission example, boolean total) {
+    record Gain(Principal of, Permission example, boolean grantsAll) {
         String what() {
             return "%s on %s".formatted(example.privilege(), example.path());
         }
@@ -46,13 +46,13 @@ final class Gains {
      * Most of thousands of members get their permissions from the same few groups, so each combination is evaluated
      * once.
      */
-    private final Map<List<Principal>, Optional<Permission>> known = new HashMap<>();
+    private final Map<List<Principal>, Optional<Permission>> cache = new HashMap<>();
 
     Gains(Access access, Principal subject) {
         this.access = access;
         this.permissions = access.permissions();
         this.subject = subject;
-        this.places = access.places();
+        this.places = access.paths();
         for (Grant grant : access.config().grants()) {
             given.computeIfAbsent(grant.subject(), named -> new ArrayList<>()).add(grant.path());
         }
@@ -63,7 +63,7 @@ final class Gains {
         Gain some = null;
         for (Principal other : (Iterable<Principal>) others::iterator) {
             Optional<Gain> gain = of(other);
-            if (gain.isPresent() && gain.get().total()) {
+            if (gain.isPresent() && gain.get().grantsAll()) {
                 return gain;
             }
             some = some == null ? gain.orElse(null) : some;
@@ -72,10 +72,10 @@ final class Gains {
     }
 
     Optional<Gain> of(Principal other) {
-        boolean total = access.isAdministrative(other)
+        boolean grantsAll = access.isAdministrative(other)
                 || permissions.at(other, PrivilegeEscalation.GROUPS).has("User.Modify");
-        return known.computeIfAbsent(identities(other), identities -> lacking(other, identities))
-                .map(example -> new Gain(other, example, total));
+        return cache.computeIfAbsent(identities(other), identities -> lacking(other, identities))
+                .map(example -> new Gain(other, example, grantsAll));
     }
 
     /** The subjects whose entries determine a principal's permissions. */

@@ -42,22 +42,22 @@ import java.util.stream.Stream;
 public final class GuestGrants implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access));
     }
 
     /** Two guests do not justify a pool. */
-    private static final int MANY = 3;
+    private static final int MIN_GUESTS = 3;
 
     /**
      * Groups entries with the same subject and role.
      *
      * @param privilege any one privilege of the role
      */
-    private record Same(Principal subject, String role, Optional<String> privilege) {}
+    private record Assignment(Principal subject, String role, Optional<String> privilege) {}
 
-    private static Verdict judge(Access access) {
-        Map<Same, List<Grant>> all = new LinkedHashMap<>();
+    private static Verdict evaluate(Access access) {
+        Map<Assignment, List<Grant>> all = new LinkedHashMap<>();
         for (Grant grant : access.config().grants()) {
             if (grant.path().matches("/vms/\\d{1,9}")
                     && !grant.role().equals(Privileges.NO_ACCESS)
@@ -65,33 +65,35 @@ public final class GuestGrants implements AccessCheck {
                 Optional<String> privilege = access.config()
                         .role(grant.role())
                         .flatMap(role -> role.privileges().stream().findFirst());
-                all.computeIfAbsent(new Same(grant.subject(), grant.role(), privilege), same -> new ArrayList<>())
+                all.computeIfAbsent(
+                                new Assignment(grant.subject(), grant.role(), privilege),
+                                assignment -> new ArrayList<>())
                         .add(grant);
             }
         }
         List<Violation> violations = new ArrayList<>();
-        all.forEach((same, grants) -> {
-            if (grants.size() >= MANY) {
-                violations.add(violationOf(access, same, grants));
+        all.forEach((assignment, grants) -> {
+            if (grants.size() >= MIN_GUESTS) {
+                violations.add(violationOf(access, assignment, grants));
             }
         });
         if (violations.isEmpty()) {
-            return pass("no account has the same role on %d or more individual guests", MANY);
+            return pass("no account has the same role on %d or more individual guests", MIN_GUESTS);
         }
         return failFor("roles assigned on individual guests instead of a pool", violations)
                 .expected("a pool that contains the guests, with a single ACL entry");
     }
 
-    private static Violation violationOf(Access access, Same same, List<Grant> grants) {
+    private static Violation violationOf(Access access, Assignment assignment, List<Grant> grants) {
         Map<String, Integer> lines = new LinkedHashMap<>();
         grants.forEach(grant -> lines.put(grant.path(), grant.line()));
         return new Violation(
-                Fault.of("per-guest-acl", same.subject())
-                        .with("role", same.role())
+                Fault.of("per-guest-acl", assignment.subject())
+                        .with("role", assignment.role())
                         .with("path", lines.keySet()),
-                "%s has %s on %d guests".formatted(same.subject(), same.role(), grants.size()),
-                "%s for %s: %s".formatted(same.role(), same.subject(), withLines(lines)),
-                List.of(advice(access, same, grants)),
+                "%s has %s on %d guests".formatted(assignment.subject(), assignment.role(), grants.size()),
+                "%s for %s: %s".formatted(assignment.role(), assignment.subject(), withLines(lines)),
+                List.of(advice(access, assignment, grants)),
                 Optional.empty());
     }
 
@@ -99,7 +101,7 @@ public final class GuestGrants implements AccessCheck {
      * A guest belongs to at most one pool, and moving it revokes the permissions inherited from that pool. The new pool
      * is therefore nested in the old one, if there is one.
      */
-    private static String advice(Access access, Same same, List<Grant> grants) {
+    private static String advice(Access access, Assignment assignment, List<Grant> grants) {
         List<Integer> guests = grants.stream()
                 .map(grant -> Integer.valueOf(grant.path().substring("/vms/".length())))
                 .filter(access.files()::mayHaveGuest)
@@ -108,39 +110,40 @@ public final class GuestGrants implements AccessCheck {
                 .filter(pool -> guests.stream().anyMatch(guest -> pool.guests().contains(guest)))
                 .toList();
         if (pools.isEmpty()) {
-            return isTheSame(access, same, grants, "POOL", guests)
-                    ? replaced(same, grants, "POOL", filled("POOL", guests, ""))
-                    : CHANGES;
+            return preservesPermissions(access, assignment, grants, "POOL", guests)
+                    ? replaced(assignment, grants, "POOL", createPool("POOL", guests, ""))
+                    : CONFLICT_ADVICE;
         }
         Pool pool = pools.get(0);
         boolean together = pools.size() == 1 && pool.guests().containsAll(guests);
         if (together && guests.containsAll(pool.guests()) && pool.storages().isEmpty()) {
-            return isTheSame(access, same, grants, pool.name(), guests)
-                    ? replaced(same, grants, pool.name(), Stream.empty())
-                    : CHANGES;
+            return preservesPermissions(access, assignment, grants, pool.name(), guests)
+                    ? replaced(assignment, grants, pool.name(), Stream.empty())
+                    : CONFLICT_ADVICE;
         }
         String below = pool.name() + "/POOL";
-        if (together && below.split("/", -1).length <= DEPTH) {
-            return isTheSame(access, same, grants, below, guests)
-                    ? replaced(same, grants, below, filled(below, guests, " --allow-move 1"))
-                    : CHANGES;
+        if (together && below.split("/", -1).length <= MAX_POOL_DEPTH) {
+            return preservesPermissions(access, assignment, grants, below, guests)
+                    ? replaced(assignment, grants, below, createPool(below, guests, " --allow-move 1"))
+                    : CONFLICT_ADVICE;
         }
         return "some of these guests are in %s, and a guest can be in only one pool: assign the role on pools that contain no other guests, or waive the finding"
                 .formatted(names(pools.stream().map(Pool::name).toList()));
     }
 
     /** A user's own entry overrides a group's entry on the same path, and entries inherited from above. */
-    private static final String CHANGES =
+    private static final String CONFLICT_ADVICE =
             "moving the role to a pool would interact with other ACL entries and change the effective permissions on these guests: review those entries first, or waive the finding";
 
     /** The maximum number of account and guest pairs to compare. */
-    private static final int COMPARED = 50_000;
+    private static final int MAX_COMPARISONS = 50_000;
 
     /**
      * Whether all effective permissions on the guests stay the same once they are in the pool and the role is assigned
      * there.
      */
-    private static boolean isTheSame(Access access, Same same, List<Grant> grants, String name, List<Integer> guests) {
+    private static boolean preservesPermissions(
+            Access access, Assignment assignment, List<Grant> grants, String name, List<Integer> guests) {
         UserConfig now = access.config();
         SortedMap<String, Pool> pools = new TreeMap<>(now.pools());
         pools.replaceAll((other, pool) -> {
@@ -152,7 +155,7 @@ public final class GuestGrants implements AccessCheck {
         pools.put(name, new Pool(name, new TreeSet<>(guests), storages, "", 0));
         List<Grant> entries = new ArrayList<>(now.grants());
         entries.removeAll(grants);
-        entries.add(new Grant("/pool/" + name, same.subject(), same.role(), true, 0));
+        entries.add(new Grant("/pool/" + name, assignment.subject(), assignment.role(), true, 0));
         UserConfig then = new UserConfig(
                 now.release(),
                 now.users(),
@@ -162,17 +165,17 @@ public final class GuestGrants implements AccessCheck {
                 now.roles(),
                 entries,
                 now.dropped(),
-                now.ownNames());
-        List<Principal> everybody = Stream.concat(
+                now.nativeNames());
+        List<Principal> accounts = Stream.concat(
                         now.users().keySet().stream().map(Principal::user),
                         now.tokens().keySet().stream().map(Principal::token))
                 .toList();
-        if ((long) everybody.size() * guests.size() > COMPARED) {
+        if ((long) accounts.size() * guests.size() > MAX_COMPARISONS) {
             return false;
         }
         Permissions before = new Permissions(now);
         Permissions after = new Permissions(then);
-        return everybody.stream()
+        return accounts.stream()
                 .allMatch(who -> guests.stream()
                         .map(guest -> "/vms/" + guest)
                         .allMatch(path -> before.at(who, path)
@@ -181,7 +184,7 @@ public final class GuestGrants implements AccessCheck {
                                 .equals(after.at(who, path).privileges().keySet())));
     }
 
-    private static Stream<String> filled(String pool, List<Integer> guests, String option) {
+    private static Stream<String> createPool(String pool, List<Integer> guests, String option) {
         return Stream.of(
                 "pveum pool add " + pool,
                 "pveum pool modify %s --vms %s%s"
@@ -192,17 +195,17 @@ public final class GuestGrants implements AccessCheck {
     /**
      * Pools can be nested at most three levels deep (pve-access-control, AccessControl.pm, {@code verify_poolname}).
      */
-    private static final int DEPTH = 3;
+    private static final int MAX_POOL_DEPTH = 3;
 
     /** Commands that assign the role on the pool, verify it, and only then remove the per-guest entries. */
-    private static String replaced(Same same, List<Grant> grants, String pool, Stream<String> before) {
+    private static String replaced(Assignment assignment, List<Grant> grants, String pool, Stream<String> before) {
         String path = "/pool/" + pool;
-        return PveumAdvice.inOrder(Stream.of(
+        return PveumAdvice.chain(Stream.of(
                         before,
                         Stream.of("pveum acl modify %s %s"
-                                .formatted(path, PveumAdvice.holder(same.subject(), same.role()))),
-                        same.privilege().stream()
-                                .flatMap(privilege -> PveumAdvice.proof(same.subject(), path, privilege)),
+                                .formatted(path, PveumAdvice.subjectOptions(assignment.subject(), assignment.role()))),
+                        assignment.privilege().stream()
+                                .flatMap(privilege -> PveumAdvice.verification(assignment.subject(), path, privilege)),
                         grants.stream().map(PveumAdvice::deleteAcl))
                 .flatMap(commands -> commands)
                 .toList());

@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import holdfast.access.Permissions.Effective;
-import holdfast.access.Permissions.Held;
+import holdfast.access.Permissions.EffectivePermissions;
+import holdfast.access.Permissions.HeldRole;
 import holdfast.access.Principal;
 import holdfast.access.UserConfig;
 import holdfast.access.UserConfig.Grant;
@@ -42,13 +42,13 @@ import java.util.TreeSet;
  * @param pruned the storages on which the backups of all guests can be pruned, with the roles that allow it
  */
 record GuestReach(
-        Rights delete,
-        Rights stop,
+        GuestPrivilege delete,
+        GuestPrivilege stop,
         int guests,
         SortedSet<Integer> withoutBackups,
         List<String> storages,
         List<String> servers,
-        SortedMap<String, Set<Held>> pruned) {
+        SortedMap<String, Set<HeldRole>> pruned) {
 
     /** The paths on which an entry covers all current and future guests. */
     static final Set<String> EVERYWHERE = Set.of("/", "/pool", "/vms");
@@ -67,7 +67,7 @@ record GuestReach(
      * @param limits for a token with privilege separation, the roles that grant it to the token's user; otherwise the
      *     same as {@code by}
      */
-    record Rights(String privilege, SortedSet<Integer> on, Set<Held> by, Set<Held> limits) {
+    record GuestPrivilege(String privilege, SortedSet<Integer> on, Set<HeldRole> by, Set<HeldRole> limits) {
 
         /**
          * Whether the privilege is cluster-wide. A privilege on the only guest is not, but deletion in a pool that
@@ -77,14 +77,14 @@ record GuestReach(
             return isEverywhere(by, guests) && isEverywhere(limits, guests);
         }
 
-        private boolean isEverywhere(Set<Held> roles, int guests) {
-            Set<String> places = new TreeSet<>();
-            roles.forEach(held -> held.grants().forEach(grant -> places.add(grant.path())));
-            return places.stream().anyMatch(EVERYWHERE::contains)
+        private boolean isEverywhere(Set<HeldRole> roles, int guests) {
+            Set<String> paths = new TreeSet<>();
+            roles.forEach(held -> held.grants().forEach(grant -> paths.add(grant.path())));
+            return paths.stream().anyMatch(EVERYWHERE::contains)
                     || (on.size() == guests
-                            && (places.size() > 1
+                            && (paths.size() > 1
                                     || (privilege.equals(DELETE)
-                                            && places.stream().anyMatch(path -> path.startsWith("/pool/")))));
+                                            && paths.stream().anyMatch(path -> path.startsWith("/pool/")))));
         }
 
         List<Grant> grants() {
@@ -103,15 +103,15 @@ record GuestReach(
     static GuestReach of(
             Access access, Principal subject, List<Guest> guests, SortedMap<String, String> backupStorages) {
         Optional<Principal> owner = owner(access, subject);
-        Rights delete = rights(DELETE, owner);
-        Rights stop = rights("VM.PowerMgmt", owner);
+        GuestPrivilege delete = guestPrivilege(DELETE, owner);
+        GuestPrivilege stop = guestPrivilege("VM.PowerMgmt", owner);
         SortedSet<Integer> backups = new TreeSet<>();
         for (Guest guest : guests) {
-            Effective effective = access.permissions().at(subject, "/vms/" + guest.id());
+            EffectivePermissions effective = access.permissions().at(subject, "/vms/" + guest.id());
             owner.map(user -> access.permissions().at(user, "/vms/" + guest.id()))
                     .ifPresent(limit -> {
-                        give(access, delete.privilege(), limit, delete.limits());
-                        give(access, stop.privilege(), limit, stop.limits());
+                        collectRoles(access, delete.privilege(), limit, delete.limits());
+                        collectRoles(access, stop.privilege(), limit, stop.limits());
                     });
             add(access, delete, guest, effective);
             add(access, stop, guest, effective);
@@ -119,12 +119,12 @@ record GuestReach(
                 backups.add(guest.id());
             }
         }
-        Effective above = access.permissions().at(subject, "/");
-        Rights stopAll = above.has(stop.privilege()) || !above.has(HA) ? stop : rights(HA, owner);
+        EffectivePermissions above = access.permissions().at(subject, "/");
+        GuestPrivilege stopAll = above.has(stop.privilege()) || !above.has(HA) ? stop : guestPrivilege(HA, owner);
         if (above.has(stopAll.privilege())) {
             guests.forEach(guest -> add(access, stopAll, guest, above));
-            owner.ifPresent(user ->
-                    give(access, stopAll.privilege(), access.permissions().at(user, "/"), stopAll.limits()));
+            owner.ifPresent(user -> collectRoles(
+                    access, stopAll.privilege(), access.permissions().at(user, "/"), stopAll.limits()));
         }
         List<String> storages = new ArrayList<>();
         List<String> servers = new ArrayList<>();
@@ -145,14 +145,14 @@ record GuestReach(
     }
 
     /** A storage in a pool is considered dedicated to that pool, unless the pool contains all guests. */
-    private static SortedMap<String, Set<Held>> pruned(
+    private static SortedMap<String, Set<HeldRole>> pruned(
             Access access, Principal subject, List<Guest> guests, Set<String> storages) {
-        SortedMap<String, Set<Held>> pruned = new TreeMap<>();
+        SortedMap<String, Set<HeldRole>> pruned = new TreeMap<>();
         for (String storage : storages) {
-            Effective effective = access.permissions().at(subject, "/storage/" + storage);
-            Set<Held> roles = new LinkedHashSet<>();
+            EffectivePermissions effective = access.permissions().at(subject, "/storage/" + storage);
+            Set<HeldRole> roles = new LinkedHashSet<>();
             if (effective.has(PRUNE)) {
-                give(access, PRUNE, effective, roles);
+                collectRoles(access, PRUNE, effective, roles);
             }
             roles.removeIf(held -> held.grants().stream()
                     .allMatch(grant -> access.config().pools().values().stream()
@@ -176,20 +176,21 @@ record GuestReach(
                 : Optional.empty();
     }
 
-    private static Rights rights(String privilege, Optional<Principal> owner) {
-        Set<Held> by = new LinkedHashSet<>();
-        return new Rights(privilege, new TreeSet<>(), by, owner.isPresent() ? new LinkedHashSet<>() : by);
+    private static GuestPrivilege guestPrivilege(String privilege, Optional<Principal> owner) {
+        Set<HeldRole> by = new LinkedHashSet<>();
+        return new GuestPrivilege(privilege, new TreeSet<>(), by, owner.isPresent() ? new LinkedHashSet<>() : by);
     }
 
-    private static void add(Access access, Rights rights, Guest guest, Effective effective) {
-        if (effective.has(rights.privilege())) {
-            rights.on().add(guest.id());
-            give(access, rights.privilege(), effective, rights.by());
+    private static void add(Access access, GuestPrivilege guestPrivilege, Guest guest, EffectivePermissions effective) {
+        if (effective.has(guestPrivilege.privilege())) {
+            guestPrivilege.on().add(guest.id());
+            collectRoles(access, guestPrivilege.privilege(), effective, guestPrivilege.by());
         }
     }
 
     /** Collects the roles that grant a privilege. */
-    private static void give(Access access, String privilege, Effective effective, Set<Held> roles) {
+    private static void collectRoles(
+            Access access, String privilege, EffectivePermissions effective, Set<HeldRole> roles) {
         effective.roles().values().stream()
                 .filter(held -> access.config()
                         .role(held.role())

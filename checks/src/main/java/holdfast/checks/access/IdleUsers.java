@@ -30,15 +30,15 @@ import java.util.stream.Collectors;
 public final class IdleUsers implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judgeEverywhere(members, access -> judge(access));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluateEverywhere(members, access -> evaluate(access));
     }
 
-    private static Verdict judge(Access access) {
+    private static Verdict evaluate(Access access) {
         List<Violation> idle = access.config().users().values().stream()
                 .filter(user -> user.isActive(access.now()))
-                .filter(user -> !access.permissions().mayAnything(Principal.user(user.id())))
-                .filter(user -> !hasTokenForSomething(access, user))
+                .filter(user -> !access.permissions().hasAnyPrivilege(Principal.user(user.id())))
+                .filter(user -> !hasTokenWithEntries(access, user))
                 .map(user -> violationOf(access, user))
                 .toList();
         return idle.isEmpty()
@@ -51,7 +51,7 @@ public final class IdleUsers implements AccessCheck {
      * Whether the user has a token with ineffective entries, which access.ineffective-tokens reports. Disabling the
      * user would also disable that token.
      */
-    private static boolean hasTokenForSomething(Access access, User user) {
+    private static boolean hasTokenWithEntries(Access access, User user) {
         return access.liveTokens().stream()
                 .filter(token -> token.user().equals(user.id()))
                 .anyMatch(

@@ -6,7 +6,7 @@ import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
 import static holdfast.text.Plural.count;
 
-import holdfast.access.Permissions.Effective;
+import holdfast.access.Permissions.EffectivePermissions;
 import holdfast.access.Principal;
 import holdfast.access.Privileges;
 import holdfast.access.UserConfig.Grant;
@@ -40,15 +40,15 @@ import java.util.stream.Stream;
 public final class IneffectiveNoAccess implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judgeEverywhere(members, access -> judge(access));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluateEverywhere(members, access -> evaluate(access));
     }
 
     /** The maximum number of paths listed per entry. */
-    private static final int PLACES = 4;
+    private static final int MAX_PATHS = 4;
 
-    private static Verdict judge(Access access) {
-        List<Violation> defeated = new ArrayList<>();
+    private static Verdict evaluate(Access access) {
+        List<Violation> overridden = new ArrayList<>();
         int entries = 0;
         Set<String> giving = access.config().grants().stream()
                 .filter(grant -> !grant.role().equals(Privileges.NO_ACCESS))
@@ -57,26 +57,29 @@ public final class IneffectiveNoAccess implements AccessCheck {
         for (Grant grant : access.config().grants()) {
             if (grant.role().equals(Privileges.NO_ACCESS) && access.config().exists(grant.subject())) {
                 entries++;
-                List<Left> left = left(access, grant);
-                if (!left.isEmpty()) {
-                    defeated.add(violation(
+                List<RemainingAccess> remaining = remaining(access, grant);
+                if (!remaining.isEmpty()) {
+                    overridden.add(violation(
                             Fault.of("overridden-no-access", grant)
                                     .with(
                                             "override",
-                                            left.stream()
+                                            remaining.stream()
                                                     .map(one -> one.fault().value())
                                                     .toList()),
-                            "%s (%s)".formatted(grant.words(), left.get(0).where()),
+                            "%s (%s)"
+                                    .formatted(
+                                            grant.description(),
+                                            remaining.get(0).where()),
                             line(
                                     grant.line(),
                                     "%s: %s%s"
                                             .formatted(
-                                                    grant.words(),
-                                                    left.stream()
-                                                            .limit(PLACES)
-                                                            .map(Left::words)
+                                                    grant.description(),
+                                                    remaining.stream()
+                                                            .limit(MAX_PATHS)
+                                                            .map(RemainingAccess::description)
                                                             .collect(Collectors.joining("; ")),
-                                                    Plural.more(left.size(), PLACES))),
+                                                    Plural.more(remaining.size(), MAX_PATHS))),
                             "remove the overriding entry, or waive the finding if the exception is intended",
                             isNeeded(access, grant, giving)
                                     ? "keep the NoAccess entry: it still blocks permissions granted on this path or above"
@@ -85,10 +88,10 @@ public final class IneffectiveNoAccess implements AccessCheck {
                 }
             }
         }
-        if (defeated.isEmpty()) {
+        if (overridden.isEmpty()) {
             return pass("%s", count(entries, "NoAccess entry is effective", "NoAccess entries are effective"));
         }
-        return failFor("NoAccess is overridden by a deeper or user-specific ACL entry", defeated)
+        return failFor("NoAccess is overridden by a deeper or user-specific ACL entry", overridden)
                 .expected("no permissions for the subject on or below a NoAccess path");
     }
 
@@ -113,27 +116,27 @@ public final class IneffectiveNoAccess implements AccessCheck {
      *
      * @param where the subject and path
      */
-    private record Left(Fault fault, String where, String words) {}
+    private record RemainingAccess(Fault fault, String where, String description) {}
 
     /** The permissions that the entry's subjects still have on its path and, if it propagates, below it. */
-    private static List<Left> left(Access access, Grant grant) {
+    private static List<RemainingAccess> remaining(Access access, Grant grant) {
         NavigableSet<String> paths = new TreeSet<>(List.of(grant.path()));
         if (grant.propagate()) {
             String below = grant.path().equals("/") ? "/" : grant.path() + "/";
-            access.places().stream().filter(path -> path.startsWith(below)).forEach(paths::add);
+            access.paths().stream().filter(path -> path.startsWith(below)).forEach(paths::add);
         }
-        List<Principal> meant = grant.subject().kind() == Principal.Kind.GROUP
-                ? access.permissions().usersBehind(grant.subject()).stream()
+        List<Principal> subjects = grant.subject().kind() == Principal.Kind.GROUP
+                ? access.permissions().usersOf(grant.subject()).stream()
                         .filter(user -> access.config().user(user).isPresent())
                         .map(Principal::user)
                         .toList()
                 : List.of(grant.subject());
-        List<Left> left = new ArrayList<>();
-        for (Principal subject : meant) {
+        List<RemainingAccess> remaining = new ArrayList<>();
+        for (Principal subject : subjects) {
             for (String path : paths) {
-                Effective effective = access.permissions().at(subject, path);
+                EffectivePermissions effective = access.permissions().at(subject, path);
                 if (!effective.privileges().isEmpty()) {
-                    left.add(new Left(
+                    remaining.add(new RemainingAccess(
                             Fault.of("override", subject)
                                     .with("path", path)
                                     .with("acl", effective.roles().values()),
@@ -148,6 +151,6 @@ public final class IneffectiveNoAccess implements AccessCheck {
                 }
             }
         }
-        return left;
+        return remaining;
     }
 }

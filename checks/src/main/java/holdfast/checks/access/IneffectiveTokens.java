@@ -5,8 +5,8 @@ import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
 
-import holdfast.access.Permissions.Effective;
-import holdfast.access.Permissions.Held;
+import holdfast.access.Permissions.EffectivePermissions;
+import holdfast.access.Permissions.HeldRole;
 import holdfast.access.Principal;
 import holdfast.access.Privileges;
 import holdfast.access.UserConfig.Grant;
@@ -42,19 +42,19 @@ import java.util.TreeMap;
 public final class IneffectiveTokens implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judgeEverywhere(members, IneffectiveTokens::judge);
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluateEverywhere(members, IneffectiveTokens::evaluate);
     }
 
-    private static Verdict judge(Access access) {
-        List<Violation> empty = new ArrayList<>();
+    private static Verdict evaluate(Access access) {
+        List<Violation> ineffective = new ArrayList<>();
         for (Token token : access.liveTokens()) {
-            withoutEffect(access, token).forEach(grant -> empty.add(violationOf(access, token, grant)));
+            withoutEffect(access, token).forEach(grant -> ineffective.add(violationOf(access, token, grant)));
         }
-        if (empty.isEmpty()) {
+        if (ineffective.isEmpty()) {
             return pass("no API token has an ACL entry that its user's permissions cancel out");
         }
-        return failFor("token ACL entries that have no effect because the user lacks the privileges", empty)
+        return failFor("token ACL entries that have no effect because the user lacks the privileges", ineffective)
                 .expected("the same permissions for a token and its user");
     }
 
@@ -74,11 +74,11 @@ public final class IneffectiveTokens implements AccessCheck {
             Token separated = token.asSeparated();
             return withoutEffect(access.with(access.config().with(separated)), separated);
         }
-        Set<Grant> empty = new LinkedHashSet<>();
+        Set<Grant> ineffective = new LinkedHashSet<>();
         Set<Grant> useful = new LinkedHashSet<>();
-        for (String place : access.places()) {
-            Effective effective = access.permissions().at(Principal.token(token.id()), place);
-            for (Held held : effective.roles().values()) {
+        for (String place : access.paths()) {
+            EffectivePermissions effective = access.permissions().at(Principal.token(token.id()), place);
+            for (HeldRole held : effective.roles().values()) {
                 Set<String> privileges = access.config()
                         .role(held.role())
                         .map(Role::privileges)
@@ -87,12 +87,12 @@ public final class IneffectiveTokens implements AccessCheck {
                 if (!privileges.isEmpty()) {
                     boolean none = Collections.disjoint(
                             privileges, effective.privileges().keySet());
-                    (none ? empty : useful).addAll(held.grants());
+                    (none ? ineffective : useful).addAll(held.grants());
                 }
             }
         }
         return given.stream()
-                .filter(grant -> empty.contains(grant) && !useful.contains(grant))
+                .filter(grant -> ineffective.contains(grant) && !useful.contains(grant))
                 .toList();
     }
 
@@ -103,7 +103,7 @@ public final class IneffectiveTokens implements AccessCheck {
                 line(
                         grant.line(),
                         "%s has no effect: user %s has none of these privileges on that path"
-                                .formatted(grant.words(), token.user())),
+                                .formatted(grant.description(), token.user())),
                 needed(access, token, grant),
                 "otherwise, remove the entry: " + PveumAdvice.deleteAcl(grant));
     }
@@ -123,7 +123,7 @@ public final class IneffectiveTokens implements AccessCheck {
         return grant.path().equals("/") && isAdministrative(access, grant)
                 ? "if the token is needed, grant it and its user a narrower role: " + PveumAdvice.narrow(grant)
                 : "if the token needs the role, grant it to the user too: "
-                        + PveumAdvice.inOrder(roles.entrySet().stream()
+                        + PveumAdvice.chain(roles.entrySet().stream()
                                 .map(role -> PveumAdvice.addAcl(grant.path(), user, role.getKey(), role.getValue()))
                                 .toList());
     }

@@ -38,19 +38,19 @@ public final class LockedSecondFactor implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access));
     }
 
-    private static Verdict judge(Access access) {
+    private static Verdict evaluate(Access access) {
         return switch (access.files().factors()) {
             case Reading.Unknown<SecondFactors>(var why) ->
                 unknown("the two-factor lockout status could not be read: %s", why);
-            case Reading.Known<SecondFactors>(var factors) -> judge(access, factors);
+            case Reading.Known<SecondFactors>(var factors) -> evaluate(access, factors);
         };
     }
 
-    private static Verdict judge(Access access, SecondFactors factors) {
+    private static Verdict evaluate(Access access, SecondFactors factors) {
         List<Violation> locked = new ArrayList<>();
         for (User user : access.config().users().values()) {
             SecondFactors.OfUser own = factors.of(user.id());
@@ -72,8 +72,8 @@ public final class LockedSecondFactor implements AccessCheck {
                                                                         Math.min(own.lockedUntil(), 253_402_300_799L)))
                                                         : "TOTP is locked until a recovery key is used")),
                         "find the source of the attempts, and change the password if they were not made by %s: grep %s /var/log/pveproxy/access.log; journalctl -u pvedaemon -g 'authentication failure'"
-                                .formatted(user.id(), PveumAdvice.word(user.id())),
-                        "pveum user tfa unlock %s".formatted(PveumAdvice.word(user.id()))));
+                                .formatted(user.id(), PveumAdvice.quote(user.id())),
+                        "pveum user tfa unlock %s".formatted(PveumAdvice.quote(user.id()))));
             }
         }
         if (locked.isEmpty()) {

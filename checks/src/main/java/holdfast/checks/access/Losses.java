@@ -23,27 +23,28 @@ import java.util.stream.Stream;
 final class Losses {
 
     /** The maximum number of paths, and of privileges per path, to list. */
-    private static final int NAMED = 3;
+    private static final int MAX_NAMES = 3;
 
     private Losses() {}
 
     /** Returns one note per loss. Accounts that lose the same privileges share a note. */
     static List<String> of(Access before, Access after) {
-        SortedSet<Principal> touched = touched(before, after.config());
-        if (before.isTooMuch(touched.size())) {
+        SortedSet<Principal> affected = affected(before, after.config());
+        if (before.exceedsLookupLimit(affected.size())) {
             return List.of("%s may lose permissions: %s"
                     .formatted(
-                            count(touched.size(), "user or token", "users and tokens"),
-                            names(touched.stream().map(Principal::toString).toList())));
+                            count(affected.size(), "user or token", "users and tokens"),
+                            names(affected.stream().map(Principal::toString).toList())));
         }
-        Map<String, List<String>> alike = new LinkedHashMap<>();
-        for (Principal subject : touched) {
+        Map<String, List<String>> byLoss = new LinkedHashMap<>();
+        for (Principal subject : affected) {
             List<String> lost = lost(before, after, subject);
             if (!lost.isEmpty()) {
-                alike.computeIfAbsent(words(lost), words -> new ArrayList<>()).add(subject.toString());
+                byLoss.computeIfAbsent(summary(lost), summary -> new ArrayList<>())
+                        .add(subject.toString());
             }
         }
-        return alike.entrySet().stream()
+        return byLoss.entrySet().stream()
                 .map(entry -> "%s %s %s"
                         .formatted(
                                 String.join(", ", entry.getValue()),
@@ -52,30 +53,30 @@ final class Losses {
                 .toList();
     }
 
-    private static String words(List<String> lost) {
-        return lost.stream().limit(NAMED).collect(Collectors.joining("; "))
-                + (lost.size() > NAMED
-                        ? "; and privileges on %s".formatted(Plural.count(lost.size() - NAMED, "more path"))
+    private static String summary(List<String> lost) {
+        return lost.stream().limit(MAX_NAMES).collect(Collectors.joining("; "))
+                + (lost.size() > MAX_NAMES
+                        ? "; and privileges on %s".formatted(Plural.count(lost.size() - MAX_NAMES, "more path"))
                         : "");
     }
 
     /** The subject's lost privileges, such as {@code VM.Audit, VM.Console and 7 more on /vms/100}. */
     private static List<String> lost(Access before, Access after, Principal subject) {
         List<String> lost = new ArrayList<>();
-        for (String place : before.places()) {
+        for (String place : before.paths()) {
             SortedSet<String> privileges = new TreeSet<>(
                     before.permissions().at(subject, place).privileges().keySet());
             privileges.removeAll(
                     after.permissions().at(subject, place).privileges().keySet());
             if (!privileges.isEmpty()) {
-                lost.add("%s on %s".formatted(Plural.list(privileges, NAMED), place));
+                lost.add("%s on %s".formatted(Plural.list(privileges, MAX_NAMES), place));
             }
         }
         return lost;
     }
 
     /** The users and tokens whose entries, roles or privilege separation change, directly or through a group. */
-    private static SortedSet<Principal> touched(Access before, UserConfig after) {
+    private static SortedSet<Principal> affected(Access before, UserConfig after) {
         Set<Grant> old = new HashSet<>(before.config().grants());
         Set<Grant> same = new HashSet<>(after.grants());
         same.retainAll(old);
@@ -93,7 +94,7 @@ final class Losses {
             if (subject.kind() == Principal.Kind.TOKEN) {
                 all.add(subject);
             } else {
-                for (String user : before.permissions().usersBehind(subject)) {
+                for (String user : before.permissions().usersOf(subject)) {
                     all.add(Principal.user(user));
                     before.config().tokensOf(user).forEach(token -> all.add(Principal.token(token.id())));
                 }

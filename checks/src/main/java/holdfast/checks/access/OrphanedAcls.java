@@ -41,13 +41,13 @@ import java.util.SortedSet;
 public final class OrphanedAcls implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access));
     }
 
     private static final Set<String> ROOTS = Set.of("access", "mapping", "nodes", "pool", "sdn", "storage", "vms");
 
-    private static Verdict judge(Access access) {
+    private static Verdict evaluate(Access access) {
         UserConfig config = access.config();
         List<Violation> orphans = new ArrayList<>();
         Set<Change> changes = new LinkedHashSet<>();
@@ -55,7 +55,7 @@ public final class OrphanedAcls implements AccessCheck {
         Optional<String> unread = Optional.empty();
         for (Grant grant : config.grants()) {
             Optional<String> gone = config.exists(grant.subject())
-                    ? goneBelow(access, grant.path()).filter(why -> !isToBeMade(config, grant))
+                    ? missingObject(access, grant.path()).filter(why -> !isReservedGuestId(config, grant))
                     : Optional.of("%s %s does not exist"
                             .formatted(
                                     grant.subject().kind().label(),
@@ -63,9 +63,9 @@ public final class OrphanedAcls implements AccessCheck {
             if (gone.isPresent()) {
                 orphans.add(violation(
                         Fault.of(config.exists(grant.subject()) ? "acl-without-object" : "acl-without-subject", grant),
-                        grant.words(),
-                        line(grant.line(), "%s: %s".formatted(grant.words(), gone.get())),
-                        mends(config, grant)));
+                        grant.description(),
+                        line(grant.line(), "%s: %s".formatted(grant.description(), gone.get())),
+                        removalCommand(config, grant)));
                 changes.add(change(config, grant));
                 touched.add(grant.subject().id());
             }
@@ -78,8 +78,8 @@ public final class OrphanedAcls implements AccessCheck {
                             Fault.of("member-without-user", member).with("group", group.name()),
                             "%s in @%s".formatted(member, group.name()),
                             line(group.line(), "group %s: user %s does not exist".formatted(group.name(), member)),
-                            forget(member)));
-                    changes.add(PveumFix.forgetUser(member));
+                            purgeUser(member)));
+                    changes.add(PveumFix.purgeUser(member));
                     touched.add(member);
                 }
             }
@@ -95,12 +95,12 @@ public final class OrphanedAcls implements AccessCheck {
         }
         if (!orphans.isEmpty()) {
             if (changes.isEmpty()) {
-                changes.add(PveumFix.writeAnew("without the entries for nonexistent tokens"));
+                changes.add(PveumFix.rewriteConfig("without the entries for nonexistent tokens"));
             }
-            return Mending.of(
+            return AdvisedRemedy.of(
                             PveumFix.remedy(
                                     access,
-                                    PveumFix.odd(List.copyOf(touched)),
+                                    PveumFix.unsafeNames(List.copyOf(touched)),
                                     List.copyOf(changes),
                                     "undo restores entries on deleted paths, but not the ineffective entries of nonexistent users, groups and tokens"))
                     .on(failFor("permissions that refer to nonexistent objects", orphans)
@@ -114,7 +114,7 @@ public final class OrphanedAcls implements AccessCheck {
      * To create a guest with a given ID, a user needs the permission before the guest exists (pve-docs, qm(1):
      * VM.Allocate).
      */
-    private static boolean isToBeMade(UserConfig config, Grant grant) {
+    private static boolean isReservedGuestId(UserConfig config, Grant grant) {
         return grant.path().startsWith("/vms/")
                 && config.role(grant.role())
                         .filter(role -> role.privileges().contains("VM.Allocate"))
@@ -122,7 +122,7 @@ public final class OrphanedAcls implements AccessCheck {
     }
 
     /** Returns why the path refers to nothing. */
-    private static Optional<String> goneBelow(Access access, String path) {
+    private static Optional<String> missingObject(Access access, String path) {
         String[] part = path.split("/", -1);
         if (path.equals("/")) {
             return Optional.empty();
@@ -147,7 +147,7 @@ public final class OrphanedAcls implements AccessCheck {
                                 && !storages.contains(part[2])
                         ? Optional.of("storage %s does not exist".formatted(part[2]))
                         : Optional.empty();
-            case "access" -> goneBelowAccess(access, part);
+            case "access" -> missingAccessObject(access, part);
             case "nodes" ->
                 access.nodes().isEmpty() || access.nodes().contains(part[2])
                         ? Optional.empty()
@@ -174,7 +174,7 @@ public final class OrphanedAcls implements AccessCheck {
 
     private static final Set<String> SDN = Set.of("controllers", "dns", "ipams", "zones");
 
-    private static Optional<String> goneBelowAccess(Access access, String[] part) {
+    private static Optional<String> missingAccessObject(Access access, String[] part) {
         if (part[2].equals("groups")) {
             return part.length < 4 || access.config().groups().containsKey(part[3])
                     ? Optional.empty()
@@ -211,14 +211,14 @@ public final class OrphanedAcls implements AccessCheck {
      * pveum refuses to change an entry whose user or group does not exist, but deleting a user or group removes its
      * entries.
      */
-    private static String mends(UserConfig config, Grant grant) {
+    private static String removalCommand(UserConfig config, Grant grant) {
         if (config.exists(grant.subject())) {
             return PveumAdvice.deleteAcl(grant);
         }
         return grant.subject().kind() == Principal.Kind.GROUP
                 ? "pveum group add %1$s && pveum group delete %1$s"
-                        .formatted(PveumAdvice.word(grant.subject().id()))
-                : forget(grant.subject().id());
+                        .formatted(PveumAdvice.quote(grant.subject().id()))
+                : purgeUser(grant.subject().id());
     }
 
     private static Change change(UserConfig config, Grant grant) {
@@ -229,11 +229,11 @@ public final class OrphanedAcls implements AccessCheck {
                     grant, ROOTS.contains(root) && !grant.path().matches("/access/(?!groups|realm(/|$)).*"));
         }
         return grant.subject().kind() == Principal.Kind.GROUP
-                ? PveumFix.forgetGroup(grant.subject().id())
-                : PveumFix.forgetUser(grant.subject().id());
+                ? PveumFix.purgeGroup(grant.subject().id())
+                : PveumFix.purgeUser(grant.subject().id());
     }
 
-    private static String forget(String user) {
+    private static String purgeUser(String user) {
         return "%s --enable 0 && %s".formatted(PveumAdvice.user("add", user), PveumAdvice.user("delete", user));
     }
 }

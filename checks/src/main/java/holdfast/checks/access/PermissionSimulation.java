@@ -28,33 +28,33 @@ import java.util.stream.Stream;
 final class PermissionSimulation {
 
     /** Each command takes about a second and is one line of the plan. */
-    private static final int MOST = 200;
+    private static final int MAX_CHANGES = 200;
 
     /** The maximum number of commands suggested for manual use. */
-    private static final int TYPED = 20;
+    private static final int MAX_MANUAL_COMMANDS = 20;
 
     private final UserConfig before;
     private final SortedMap<String, Role> roles;
     private final SortedMap<String, Token> tokens;
-    private final Map<Place, Grant> grants = new LinkedHashMap<>();
-    private final Set<Change> ofRoles = new LinkedHashSet<>();
+    private final Map<EntryKey, Grant> grants = new LinkedHashMap<>();
+    private final Set<Change> roleChanges = new LinkedHashSet<>();
     private final Set<Map.Entry<Principal, Change.Run>> added = new LinkedHashSet<>();
     private final Set<Change> separated = new LinkedHashSet<>();
     private final Set<Change> removed = new LinkedHashSet<>();
     private final Set<String> touched = new LinkedHashSet<>();
 
     /** The same changes as manual commands: roles, added entries per subject, and removals. */
-    private final List<String> forming = new ArrayList<>();
+    private final List<String> roleCommands = new ArrayList<>();
 
-    private final Map<Principal, List<String>> giving = new LinkedHashMap<>();
+    private final Map<Principal, List<String>> grantCommands = new LinkedHashMap<>();
 
-    private final Set<Token> separating = new LinkedHashSet<>();
-    private final Set<Grant> going = new LinkedHashSet<>();
+    private final Set<Token> separatedTokens = new LinkedHashSet<>();
+    private final Set<Grant> removedGrants = new LinkedHashSet<>();
 
     /** Identifies an entry. Of two entries with the same key, the later one applies. */
-    private record Place(String path, Principal subject, String role) {
-        static Place of(Grant grant) {
-            return new Place(grant.path(), grant.subject(), grant.role());
+    private record EntryKey(String path, Principal subject, String role) {
+        static EntryKey of(Grant grant) {
+            return new EntryKey(grant.path(), grant.subject(), grant.role());
         }
     }
 
@@ -62,13 +62,13 @@ final class PermissionSimulation {
         this.before = before;
         this.roles = new TreeMap<>(before.roles());
         this.tokens = new TreeMap<>(before.tokens());
-        before.grants().forEach(grant -> grants.put(Place.of(grant), grant));
+        before.grants().forEach(grant -> grants.put(EntryKey.of(grant), grant));
     }
 
     /** Creates a custom role or sets its privileges. */
     void role(String name, SortedSet<String> privileges) {
-        ofRoles.add(PveumFix.setRole(name, privileges, before.role(name)));
-        forming.add(PveumAdvice.role(before.role(name).isPresent() ? "modify" : "add", name, privileges));
+        roleChanges.add(PveumFix.setRole(name, privileges, before.role(name)));
+        roleCommands.add(PveumAdvice.role(before.role(name).isPresent() ? "modify" : "add", name, privileges));
         touched.add(name);
         roles.put(name, new Role(name, privileges, new TreeSet<>(), /* builtIn= */ false, 0));
     }
@@ -76,31 +76,32 @@ final class PermissionSimulation {
     /** Adds an entry or changes its propagation. Does nothing if the entry already exists. */
     void add(String path, Principal subject, String role, boolean propagate) {
         Grant wanted = new Grant(path, subject, role, propagate, 0);
-        Optional<Grant> there = Optional.ofNullable(grants.get(Place.of(wanted)));
-        if (there.filter(grant -> grant.propagate() == propagate).isPresent()) {
+        Optional<Grant> existing = Optional.ofNullable(grants.get(EntryKey.of(wanted)));
+        if (existing.filter(grant -> grant.propagate() == propagate).isPresent()) {
             return;
         }
-        added.add(Map.entry(wanted.subject(), PveumFix.addEntry(wanted, there)));
-        giving.computeIfAbsent(subject, unused -> new ArrayList<>())
+        added.add(Map.entry(wanted.subject(), PveumFix.addEntry(wanted, existing)));
+        grantCommands
+                .computeIfAbsent(subject, unused -> new ArrayList<>())
                 .add(PveumAdvice.addAcl(path, subject, role, propagate));
         touched.add(subject.id());
         touched.add(role);
-        grants.put(Place.of(wanted), wanted);
+        grants.put(EntryKey.of(wanted), wanted);
     }
 
     /** Removes an existing entry. */
     void remove(Grant grant) {
         removed.add(PveumFix.removeEntry(grant));
-        going.add(grant);
+        removedGrants.add(grant);
         touched.add(grant.subject().id());
         touched.add(grant.role());
-        grants.remove(Place.of(grant));
+        grants.remove(EntryKey.of(grant));
     }
 
     /** Enables privilege separation for a token. */
     void separate(Token token) {
         separated.add(PveumFix.separate(token));
-        separating.add(token);
+        separatedTokens.add(token);
         touched.add(token.id());
         tokens.put(token.id(), token.asSeparated());
     }
@@ -116,39 +117,39 @@ final class PermissionSimulation {
                 roles,
                 List.copyOf(grants.values()),
                 before.dropped(),
-                before.ownNames());
+                before.nativeNames());
     }
 
     /**
      * Returns the fix for all changes. It is refused if a name is unsafe in a command, or if there are too many changes
      * to review.
      */
-    Mending mending(Access access, List<String> notes) {
-        List<Change> all = new ArrayList<>(ofRoles);
+    AdvisedRemedy toRemedy(Access access, List<String> notes) {
+        List<Change> all = new ArrayList<>(roleChanges);
         for (Map.Entry<Principal, Change.Run> entry : added) {
             // A rollback that cannot disable privilege separation again must not leave the token without permissions.
             boolean needed = access.files().knownTokenPolicy().requireSeparation()
-                    && separating.stream()
+                    && separatedTokens.stream()
                             .anyMatch(token -> Principal.token(token.id()).equals(entry.getKey()));
             all.add(needed ? PveumFix.keptWhileSeparated(entry.getValue(), entry.getKey()) : entry.getValue());
         }
         all.addAll(separated);
         all.addAll(removed);
-        if (all.size() > MOST) {
-            return Mending.refused(
+        if (all.size() > MAX_CHANGES) {
+            return AdvisedRemedy.refused(
                     "the fix requires %d commands, too many to review".formatted(all.size()),
                     "review the differences: holdfast access diff",
                     "approve the intended changes with 'holdfast access export', then scan again");
         }
-        List<String> undo =
-                PveumFix.undoNotes(access, List.copyOf(separating), (policy, token) -> policy.againstFullPrivileges());
-        return new Mending(
+        List<String> undo = PveumFix.undoNotes(
+                access, List.copyOf(separatedTokens), (policy, token) -> policy.againstFullPrivileges());
+        return new AdvisedRemedy(
                 PveumFix.remedy(
                         access,
-                        PveumFix.odd(List.copyOf(touched)),
+                        PveumFix.unsafeNames(List.copyOf(touched)),
                         all,
                         Stream.concat(notes.stream(), undo.stream()).toArray(String[]::new)),
-                typed(new Permissions(after())));
+                manualCommands(new Permissions(after())));
     }
 
     /**
@@ -156,40 +157,40 @@ final class PermissionSimulation {
      * change. Replacement permissions are verified before an entry is removed, and privilege separation is disabled
      * again if a token lacks its own permissions.
      */
-    private List<String> typed(Permissions after) {
+    private List<String> manualCommands(Permissions after) {
         Map<Principal, List<String>> lines = new LinkedHashMap<>();
-        giving.forEach((subject, commands) -> lines.put(subject, new ArrayList<>(commands)));
-        for (Token token : separating) {
+        grantCommands.forEach((subject, commands) -> lines.put(subject, new ArrayList<>(commands)));
+        for (Token token : separatedTokens) {
             String separate = PveumAdvice.modifyToken(token, "--privsep 1");
             Principal subject = Principal.token(token.id());
             lines.computeIfAbsent(subject, unused -> new ArrayList<>())
-                    .add(given(after, subject)
+                    .add(verification(after, subject)
                             .map(seen -> "{ %s && %s || { %s; false; }; }"
                                     .formatted(separate, seen, PveumAdvice.modifyToken(token, "--privsep 0")))
                             .orElse(separate));
         }
-        if (forming.isEmpty() && going.isEmpty()) {
-            return lines.values().stream().map(PveumAdvice::inOrder).toList();
+        if (roleCommands.isEmpty() && removedGrants.isEmpty()) {
+            return lines.values().stream().map(PveumAdvice::chain).toList();
         }
-        List<String> commands = new ArrayList<>(forming);
+        List<String> commands = new ArrayList<>(roleCommands);
         lines.values().forEach(commands::addAll);
-        going.stream()
+        removedGrants.stream()
                 .map(Grant::subject)
                 .distinct()
-                .forEach(subject -> given(after, subject).ifPresent(commands::add));
-        going.forEach(grant -> commands.add(PveumAdvice.deleteAcl(grant)));
-        return commands.size() > TYPED
+                .forEach(subject -> verification(after, subject).ifPresent(commands::add));
+        removedGrants.forEach(grant -> commands.add(PveumAdvice.deleteAcl(grant)));
+        return commands.size() > MAX_MANUAL_COMMANDS
                 ? List.of("review the %d required commands: holdfast fix --check".formatted(commands.size()))
-                : List.of(PveumAdvice.inOrder(commands));
+                : List.of(PveumAdvice.chain(commands));
     }
 
     /** A command that verifies one of the privileges that the subject has from its own entries. */
-    private Optional<String> given(Permissions after, Principal subject) {
+    private Optional<String> verification(Permissions after, Principal subject) {
         return grants.values().stream()
                 .filter(grant -> grant.subject().equals(subject))
                 .flatMap(grant -> after.at(subject, grant.path()).privileges().keySet().stream()
                         .limit(1)
-                        .flatMap(privilege -> PveumAdvice.proof(subject, grant.path(), privilege)))
+                        .flatMap(privilege -> PveumAdvice.verification(subject, grant.path(), privilege)))
                 .findFirst();
     }
 }

@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import holdfast.access.Permissions.Effective;
-import holdfast.access.Permissions.Held;
+import holdfast.access.Permissions.EffectivePermissions;
+import holdfast.access.Permissions.HeldRole;
 import holdfast.access.Principal;
 import holdfast.access.UserConfig;
 import holdfast.access.UserConfig.Grant;
@@ -47,17 +47,18 @@ final class PrivilegeEscalation {
      * @param privilege the privilege that enables it
      * @param path where that privilege is held
      * @param held the roles that grant it there
-     * @param means a description of the method
-     * @param total whether it leads to all privileges, not only those on one path
+     * @param description a description of the method
+     * @param grantsAll whether it leads to all privileges, not only those on one path
      */
-    record Way(Fault target, String privilege, String path, List<Held> held, String means, boolean total) {
-        Way {
+    record EscalationMethod(
+            Fault target, String privilege, String path, List<HeldRole> held, String description, boolean grantsAll) {
+        EscalationMethod {
             held = List.copyOf(held);
         }
     }
 
     /** Every method requires one of these privileges. */
-    private static final Set<String> OPENING =
+    private static final Set<String> ENABLING_PRIVILEGES =
             Set.of("Permissions.Modify", "Realm.Allocate", "Sys.Modify", "User.Modify");
 
     private final Access access;
@@ -67,18 +68,18 @@ final class PrivilegeEscalation {
      * The subjects that have one of these privileges on any path, including group members. They are usually a few among
      * thousands.
      */
-    private final Set<Principal> given = new HashSet<>();
+    private final Set<Principal> candidates = new HashSet<>();
 
     PrivilegeEscalation(Access access) {
         this.access = access;
         this.config = access.config();
         for (Grant grant : config.grants()) {
             boolean opens = config.role(grant.role())
-                    .filter(role -> role.privileges().stream().anyMatch(OPENING::contains))
+                    .filter(role -> role.privileges().stream().anyMatch(ENABLING_PRIVILEGES::contains))
                     .isPresent();
             // Expand each group only once, even if it has a thousand entries.
-            if (opens && given.add(grant.subject()) && grant.subject().kind() == Principal.Kind.GROUP) {
-                access.permissions().usersBehind(grant.subject()).forEach(user -> given.add(Principal.user(user)));
+            if (opens && candidates.add(grant.subject()) && grant.subject().kind() == Principal.Kind.GROUP) {
+                access.permissions().usersOf(grant.subject()).forEach(user -> candidates.add(Principal.user(user)));
             }
         }
     }
@@ -98,36 +99,36 @@ final class PrivilegeEscalation {
     }
 
     /** Returns the escalation methods of one of the {@link #subjects}; none for an administrator. */
-    List<Way> of(Principal subject) {
-        if (!given.contains(subject) || access.isAdministrative(subject)) {
+    List<EscalationMethod> of(Principal subject) {
+        if (!candidates.contains(subject) || access.isAdministrative(subject)) {
             return List.of();
         }
-        List<Way> ways = new ArrayList<>();
-        if (!users(subject, ways)) {
-            groups(subject, ways);
+        List<EscalationMethod> methods = new ArrayList<>();
+        if (!users(subject, methods)) {
+            groups(subject, methods);
         }
-        acl(subject, ways);
+        acl(subject, methods);
         held(subject, "/access", "Sys.Modify")
-                .ifPresent(roles -> ways.add(new Way(
+                .ifPresent(roles -> methods.add(new EscalationMethod(
                         Fault.of("modify-roles", "/access"),
                         "Sys.Modify",
                         "/access",
                         roles,
                         "can add any privilege to any custom role, including its own",
                         true)));
-        realms(subject, ways);
-        return ways;
+        realms(subject, methods);
+        return methods;
     }
 
     /** Whether the subject can obtain all privileges. */
-    boolean isTotal(Principal subject) {
-        return of(subject).stream().anyMatch(Way::total);
+    boolean canGainAll(Principal subject) {
+        return of(subject).stream().anyMatch(EscalationMethod::grantsAll);
     }
 
     /** Escalation through the privilege to modify all users. */
-    private boolean users(Principal subject, List<Way> ways) {
-        Optional<List<Held>> roles = held(subject, GROUPS, "User.Modify");
-        roles.ifPresent(held -> ways.add(new Way(
+    private boolean users(Principal subject, List<EscalationMethod> methods) {
+        Optional<List<HeldRole>> roles = held(subject, GROUPS, "User.Modify");
+        roles.ifPresent(held -> methods.add(new EscalationMethod(
                 Fault.of("modify-users", GROUPS),
                 "User.Modify",
                 GROUPS,
@@ -138,7 +139,7 @@ final class PrivilegeEscalation {
     }
 
     /** Escalation through the members of managed groups, and through users that can be added to them. */
-    private void groups(Principal subject, List<Way> ways) {
+    private void groups(Principal subject, List<EscalationMethod> methods) {
         List<Group> managed = config.groups().values().stream()
                 .filter(group -> access.permissions()
                         .at(subject, GROUPS + "/" + group.name())
@@ -152,8 +153,8 @@ final class PrivilegeEscalation {
         managed.forEach(group -> group.members().stream()
                 .filter(member -> config.user(member).isPresent())
                 .forEach(reachable::add));
-        awaited(subject, gains)
-                .ifPresent(gain -> ways.add(new Way(
+        creatableUser(subject, gains)
+                .ifPresent(gain -> methods.add(new EscalationMethod(
                         gain.fault("create-user"),
                         "User.Modify",
                         GROUPS + "/" + managed.get(0).name(),
@@ -163,12 +164,12 @@ final class PrivilegeEscalation {
                         false)));
         for (Group group : managed) {
             String path = GROUPS + "/" + group.name();
-            List<Held> held = held(subject, path, "User.Modify").orElse(List.of());
-            Optional<Way> token = gains.best(group.members().stream()
+            List<HeldRole> held = held(subject, path, "User.Modify").orElse(List.of());
+            Optional<EscalationMethod> token = gains.best(group.members().stream()
                             .filter(member -> config.user(member).isPresent())
                             .filter(member -> !member.equals(subject.owner()) || subject.kind() == Principal.Kind.TOKEN)
                             .map(Principal::user))
-                    .map(gain -> new Way(
+                    .map(gain -> new EscalationMethod(
                             gain.fault("create-token"),
                             "User.Modify",
                             path,
@@ -176,15 +177,15 @@ final class PrivilegeEscalation {
                             "can create a token without privilege separation for %s, %s"
                                     .formatted(
                                             gain.of(),
-                                            gain.total()
+                                            gain.grantsAll()
                                                     ? "an administrator in that group"
                                                     : "a group member who has " + gain.what()),
-                            gain.total()));
-            token.ifPresent(ways::add);
+                            gain.grantsAll()));
+            token.ifPresent(methods::add);
             gains.of(Principal.group(group.name()))
-                    .filter(gain -> gain.total() || token.isEmpty())
-                    .flatMap(gain -> newcomer(subject, reachable)
-                            .map(who -> new Way(
+                    .filter(gain -> gain.grantsAll() || token.isEmpty())
+                    .flatMap(gain -> addableMember(subject, reachable)
+                            .map(who -> new EscalationMethod(
                                     gain.fault("join-group")
                                             .with(
                                                     "user",
@@ -193,32 +194,32 @@ final class PrivilegeEscalation {
                                     path,
                                     held,
                                     who
-                                            + (gain.total()
+                                            + (gain.grantsAll()
                                                     ? " that administrator group"
                                                     : " that group, which has " + gain.what()),
-                                    gain.total())))
-                    .ifPresent(ways::add);
+                                    gain.grantsAll())))
+                    .ifPresent(methods::add);
         }
     }
 
     /** Describes who can be added to a managed group: a managed user or a newly created one. */
-    private Optional<String> newcomer(Principal subject, NavigableSet<String> reachable) {
+    private Optional<String> addableMember(Principal subject, NavigableSet<String> reachable) {
         if (!reachable.isEmpty()) {
             return Optional.of("can add %s to".formatted(reachable.first()));
         }
-        return access.files().realms().keySet().stream().anyMatch(realm -> makesUsers(subject, realm))
+        return access.files().realms().keySet().stream().anyMatch(realm -> canCreateUsers(subject, realm))
                 ? Optional.of("can create a user in")
                 : Optional.empty();
     }
 
-    private boolean makesUsers(Principal subject, String realm) {
+    private boolean canCreateUsers(Principal subject, String realm) {
         return access.permissions().at(subject, REALMS + "/" + realm).has("Realm.AllocateUser");
     }
 
     /**
      * Finds a nonexistent user with orphaned entries. Creating that user in a managed group gains those permissions.
      */
-    private Optional<Gains.Gain> awaited(Principal subject, Gains gains) {
+    private Optional<Gains.Gain> creatableUser(Principal subject, Gains gains) {
         return gains.best(Stream.concat(
                         config.grants().stream()
                                 .map(Grant::subject)
@@ -228,11 +229,11 @@ final class PrivilegeEscalation {
                                 .map(Principal::user))
                 .filter(named -> !config.exists(named))
                 .distinct()
-                .filter(named -> makesUsers(subject, named.realm())));
+                .filter(named -> canCreateUsers(subject, named.realm())));
     }
 
     /** The topmost paths on which the subject can assign roles and does not have all privileges yet. */
-    private void acl(Principal subject, List<Way> ways) {
+    private void acl(Principal subject, List<EscalationMethod> methods) {
         NavigableSet<String> paths =
                 new TreeSet<>(config.grants().stream().map(Grant::path).toList());
         String above = "";
@@ -240,8 +241,8 @@ final class PrivilegeEscalation {
             if (!above.isEmpty() && path.startsWith(above + "/")) {
                 continue;
             }
-            Effective effective = access.permissions().at(subject, path);
-            List<Held> giving = held(subject, path, "Permissions.Modify").orElse(List.of());
+            EffectivePermissions effective = access.permissions().at(subject, path);
+            List<HeldRole> giving = held(subject, path, "Permissions.Modify").orElse(List.of());
             // Permissions inherited from a pool are reported on the pool.
             if (giving.stream().allMatch(held -> held.pool().isPresent())) {
                 continue;
@@ -252,7 +253,7 @@ final class PrivilegeEscalation {
                             .privileges()
                             .keySet()
                             .containsAll(config.release().all())) {
-                ways.add(new Way(
+                methods.add(new EscalationMethod(
                         Fault.of("modify-acl", path),
                         "Permissions.Modify",
                         path,
@@ -267,16 +268,16 @@ final class PrivilegeEscalation {
     }
 
     /** Escalation through realms whose server the subject can change. The pam and pve realms have no server. */
-    private void realms(Principal subject, List<Way> ways) {
+    private void realms(Principal subject, List<EscalationMethod> methods) {
         held(subject, REALMS, "Realm.Allocate").ifPresent(roles -> {
             List<User> users = config.users().values().stream()
                     .filter(user -> !user.id().equals(subject.owner()))
                     .filter(user -> !user.realm().equals("pam") && !user.realm().equals("pve"))
                     .filter(user -> user.isActive(access.now()))
-                    .filter(user -> access.permissions().mayAnything(Principal.user(user.id())))
+                    .filter(user -> access.permissions().hasAnyPrivilege(Principal.user(user.id())))
                     .toList();
             if (!users.isEmpty()) {
-                ways.add(new Way(
+                methods.add(new EscalationMethod(
                         Fault.of("modify-realm", users.stream().map(User::id).toList()),
                         "Realm.Allocate",
                         REALMS,
@@ -290,8 +291,8 @@ final class PrivilegeEscalation {
     }
 
     /** The roles that grant the subject the privilege on the path; empty if it lacks the privilege. */
-    private Optional<List<Held>> held(Principal subject, String path, String privilege) {
-        Effective effective = access.permissions().at(subject, path);
+    private Optional<List<HeldRole>> held(Principal subject, String path, String privilege) {
+        EffectivePermissions effective = access.permissions().at(subject, path);
         return effective.has(privilege)
                 ? Optional.of(effective.roles().values().stream()
                         .filter(held -> config.role(held.role())

@@ -22,12 +22,12 @@ final class PveumAdvice {
     private PveumAdvice() {}
 
     /** Quotes a shell word. Control characters are made visible, so a name that contains them will not match. */
-    static String word(String text) {
+    static String quote(String text) {
         return Shell.quote(Clean.line(text));
     }
 
     static String user(String verb, String user) {
-        return "pveum user %s %s".formatted(verb, word(user));
+        return "pveum user %s %s".formatted(verb, quote(user));
     }
 
     static String modifyUser(String user, String options) {
@@ -35,13 +35,13 @@ final class PveumAdvice {
     }
 
     /** Joins commands into one line that stops at the first failure, because later commands depend on earlier ones. */
-    static String inOrder(List<String> commands) {
+    static String chain(List<String> commands) {
         return String.join(" && ", commands);
     }
 
     /** Removes a token and its ACL entries, which Proxmox VE would otherwise leave for a new token of the same name. */
     static String removeToken(UserConfig config, Token token) {
-        return inOrder(Stream.concat(
+        return chain(Stream.concat(
                         config.grants().stream()
                                 .filter(grant -> grant.subject().equals(Principal.token(token.id())))
                                 .map(PveumAdvice::deleteAcl),
@@ -53,24 +53,24 @@ final class PveumAdvice {
      * A command that succeeds only if a user or token has the privilege on the path; empty for a group, which pveum
      * cannot query.
      */
-    static Stream<String> proof(Principal subject, String path, String privilege) {
+    static Stream<String> verification(Principal subject, String path, String privilege) {
         return subject.kind() == Principal.Kind.GROUP
                 ? Stream.empty()
                 : Stream.of("pveum user %s --path %s --output-format json | grep -qF %s"
                         .formatted(
                                 subject.kind() == Principal.Kind.TOKEN
                                         ? "token permissions %s %s"
-                                                .formatted(word(subject.owner()), word(subject.tokenName()))
-                                        : "permissions " + word(subject.id()),
-                                word(path),
-                                word('"' + privilege + '"')));
+                                                .formatted(quote(subject.owner()), quote(subject.tokenName()))
+                                        : "permissions " + quote(subject.id()),
+                                quote(path),
+                                quote('"' + privilege + '"')));
     }
 
     /** Adds a narrower entry, which the operator must fill in, and removes the old one only after verifying it. */
     static String narrow(Grant grant) {
-        return inOrder(Stream.of(
+        return chain(Stream.of(
                         Stream.of(addAcl("PATH", grant.subject(), "ROLE", true)),
-                        proof(grant.subject(), "PATH", "PRIVILEGE"),
+                        verification(grant.subject(), "PATH", "PRIVILEGE"),
                         Stream.of(deleteAcl(grant)))
                 .flatMap(commands -> commands)
                 .toList());
@@ -80,20 +80,20 @@ final class PveumAdvice {
      * Rewrites advice to spell user names as Proxmox VE does, with a locale in which pveum understands them. In other
      * locales, every non-ASCII character becomes U+FFFD.
      */
-    static String typed(String advice, Map<String, String> ownNames) {
+    static String withExactNames(String advice, Map<String, String> ownNames) {
         if (!advice.contains(PVEUM)) {
             return advice;
         }
-        String typed = advice;
+        String withExactNames = advice;
         for (Map.Entry<String, String> name : ownNames.entrySet()) {
-            typed = typed.replaceAll(
+            withExactNames = withExactNames.replaceAll(
                     "'" + Pattern.quote(name.getKey()) + "(?=[A-Za-z0-9._!-]+')",
                     Matcher.quoteReplacement("'" + Shell.visible(name.getValue())));
         }
         // A command that sets a comment already has the locale, and the comment may mention pveum.
-        return typed.contains(Pveum.LOCALE) || typed.chars().allMatch(character -> character < 0x80)
-                ? typed
-                : typed.replace(PVEUM, Pveum.LOCALE + PVEUM);
+        return withExactNames.contains(Pveum.LOCALE) || withExactNames.chars().allMatch(character -> character < 0x80)
+                ? withExactNames
+                : withExactNames.replace(PVEUM, Pveum.LOCALE + PVEUM);
     }
 
     private static final String PVEUM = "pveum ";
@@ -117,23 +117,25 @@ final class PveumAdvice {
     static String role(String verb, String role, Collection<String> privileges) {
         return "pveum role %s %s%s"
                 .formatted(
-                        verb, word(role), privileges.isEmpty() ? "" : " --privs " + word(String.join(",", privileges)));
+                        verb,
+                        quote(role),
+                        privileges.isEmpty() ? "" : " --privs " + quote(String.join(",", privileges)));
     }
 
     static String deleteAcl(Grant grant) {
-        return Pveum.deleteAcl(Clean.line(grant.path()), shown(grant.subject()), Clean.line(grant.role()));
+        return Pveum.deleteAcl(Clean.line(grant.path()), sanitized(grant.subject()), Clean.line(grant.role()));
     }
 
     static String addAcl(String path, Principal subject, String role, boolean propagate) {
-        return Pveum.modifyAcl(Clean.line(path), shown(subject), Clean.line(role), propagate);
+        return Pveum.modifyAcl(Clean.line(path), sanitized(subject), Clean.line(role), propagate);
     }
 
     /** The options that specify an entry's subject and role. */
-    static String holder(Principal subject, String role) {
-        return Pveum.holder(shown(subject), Clean.line(role));
+    static String subjectOptions(Principal subject, String role) {
+        return Pveum.subjectOptions(sanitized(subject), Clean.line(role));
     }
 
-    private static Principal shown(Principal subject) {
+    private static Principal sanitized(Principal subject) {
         return new Principal(subject.kind(), Clean.line(subject.id()));
     }
 }

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 final class PveumFix {
 
     /** One Perl process takes half a second on an idle node; each change starts several. */
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** Excludes characters that awk, a shell or pveum's option parser could misinterpret. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.@!+-]{0,999}");
@@ -49,19 +49,19 @@ final class PveumFix {
     private PveumFix() {}
 
     /** Whether a token and its comment can safely be used in the commands that remove and recreate it. */
-    static boolean isPlain(Token token) {
-        return isPlain(token.id()) && COMMENT.matcher(token.comment()).matches();
+    static boolean isSafe(Token token) {
+        return isSafe(token.id()) && COMMENT.matcher(token.comment()).matches();
     }
 
-    static boolean isPlain(String name) {
+    static boolean isSafe(String name) {
         return NAME.matcher(name).matches();
     }
 
     /** Builds the remedy from these changes. It is refused if any name is unsafe. */
-    static Remedy remedy(Access access, List<String> odd, List<Change> changes, String... notes) {
-        if (!odd.isEmpty()) {
+    static Remedy remedy(Access access, List<String> unsafeNames, List<Change> changes, String... notes) {
+        if (!unsafeNames.isEmpty()) {
             return Remedy.refused("%s: the name or comment contains characters that are unsafe in a command"
-                    .formatted(Access.names(odd)));
+                    .formatted(Access.names(unsafeNames)));
         }
         if (!access.cluster().others().isEmpty()) {
             return Remedy.refused(
@@ -120,7 +120,7 @@ final class PveumFix {
                 change.purpose(),
                 HAS + "has token %s 4 1 || %s".formatted(Shell.quote(token.id()), undo),
                 List.of(),
-                LIMIT);
+                TIMEOUT);
     }
 
     /** Removes the ACL entries first, because pveum would leave them for a new token of the same name. */
@@ -138,7 +138,7 @@ final class PveumFix {
         // The new secret is printed once and must be discarded. Comments are UTF-8; the rest is ASCII.
         String add = "has token %s || %s%s >/dev/null"
                 .formatted(Shell.quote(token.id()), Pveum.LOCALE, Pveum.addToken(token.user(), token.name(), options));
-        String again = Stream.concat(
+        String restore = Stream.concat(
                         Stream.of("{ %s; }".formatted(add)),
                         entries.stream()
                                 .map(grant ->
@@ -149,7 +149,7 @@ final class PveumFix {
                 "! has token %1$s 3 %2$d || [ \"$(date +%%s)\" -le %2$d ] || {\n  %3$s; }"
                         .formatted(Shell.quote(token.id()), token.expires(), remove),
                 "remove the expired token %s".formatted(token.id()),
-                "! has user %s || {\n  %s; }".formatted(Shell.quote(token.user()), again));
+                "! has user %s || {\n  %s; }".formatted(Shell.quote(token.user()), restore));
     }
 
     /**
@@ -173,22 +173,23 @@ final class PveumFix {
     /**
      * Adds an ACL entry.
      *
-     * @param there the existing entry with the same path, subject and role, which may differ in propagation
+     * @param existing the existing entry with the same path, subject and role, which may differ in propagation
      */
-    static Change.Run addEntry(Grant wanted, Optional<Grant> there) {
+    static Change.Run addEntry(Grant wanted, Optional<Grant> existing) {
         return run(
                 modify(wanted),
-                "%s the ACL entry %s".formatted(there.isPresent() ? "update" : "add", wanted.words()),
-                whereItExists(
-                        wanted.subject(), there.map(PveumFix::modify).orElseGet(() -> PveumAdvice.deleteAcl(wanted))));
+                "%s the ACL entry %s".formatted(existing.isPresent() ? "update" : "add", wanted.description()),
+                ifSubjectExists(
+                        wanted.subject(),
+                        existing.map(PveumFix::modify).orElseGet(() -> PveumAdvice.deleteAcl(wanted))));
     }
 
     /** Removes an extra entry. Unlike with {@link #deleteEntry}, an undo always restores it. */
     static Change.Run removeEntry(Grant grant) {
         return run(
-                whereItExists(grant.subject(), PveumAdvice.deleteAcl(grant)),
-                "remove the ACL entry %s".formatted(grant.words()),
-                whereItExists(grant.subject(), modify(grant)));
+                ifSubjectExists(grant.subject(), PveumAdvice.deleteAcl(grant)),
+                "remove the ACL entry %s".formatted(grant.description()),
+                ifSubjectExists(grant.subject(), modify(grant)));
     }
 
     private static String modify(Grant grant) {
@@ -196,7 +197,7 @@ final class PveumFix {
     }
 
     /** pveum refuses to change entries of a nonexistent subject, and deleting a subject already removes its entries. */
-    private static String whereItExists(Principal subject, String command) {
+    private static String ifSubjectExists(Principal subject, String command) {
         return subject.equals(Principal.user(UserConfig.ROOT))
                 ? command
                 : "! has %s %s || %s".formatted(subject.kind().label(), Shell.quote(subject.id()), command);
@@ -224,7 +225,7 @@ final class PveumFix {
         return before.isPresent()
                 ? run(
                         "! has role %s || %s".formatted(role, PveumAdvice.role("modify", name, privileges)),
-                        "set the privileges of role %s to %s".formatted(name, words(privileges)),
+                        "set the privileges of role %s to %s".formatted(name, privilegeList(privileges)),
                         "! has role %s || %s"
                                 .formatted(
                                         role,
@@ -232,11 +233,11 @@ final class PveumFix {
                                                 "modify", name, before.get().privileges())))
                 : run(
                         "has role %s || %s".formatted(role, PveumAdvice.role("add", name, privileges)),
-                        "create role %s with privileges: %s".formatted(name, words(privileges)),
+                        "create role %s with privileges: %s".formatted(name, privilegeList(privileges)),
                         "! has role %1$s || pveum role delete %1$s".formatted(role));
     }
 
-    private static String words(SortedSet<String> privileges) {
+    private static String privilegeList(SortedSet<String> privileges) {
         return privileges.isEmpty() ? "none" : String.join(", ", privileges);
     }
 
@@ -251,15 +252,15 @@ final class PveumFix {
     }
 
     /** Removes an entry on a path that no longer exists. */
-    static Change.Run deleteEntry(Grant grant, boolean again) {
+    static Change.Run deleteEntry(Grant grant, boolean restore) {
         return run(
                 PveumAdvice.deleteAcl(grant),
-                "remove the ACL entry %s".formatted(grant.words()),
-                again ? PveumAdvice.addAcl(grant.path(), grant.subject(), grant.role(), grant.propagate()) : "");
+                "remove the ACL entry %s".formatted(grant.description()),
+                restore ? PveumAdvice.addAcl(grant.path(), grant.subject(), grant.role(), grant.propagate()) : "");
     }
 
     /** Creates the user disabled and deletes it, which removes the entries and memberships of that name. */
-    static Change.Run forgetUser(String user) {
+    static Change.Run purgeUser(String user) {
         return run(
                 "has user %1$s || { pveum user add %1$s --enable 0 && pveum user delete %1$s; }"
                         .formatted(Shell.quote(user)),
@@ -267,7 +268,7 @@ final class PveumFix {
                 "");
     }
 
-    static Change.Run forgetGroup(String group) {
+    static Change.Run purgeGroup(String group) {
         return run(
                 "has group %1$s || { pveum group add %1$s && pveum group delete %1$s; }".formatted(Shell.quote(group)),
                 "remove the entries of nonexistent group %s".formatted(group),
@@ -275,27 +276,28 @@ final class PveumFix {
     }
 
     /** Any modification rewrites the file, and this one changes nothing else. */
-    static Change.Run writeAnew(String what) {
+    static Change.Run rewriteConfig(String what) {
         return run("pveum user modify root@pam", "make Proxmox VE rewrite user.cfg " + what, "");
     }
 
     private static Change.Run run(String command, String purpose, String undo) {
-        return new Change.Run(asking(command), Clean.line(purpose, 200), asking(undo), List.of(), LIMIT);
+        return new Change.Run(
+                withHasFunction(command), Clean.line(purpose, 200), withHasFunction(undo), List.of(), TIMEOUT);
     }
 
-    private static String asking(String command) {
+    private static String withHasFunction(String command) {
         return command.startsWith("pveum ") || command.isEmpty() ? command : HAS + command;
     }
 
     /** Returns the names that are unsafe in a command. */
-    static List<String> odd(List<String> names) {
-        return names.stream().filter(name -> !isPlain(name)).toList();
+    static List<String> unsafeNames(List<String> names) {
+        return names.stream().filter(name -> !isSafe(name)).toList();
     }
 
-    static List<String> oddTokens(List<Token> tokens) {
-        List<String> odd = new ArrayList<>();
-        tokens.stream().filter(token -> !isPlain(token)).forEach(token -> odd.add(token.id()));
-        return odd;
+    static List<String> unsafeTokens(List<Token> tokens) {
+        List<String> unsafeNames = new ArrayList<>();
+        tokens.stream().filter(token -> !isSafe(token)).forEach(token -> unsafeNames.add(token.id()));
+        return unsafeNames;
     }
 
     /** Whether the members run different releases, so that a privilege unknown to one may be valid on another. */

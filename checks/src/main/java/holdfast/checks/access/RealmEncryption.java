@@ -28,31 +28,31 @@ import java.util.stream.Collectors;
 public final class RealmEncryption implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access));
     }
 
-    private static Verdict judge(Access access) {
+    private static Verdict evaluate(Access access) {
         List<Realm> realms = access.files().realms().values().stream()
                 .filter(Realm::isDirectory)
                 .toList();
         if (realms.isEmpty()) {
             return notApplicable("no LDAP or AD realm is configured");
         }
-        List<Violation> open = realms.stream()
+        List<Violation> insecure = realms.stream()
                 .filter(realm -> realm.mode().equals("ldap") || !realm.flag("verify"))
                 .map(RealmEncryption::violationOf)
                 .toList();
-        if (open.isEmpty()) {
+        if (insecure.isEmpty()) {
             return pass(
                     "%s",
                     realms.stream()
                             .map(realm -> "%s: %s, verified".formatted(realm.name(), realm.mode()))
                             .collect(Collectors.joining("; ")));
         }
-        return Mending.refused(
+        return AdvisedRemedy.refused(
                         "all users of the realm would be locked out if the directory server does not support TLS or a node does not trust its CA")
-                .on(failFor("realms open to password interception or forged directory responses", open)
+                .on(failFor("realms open to password interception or forged directory responses", insecure)
                         .expected("mode ldaps or ldap+starttls, and verify 1"));
     }
 
@@ -61,13 +61,13 @@ public final class RealmEncryption implements AccessCheck {
         String server = realm.option("server1").orElse("SERVER");
         String port = realm.option("port").filter(number -> clear).isPresent() ? " --port 636" : "";
         String authority = realm.option("capath").orElse("/etc/ssl/certs");
-        boolean starting = realm.mode().equals("ldap+starttls");
-        String trial = "openssl s_client -connect %s%s -verify_return_error -CApath %s </dev/null"
+        boolean startTls = realm.mode().equals("ldap+starttls");
+        String testCommand = "openssl s_client -connect %s%s -verify_return_error -CApath %s </dev/null"
                 .formatted(
-                        PveumAdvice.word(server + ":"
-                                + (clear ? "636" : realm.option("port").orElse(starting ? "389" : "636"))),
-                        starting ? " -starttls ldap" : "",
-                        PveumAdvice.word(authority));
+                        PveumAdvice.quote(server + ":"
+                                + (clear ? "636" : realm.option("port").orElse(startTls ? "389" : "636"))),
+                        startTls ? " -starttls ldap" : "",
+                        PveumAdvice.quote(authority));
         return violation(
                 Fault.of("unverified-directory", realm.name())
                         .with("type", realm.type())
@@ -78,12 +78,12 @@ public final class RealmEncryption implements AccessCheck {
                 "domains.cfg: realm %s, %s, server %s, mode %s, verify %s"
                         .formatted(realm.name(), realm.type(), server, realm.mode(), realm.flag("verify") ? "1" : "0"),
                 "make sure that an administrator in another realm can log in",
-                "verify that each node trusts the server's certificate: " + trial,
+                "verify that each node trusts the server's certificate: " + testCommand,
                 "then run on one node: %s && pveum realm modify %s --mode %s --verify 1%s"
                         .formatted(
-                                trial,
-                                PveumAdvice.word(realm.name()),
-                                clear ? "ldaps" : PveumAdvice.word(realm.mode()),
+                                testCommand,
+                                PveumAdvice.quote(realm.name()),
+                                clear ? "ldaps" : PveumAdvice.quote(realm.mode()),
                                 port),
                 "if you use a private CA, add it to /usr/local/share/ca-certificates on every node and run update-ca-certificates");
     }

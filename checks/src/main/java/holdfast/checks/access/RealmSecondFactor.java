@@ -35,11 +35,11 @@ import java.util.stream.Collectors;
 public final class RealmSecondFactor implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         List<String> wanted = policy.access().enforcedRealms();
         List<Realm> realms = wanted.stream()
                 .flatMap(name -> access.files().realm(name).stream())
@@ -52,10 +52,10 @@ public final class RealmSecondFactor implements AccessCheck {
             return notApplicable(
                     "the realms in access.enforced_realms do not exist or use OpenID: %s", String.join(", ", wanted));
         }
-        List<Realm> open = realms.stream()
+        List<Realm> unenforced = realms.stream()
                 .filter(realm -> realm.requiredFactor().isEmpty())
                 .toList();
-        if (open.isEmpty()) {
+        if (unenforced.isEmpty()) {
             return pass(
                     "%s",
                     realms.stream()
@@ -66,7 +66,9 @@ public final class RealmSecondFactor implements AccessCheck {
         }
         return failFor(
                         "realms that do not enforce TFA (enforcing it disables WebAuthn and locks out users without TOTP)",
-                        open.stream().map(realm -> violationOf(access, realm)).toList())
+                        unenforced.stream()
+                                .map(realm -> violationOf(access, realm))
+                                .toList())
                 .expected("tfa type=oath in %s".formatted(String.join(", ", wanted)));
     }
 
@@ -91,9 +93,9 @@ public final class RealmSecondFactor implements AccessCheck {
             }
         };
         advice.add("only after every user of the realm has TOTP, run: pveum realm modify %s --tfa type=oath"
-                .formatted(PveumAdvice.word(realm.name())));
+                .formatted(PveumAdvice.quote(realm.name())));
         advice.add("to undo this, run on a node: pveum realm modify %s --delete tfa"
-                .formatted(PveumAdvice.word(realm.name())));
+                .formatted(PveumAdvice.quote(realm.name())));
         return new Violation(
                 Fault.of("realm-without-tfa", realm.name()).with("without-totp", withoutTotp),
                 realm.name(),

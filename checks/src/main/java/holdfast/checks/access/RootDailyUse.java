@@ -38,11 +38,11 @@ public final class RootDailyUse implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         int allowed = policy.access().rootDays();
         Map<LocalDate, Set<String>> days = new TreeMap<>();
         Set<String> addresses = new TreeSet<>();

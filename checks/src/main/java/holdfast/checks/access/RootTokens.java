@@ -30,11 +30,11 @@ import java.util.List;
 public final class RootTokens implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access));
     }
 
-    private static Verdict judge(Access access) {
+    private static Verdict evaluate(Access access) {
         List<Violation> tokens = access.liveTokens().stream()
                 .filter(token -> token.user().equals(UserConfig.ROOT))
                 .map(token -> violationOf(access.config(), token))
@@ -42,7 +42,7 @@ public final class RootTokens implements AccessCheck {
         if (tokens.isEmpty()) {
             return pass("root@pam has no unexpired API tokens");
         }
-        return Mending.refused(
+        return AdvisedRemedy.refused(
                         "removing a root@pam token immediately breaks its clients, and the node's configuration does not identify them")
                 .on(failFor("API tokens of root@pam", tokens)
                         .expected("tokens of dedicated users with only the required permissions"));
@@ -65,7 +65,7 @@ public final class RootTokens implements AccessCheck {
                                                 token.expires() == 0
                                                         ? "never expires"
                                                         : "expires on " + day(token.expires()))),
-                        "find out what uses the token: holdfast token trace " + PveumAdvice.word(token.id()),
+                        "find out what uses the token: holdfast token trace " + PveumAdvice.quote(token.id()),
                         "create a dedicated user with the required role: pveum user add NAME@pve && pveum acl modify PATH --users NAME@pve --roles ROLE",
                         "create a token with the same role for that user: holdfast token create 'NAME@pve!NAME' --role ROLE --path PATH --secret-file FILE",
                         "remove the old token once it is no longer used: " + PveumAdvice.removeToken(config, token))

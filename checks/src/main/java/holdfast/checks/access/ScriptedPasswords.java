@@ -43,10 +43,10 @@ import java.util.stream.Collectors;
 public final class ScriptedPasswords implements AccessCheck {
 
     /** A person with a mobile app logs in fewer times per day. */
-    private static final int OFTEN = 5;
+    private static final int MIN_LOGINS_PER_DAY = 5;
 
     /** Logins at the same minute on this many days are no coincidence. */
-    private static final int DAYS = 3;
+    private static final int MIN_REGULAR_DAYS = 3;
 
     @Override
     public Probe<Access.Facts> probe(Policy policy) {
@@ -54,11 +54,11 @@ public final class ScriptedPasswords implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, ScriptedPasswords::judge);
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, ScriptedPasswords::evaluate);
     }
 
-    private static Verdict judge(Access access) {
+    private static Verdict evaluate(Access access) {
         Map<String, List<Login>> logins = access.readLogs().logins().stream()
                 .collect(Collectors.groupingBy(
                         login -> login.who() + "\t" + login.address(), TreeMap::new, Collectors.toList()));
@@ -66,7 +66,7 @@ public final class ScriptedPasswords implements AccessCheck {
         for (List<Login> some : logins.values()) {
             access.config()
                     .user(some.getFirst().who())
-                    .flatMap(user -> habit(some).map(habit -> violationOf(access, user, some.getFirst(), habit)))
+                    .flatMap(user -> pattern(some).map(pattern -> violationOf(access, user, some.getFirst(), pattern)))
                     .ifPresent(scripts::add);
         }
         if (!scripts.isEmpty()) {
@@ -80,14 +80,14 @@ public final class ScriptedPasswords implements AccessCheck {
     }
 
     /** Describes the script-like pattern in one user's logins from one address, if there is one. */
-    private static Optional<String> habit(List<Login> logins) {
+    private static Optional<String> pattern(List<Login> logins) {
         Optional<String> regular = regular(logins);
         if (regular.isPresent() || logins.stream().anyMatch(Login::browser)) {
             return regular;
         }
         return logins.stream()
                 .max(Comparator.comparingLong(Login::times))
-                .filter(day -> day.times() >= OFTEN)
+                .filter(day -> day.times() >= MIN_LOGINS_PER_DAY)
                 .map(day -> "%d times on %s".formatted(day.times(), day.day()));
     }
 
@@ -102,23 +102,23 @@ public final class ScriptedPasswords implements AccessCheck {
             }
         }
         return minutes.entrySet().stream()
-                .filter(minute -> minute.getValue().size() >= DAYS)
+                .filter(minute -> minute.getValue().size() >= MIN_REGULAR_DAYS)
                 .findFirst()
                 .map(minute -> "at about %s on %d days"
                         .formatted(minute.getKey(), minute.getValue().size()));
     }
 
-    private static Violation violationOf(Access access, User user, Login login, String habit) {
+    private static Violation violationOf(Access access, User user, Login login, String pattern) {
         return violation(
                         Fault.of("scripted-login", user.id()).with("address", login.address()),
                         "%s from %s".formatted(user.id(), login.address()),
                         line(
                                 user.line(),
                                 "user %s logged in from %s %s, without using the web interface"
-                                        .formatted(user.id(), login.address(), habit)),
+                                        .formatted(user.id(), login.address(), pattern)),
                         "create an API token with only the permissions that the script needs: holdfast token create 'NAME@pve!NAME' --role ROLE --path PATH --secret-file FILE",
                         "once the script uses the token, change the exposed password: pveum passwd "
-                                + PveumAdvice.word(user.id()))
+                                + PveumAdvice.quote(user.id()))
                 .as(access.isAdministrative(Principal.user(user.id())) ? Severity.HIGH : Severity.MEDIUM);
     }
 }

@@ -48,11 +48,11 @@ public final class SecondFactor implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judgeEverywhere(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluateEverywhere(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         SecondFactorRule rule = policy.access().secondFactor();
         if (rule == SecondFactorRule.NOBODY) {
             return notApplicable("the policy does not require two-factor authentication (access.second_factor)");
@@ -60,20 +60,20 @@ public final class SecondFactor implements AccessCheck {
         return switch (access.files().factors()) {
             case Reading.Unknown<SecondFactors>(var why) ->
                 unknown("the users' second factors could not be read: %s", why);
-            case Reading.Known<SecondFactors>(var factors) -> judge(access, policy, factors);
+            case Reading.Known<SecondFactors>(var factors) -> evaluate(access, policy, factors);
         };
     }
 
-    private static Verdict judge(Access access, Policy policy, SecondFactors factors) {
+    private static Verdict evaluate(Access access, Policy policy, SecondFactors factors) {
         PrivilegeEscalation elevation = new PrivilegeEscalation(access);
         List<Violation> violations = new ArrayList<>();
         List<String> unsure = new ArrayList<>();
-        List<String> elsewhere = new ArrayList<>();
-        List<String> shutOut = new ArrayList<>();
+        List<String> openIdUsers = new ArrayList<>();
+        List<String> lockedOut = new ArrayList<>();
         int secured = 0;
         for (User user : access.config().users().values()) {
-            boolean administrator =
-                    access.isAdministrative(Principal.user(user.id())) || elevation.isTotal(Principal.user(user.id()));
+            boolean administrator = access.isAdministrative(Principal.user(user.id()))
+                    || elevation.canGainAll(Principal.user(user.id()));
             if (!user.isActive(access.now())
                     || policy.access().withoutSecondFactor().contains(user.id())
                     || (policy.access().secondFactor() == SecondFactorRule.ADMINISTRATORS && !administrator)) {
@@ -81,30 +81,30 @@ public final class SecondFactor implements AccessCheck {
             }
             Optional<Realm> realm = access.files().realm(user.realm());
             if (realm.isPresent() && realm.get().type().equals("openid")) {
-                elsewhere.add(user.id());
+                openIdUsers.add(user.id());
             } else if (access.canLogIn(user)) {
-                boolean demanded = realm.flatMap(Realm::requiredFactor).isPresent();
+                boolean enforced = realm.flatMap(Realm::requiredFactor).isPresent();
                 // Keys in the user's own record apply only in a realm that enforces TFA (pve-access-control,
                 // AccessControl.pm, add_old_keys_to_realm_tfa).
-                if (factors.of(user.id()).active() || (user.oldKeys() && demanded)) {
+                if (factors.of(user.id()).active() || (user.legacyKeys() && enforced)) {
                     secured++;
-                } else if (demanded) {
-                    shutOut.add(user.id());
-                } else if (isSure(access, user)) {
+                } else if (enforced) {
+                    lockedOut.add(user.id());
+                } else if (isLoginKnown(access, user)) {
                     violations.add(violationOf(access, user, administrator, factors));
                 } else {
                     unsure.add(user.id());
                 }
             }
         }
-        String remark = (shutOut.isEmpty()
+        String remark = (lockedOut.isEmpty()
                         ? ""
                         : "; %s no second factor and cannot log in, because the realm enforces TFA"
-                                .formatted(names(shutOut) + Plural.of(shutOut.size(), " has", " have")))
-                + (elsewhere.isEmpty()
+                                .formatted(names(lockedOut) + Plural.of(lockedOut.size(), " has", " have")))
+                + (openIdUsers.isEmpty()
                         ? ""
                         : "; %s through OpenID, where the provider must enforce TFA"
-                                .formatted(names(elsewhere) + Plural.of(elsewhere.size(), " logs in", " log in")));
+                                .formatted(names(openIdUsers) + Plural.of(openIdUsers.size(), " logs in", " log in")));
         if (!violations.isEmpty()) {
             Verdict.Fail fail = failFor("users without two-factor authentication", violations)
                     .expected(
@@ -112,8 +112,8 @@ public final class SecondFactor implements AccessCheck {
                                     ? "two-factor authentication for every user who can log in"
                                     : "two-factor authentication for every administrator")
                     .comparedOn("required-for", policy.access().secondFactor().name())
-                    .comparedOn("locked-out", shutOut)
-                    .comparedOn("openid", elsewhere);
+                    .comparedOn("locked-out", lockedOut)
+                    .comparedOn("openid", openIdUsers);
             return remark.isEmpty() ? fail : fail.alsoEvidence(List.of(remark.substring(2)));
         }
         if (!unsure.isEmpty()) {
@@ -128,14 +128,14 @@ public final class SecondFactor implements AccessCheck {
     }
 
     /** In the pve realm, only users with a password can log in. Without the list of passwords, that is unknown. */
-    private static boolean isSure(Access access, User user) {
+    private static boolean isLoginKnown(Access access, User user) {
         return !user.realm().equals("pve") || access.files().passwords() instanceof Reading.Known<SortedSet<String>>;
     }
 
     private static Violation violationOf(Access access, User user, boolean administrator, SecondFactors factors) {
-        boolean some = !factors.of(user.id()).factors().isEmpty();
+        boolean hasFactors = !factors.of(user.id()).factors().isEmpty();
         return violation(
-                Fault.of(some ? "tfa-unusable" : "tfa-missing", user.id()).with("administrator", administrator),
+                Fault.of(hasFactors ? "tfa-unusable" : "tfa-missing", user.id()).with("administrator", administrator),
                 user.id(),
                 line(
                         user.line(),
@@ -143,12 +143,15 @@ public final class SecondFactor implements AccessCheck {
                                 .formatted(
                                         user.id(),
                                         administrator ? " (administrator)" : "",
-                                        some ? "all second factors are disabled or used up" : "no second factor")),
+                                        hasFactors
+                                                ? "all second factors are disabled or used up"
+                                                : "no second factor")),
                 "log in to the web interface as %s and add TOTP, then Recovery Keys, under Datacenter > Permissions > Two Factor"
                         .formatted(user.id()),
                 user.id().equals(UserConfig.ROOT)
                         ? "if root@pam is reserved for emergencies, exempt it in the policy: access: { without_second_factor: [root@pam] }"
                         : "if the account is not used for logins%s, disable it: %s"
-                                .formatted(access.tokensToo(user), PveumAdvice.modifyUser(user.id(), "--enable 0")));
+                                .formatted(
+                                        access.tokenCondition(user), PveumAdvice.modifyUser(user.id(), "--enable 0")));
     }
 }

@@ -40,19 +40,19 @@ public final class SecondFactorRecovery implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         return switch (access.files().factors()) {
             case Reading.Unknown<SecondFactors>(var why) ->
                 unknown("the users' second factors could not be read: %s", why);
-            case Reading.Known<SecondFactors>(var factors) -> judge(access, policy, factors);
+            case Reading.Known<SecondFactors>(var factors) -> evaluate(access, policy, factors);
         };
     }
 
-    private static Verdict judge(Access access, Policy policy, SecondFactors factors) {
+    private static Verdict evaluate(Access access, Policy policy, SecondFactors factors) {
         int wanted = policy.access().minRecoveryKeys();
         List<User> administrators = access.config().users().values().stream()
                 .filter(user -> access.isAdministrative(Principal.user(user.id())) && access.canLogIn(user))
@@ -93,7 +93,7 @@ public final class SecondFactorRecovery implements AccessCheck {
                                 .formatted(user.id()),
                         "or add a second administrator with two-factor authentication",
                         "if locked out, remove the second factors from a root shell on a node: pveum user tfa delete %s"
-                                .formatted(PveumAdvice.word(user.id()))))
+                                .formatted(PveumAdvice.quote(user.id()))))
                 .toList();
         if (violations.isEmpty()) {
             return helpers > 1

@@ -32,17 +32,18 @@ import java.util.stream.Collectors;
 public final class SelfElevation implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judgeEverywhere(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluateEverywhere(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         List<Violation> violations = new ArrayList<>();
         PrivilegeEscalation elevation = new PrivilegeEscalation(access);
         for (Principal subject : elevation.subjects()) {
-            List<PrivilegeEscalation.Way> ways = access.isListed(subject, policy) ? List.of() : elevation.of(subject);
-            if (!ways.isEmpty()) {
-                violations.add(violationOf(subject, ways));
+            List<PrivilegeEscalation.EscalationMethod> escalations =
+                    access.isListed(subject, policy) ? List.of() : elevation.of(subject);
+            if (!escalations.isEmpty()) {
+                violations.add(violationOf(subject, escalations));
             }
         }
         if (violations.isEmpty()) {
@@ -52,26 +53,26 @@ public final class SelfElevation implements AccessCheck {
                 .expected("no privilege escalation for accounts outside access.administrators");
     }
 
-    private static Violation violationOf(Principal subject, List<PrivilegeEscalation.Way> ways) {
+    private static Violation violationOf(Principal subject, List<PrivilegeEscalation.EscalationMethod> escalations) {
         List<String> advice = new ArrayList<>();
-        for (PrivilegeEscalation.Way way : ways) {
-            way.held().stream()
+        for (PrivilegeEscalation.EscalationMethod method : escalations) {
+            method.held().stream()
                     .flatMap(held -> held.grants().stream())
                     .forEach(grant -> advice.add("give %s a role without %s, or assign the role on a narrower path: %s"
-                            .formatted(grant.subject(), way.privilege(), PveumAdvice.narrow(grant))));
+                            .formatted(grant.subject(), method.privilege(), PveumAdvice.narrow(grant))));
         }
-        if (ways.stream().anyMatch(way -> way.privilege().equals("User.Modify"))) {
+        if (escalations.stream().anyMatch(method -> method.privilege().equals("User.Modify"))) {
             advice.add(
                     "delegate user management only for a group whose members have no more permissions than the delegate: pveum acl modify /access/groups/GROUP --groups HELPDESK --roles PVEUserAdmin");
         }
         advice.add("or, if this is intended, approve the account in the policy: access: { administrators: [%s] }"
-                .formatted(PveumAdvice.word(subject.toString())));
-        List<String> methods = ways.stream()
-                .map(way -> way.target().key() + ":"
-                        + way.target()
-                                .with("at", way.path())
-                                .with("acl", way.held())
-                                .with("total", way.total())
+                .formatted(PveumAdvice.quote(subject.toString())));
+        List<String> methods = escalations.stream()
+                .map(method -> method.target().key() + ":"
+                        + method.target()
+                                .with("at", method.path())
+                                .with("acl", method.held())
+                                .with("total", method.grantsAll())
                                 .value())
                 .toList();
         return new Violation(
@@ -80,16 +81,16 @@ public final class SelfElevation implements AccessCheck {
                 "%s: %s"
                         .formatted(
                                 subject,
-                                ways.stream()
-                                        .map(way -> "%s on %s through %s: %s"
+                                escalations.stream()
+                                        .map(method -> "%s on %s through %s: %s"
                                                 .formatted(
-                                                        way.privilege(),
-                                                        way.path(),
-                                                        way.held().stream()
+                                                        method.privilege(),
+                                                        method.path(),
+                                                        method.held().stream()
                                                                 .map(held -> "%s on %s"
                                                                         .formatted(held.role(), held.source()))
                                                                 .collect(Collectors.joining("; ")),
-                                                        way.means()))
+                                                        method.description()))
                                         .collect(Collectors.joining(". "))),
                 advice,
                 Optional.empty());

@@ -47,12 +47,12 @@ public final class SharedAccounts implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access));
     }
 
     /** Words that refer to several people. One of them anywhere in a name is enough. */
-    private static final Set<String> SEVERAL = Set.of(
+    private static final Set<String> GROUP_WORDS = Set.of(
             "common",
             "everybody",
             "everyone",
@@ -67,7 +67,7 @@ public final class SharedAccounts implements AccessCheck {
             "users");
 
     /** Generic role names. A personal account may have one as a suffix, so they count only on their own. */
-    private static final Set<String> NOBODY = Set.of(
+    private static final Set<String> GENERIC_WORDS = Set.of(
             "admin",
             "administrator",
             "admins",
@@ -86,24 +86,24 @@ public final class SharedAccounts implements AccessCheck {
             "user");
 
     /** Desk, meeting room, phone and home: one person rarely uses more addresses in a day. */
-    private static final int ADDRESSES = 5;
+    private static final int MIN_ADDRESSES = 5;
 
-    private static Verdict judge(Access access) {
-        Set<String> own = new TreeSet<>(Set.of("127.0.0.1", "::1"));
+    private static Verdict evaluate(Access access) {
+        Set<String> memberAddresses = new TreeSet<>(Set.of("127.0.0.1", "::1"));
         access.facts()
                 .values()
-                .forEach(facts -> facts.membership().peerAddresses().values().forEach(own::addAll));
+                .forEach(facts -> facts.membership().peerAddresses().values().forEach(memberAddresses::addAll));
         List<Violation> violations = new ArrayList<>();
         for (User user : access.config().users().values()) {
             if (user.id().equals(UserConfig.ROOT) || !access.canLogIn(user)) {
                 continue;
             }
             List<String> why = new ArrayList<>();
-            boolean generic = isWord(user.id().substring(0, user.id().lastIndexOf('@')));
+            boolean generic = isGenericName(user.id().substring(0, user.id().lastIndexOf('@')));
             if (generic) {
                 why.add("generic account name");
             }
-            Optional<Map.Entry<LocalDate, Set<String>>> busiest = busiestDay(access, user, own);
+            Optional<Map.Entry<LocalDate, Set<String>>> busiest = busiestDay(access, user, memberAddresses);
             busiest.ifPresent(day -> why.add("used from %d addresses on %s: %s"
                     .formatted(day.getValue().size(), day.getKey(), names(List.copyOf(day.getValue())))));
             if (!why.isEmpty()) {
@@ -115,7 +115,8 @@ public final class SharedAccounts implements AccessCheck {
                         line(user.line(), "user %s: %s".formatted(user.id(), String.join("; ", why))),
                         "if the account is shared, create a personal account in the same groups for each person: pveum user add NAME@REALM --groups GROUP",
                         "once everyone has stopped using the shared account%s, disable it: %s"
-                                .formatted(access.tokensToo(user), PveumAdvice.modifyUser(user.id(), "--enable 0")),
+                                .formatted(
+                                        access.tokenCondition(user), PveumAdvice.modifyUser(user.id(), "--enable 0")),
                         "if only one person or program uses the account, add a waiver that names its owner"));
             }
         }
@@ -132,22 +133,23 @@ public final class SharedAccounts implements AccessCheck {
     }
 
     /** Whether a name is generic: {@code support}, {@code shared-ops} or {@code test2}, but not {@code anna.admin}. */
-    private static boolean isWord(String name) {
+    private static boolean isGenericName(String name) {
         List<String> words = Stream.of(name.toLowerCase(Locale.ROOT).split("[^\\p{L}]+"))
                 .filter(word -> !word.isEmpty())
                 .toList();
-        return words.stream().anyMatch(SEVERAL::contains) || (!words.isEmpty() && NOBODY.containsAll(words));
+        return words.stream().anyMatch(GROUP_WORDS::contains) || (!words.isEmpty() && GENERIC_WORDS.containsAll(words));
     }
 
-    private static Optional<Map.Entry<LocalDate, Set<String>>> busiestDay(Access access, User user, Set<String> own) {
+    private static Optional<Map.Entry<LocalDate, Set<String>>> busiestDay(
+            Access access, User user, Set<String> memberAddresses) {
         Map<LocalDate, Set<String>> days = new TreeMap<>();
         for (AccessLog.Use use : access.readLogs().by(user.id())) {
-            if (use.calls() > use.refused() && !own.contains(use.address())) {
+            if (use.calls() > use.refused() && !memberAddresses.contains(use.address())) {
                 days.computeIfAbsent(use.day(), day -> new TreeSet<>()).add(use.address());
             }
         }
         return days.entrySet().stream()
-                .filter(day -> day.getValue().size() >= ADDRESSES)
+                .filter(day -> day.getValue().size() >= MIN_ADDRESSES)
                 .max(Comparator.comparingInt(day -> day.getValue().size()));
     }
 }

@@ -9,8 +9,8 @@ import static holdfast.checks.access.Access.names;
 import static holdfast.checks.access.Access.violation;
 import static holdfast.text.Plural.count;
 
-import holdfast.access.Permissions.Effective;
-import holdfast.access.Permissions.Held;
+import holdfast.access.Permissions.EffectivePermissions;
+import holdfast.access.Permissions.HeldRole;
 import holdfast.access.Principal;
 import holdfast.access.Tenant;
 import holdfast.access.UserConfig.Grant;
@@ -46,32 +46,32 @@ import java.util.TreeSet;
 public final class TenantIsolation implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judgeEverywhere(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluateEverywhere(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         List<Tenant> tenants = policy.access().tenants();
         if (tenants.isEmpty()) {
             return notApplicable("the policy defines no tenants (access.tenants)");
         }
-        if (tenants.stream().noneMatch(tenant -> isHere(access, tenant))) {
+        if (tenants.stream().noneMatch(tenant -> isInCluster(access, tenant))) {
             return notApplicable("none of the policy's tenants has members or pools in this cluster");
         }
         List<String> missing = tenants.stream()
-                .filter(tenant -> isHere(access, tenant))
+                .filter(tenant -> isInCluster(access, tenant))
                 .flatMap(tenant -> missing(access, tenant).stream())
                 .toList();
-        List<Violation> reaching = new ArrayList<>();
+        List<Violation> leaks = new ArrayList<>();
         int members = 0;
         for (Tenant tenant : tenants) {
             for (Principal member : members(access, tenant)) {
                 members++;
-                reaching.addAll(outside(access, tenant, member));
+                leaks.addAll(outside(access, tenant, member));
             }
         }
-        if (!reaching.isEmpty()) {
-            return failFor("tenant members with access outside their tenant", reaching)
+        if (!leaks.isEmpty()) {
+            return failFor("tenant members with access outside their tenant", leaks)
                     .expected("permissions only on the tenant's own pools, storages and paths");
         }
         if (access.files().guests() instanceof Reading.Unknown<List<Guest>>(var why)) {
@@ -90,7 +90,7 @@ public final class TenantIsolation implements AccessCheck {
                 count(members, "user or token", "users and tokens"), count(tenants.size(), "tenant", "tenants"));
     }
 
-    private static boolean isHere(Access access, Tenant tenant) {
+    private static boolean isInCluster(Access access, Tenant tenant) {
         return tenant.members().stream().anyMatch(access.config()::exists)
                 || tenant.pools().stream()
                         .anyMatch(pool -> access.config().pools().containsKey(pool));
@@ -122,7 +122,7 @@ public final class TenantIsolation implements AccessCheck {
                 }
                 continue;
             }
-            for (String user : access.permissions().usersBehind(named)) {
+            for (String user : access.permissions().usersOf(named)) {
                 if (access.config().user(user).isPresent()) {
                     members.add(Principal.user(user));
                     // A token without privilege separation counts as its user.
@@ -137,18 +137,18 @@ public final class TenantIsolation implements AccessCheck {
 
     /** Returns one violation for each entry that grants the member access outside the tenant. */
     private static List<Violation> outside(Access access, Tenant tenant, Principal member) {
-        Set<String> own = own(access, tenant);
+        Set<String> tenantPaths = tenantPaths(access, tenant);
         Map<Grant, List<String>> places = new LinkedHashMap<>();
         List<Violation> violations = new ArrayList<>();
-        for (String path : access.places()) {
-            if (isOwn(tenant, own, path)) {
+        for (String path : access.paths()) {
+            if (isTenantPath(tenant, tenantPaths, path)) {
                 continue;
             }
-            Effective effective = access.permissions().at(member, path);
+            EffectivePermissions effective = access.permissions().at(member, path);
             if (effective.privileges().isEmpty()) {
                 continue;
             }
-            for (Held held : effective.roles().values()) {
+            for (HeldRole held : effective.roles().values()) {
                 boolean gives = access.config()
                         .role(held.role())
                         .filter(role -> role.privileges().stream().anyMatch(effective::has))
@@ -178,28 +178,28 @@ public final class TenantIsolation implements AccessCheck {
                 line(
                         grant.line(),
                         "tenant %s: %s can access %s through %s"
-                                .formatted(tenant.name(), member, names(paths), grant.words())),
+                                .formatted(tenant.name(), member, names(paths), grant.description())),
                 "replace the entry with one on the tenant's own resources: " + PveumAdvice.narrow(grant),
                 "or remove the entry if no replacement is needed: " + PveumAdvice.deleteAcl(grant))));
         return violations;
     }
 
     /** The tenant's exact paths: its storages, its pools and their nested pools, and the members of those pools. */
-    private static Set<String> own(Access access, Tenant tenant) {
-        Set<String> own = new TreeSet<>();
-        tenant.storages().forEach(storage -> own.add("/storage/" + storage));
+    private static Set<String> tenantPaths(Access access, Tenant tenant) {
+        Set<String> tenantPaths = new TreeSet<>();
+        tenant.storages().forEach(storage -> tenantPaths.add("/storage/" + storage));
         for (Pool pool : access.config().pools().values()) {
             if (tenant.pools().stream().anyMatch(name -> isBelow(pool.name(), name))) {
-                own.add(pool.path());
-                pool.guests().forEach(guest -> own.add("/vms/" + guest));
-                pool.storages().forEach(storage -> own.add("/storage/" + storage));
+                tenantPaths.add(pool.path());
+                pool.guests().forEach(guest -> tenantPaths.add("/vms/" + guest));
+                pool.storages().forEach(storage -> tenantPaths.add("/storage/" + storage));
             }
         }
-        return own;
+        return tenantPaths;
     }
 
-    private static boolean isOwn(Tenant tenant, Set<String> own, String path) {
-        return own.contains(path) || tenant.paths().stream().anyMatch(named -> isBelow(path, named));
+    private static boolean isTenantPath(Tenant tenant, Set<String> tenantPaths, String path) {
+        return tenantPaths.contains(path) || tenant.paths().stream().anyMatch(named -> isBelow(path, named));
     }
 
     private static boolean isBelow(String path, String above) {

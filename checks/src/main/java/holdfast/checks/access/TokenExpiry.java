@@ -37,11 +37,11 @@ import java.util.List;
 public final class TokenExpiry implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         int limit = policy.access().tokenMaxDays();
         List<Token> late = access.liveTokens().stream()
                 .filter(token -> token.expires() == 0 || days(access.now(), token.expires()) > limit)
@@ -72,7 +72,7 @@ public final class TokenExpiry implements AccessCheck {
                     "%s within %s",
                     count(access.liveTokens().size(), "token expires", "tokens expire"), Plural.count(limit, "day"));
         }
-        return Mending.of(remedy(access, late, limit))
+        return AdvisedRemedy.of(remedy(access, late, limit))
                 .on(failFor(
                                 "API tokens with no expiry date, or one more than %s away"
                                         .formatted(Plural.count(limit, "day")),
@@ -107,7 +107,7 @@ public final class TokenExpiry implements AccessCheck {
                 access, tokens, (policy, token) -> policy.againstExpiry(expires, token.expires(), access.now())));
         return PveumFix.remedy(
                 access,
-                PveumFix.oddTokens(tokens),
+                PveumFix.unsafeTokens(tokens),
                 tokens.stream()
                         .<Change>map(token -> PveumFix.expire(token, expires))
                         .toList(),

@@ -43,28 +43,28 @@ public final class TokenOwnership implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         return switch (access.list(policy)) {
             case Reading.Unknown<Optional<AccessList>>(var why) -> unknown("%s", why);
-            case Reading.Known<Optional<AccessList>>(var list) -> judge(access, list);
+            case Reading.Known<Optional<AccessList>>(var list) -> evaluate(access, list);
         };
     }
 
-    private static Verdict judge(Access access, Optional<AccessList> list) {
+    private static Verdict evaluate(Access access, Optional<AccessList> list) {
         List<Violation> tokens = new ArrayList<>();
         for (Token token : access.liveTokens()) {
             Optional<TokenEntry> entry = list.flatMap(known -> known.token(token.id()));
             TokenNote note = token.note();
-            boolean owned =
+            boolean hasOwner =
                     note.owner().isPresent() || entry.flatMap(TokenEntry::owner).isPresent();
-            boolean meant = note.purpose().isPresent()
+            boolean hasPurpose = note.purpose().isPresent()
                     || entry.flatMap(TokenEntry::purpose).isPresent();
-            if (!owned || !meant) {
-                tokens.add(violationOf(token, owned, meant));
+            if (!hasOwner || !hasPurpose) {
+                tokens.add(violationOf(token, hasOwner, hasPurpose));
             }
         }
         if (tokens.isEmpty()) {
@@ -79,13 +79,13 @@ public final class TokenOwnership implements AccessCheck {
                 .expected("an owner and a purpose for each token, in the access list or the token's comment");
     }
 
-    private static Violation violationOf(Token token, boolean owned, boolean meant) {
-        String missing = owned ? "purpose" : meant ? "owner" : "owner and purpose";
-        String words = (owned ? "" : " owner=NAME") + (meant ? "" : " purpose=\"PURPOSE\"");
+    private static Violation violationOf(Token token, boolean hasOwner, boolean hasPurpose) {
+        String missing = hasOwner ? "purpose" : hasPurpose ? "owner" : "owner and purpose";
+        String placeholders = (hasOwner ? "" : " owner=NAME") + (hasPurpose ? "" : " purpose=\"PURPOSE\"");
         return violation(
                 Fault.of("undocumented-token", token.id())
-                        .with("owner", owned)
-                        .with("purpose", meant)
+                        .with("owner", hasOwner)
+                        .with("purpose", hasPurpose)
                         .with("comment", token.comment()),
                 token.id(),
                 line(
@@ -94,6 +94,6 @@ public final class TokenOwnership implements AccessCheck {
                                 .formatted(token.id(), missing, Clean.line(token.comment(), 100))),
                 Pveum.LOCALE
                         + PveumAdvice.modifyToken(
-                                token, "--comment " + PveumAdvice.word((token.comment() + words).strip())));
+                                token, "--comment " + PveumAdvice.quote((token.comment() + placeholders).strip())));
     }
 }

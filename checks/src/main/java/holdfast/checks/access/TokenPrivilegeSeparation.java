@@ -52,11 +52,11 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         List<Token> tokens =
                 access.liveTokens().stream().filter(token -> !token.separated()).toList();
         if (tokens.isEmpty()) {
@@ -64,7 +64,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                     "all unexpired API tokens have privilege separation (%s)",
                     count(access.liveTokens().size(), "token", "tokens"));
         }
-        return mending(access, policy, tokens)
+        return planFix(access, policy, tokens)
                 .on(failFor(
                                 "API tokens without privilege separation inherit all of their user's permissions",
                                 tokens.stream()
@@ -76,35 +76,37 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
     // ------------------------------------------------------------------ the fix
 
     /** The maximum number of lost privileges listed in a note. */
-    private static final int NAMED = 3;
+    private static final int MAX_NAMES = 3;
 
-    private static Mending mending(Access access, Policy policy, List<Token> tokens) {
+    private static AdvisedRemedy planFix(Access access, Policy policy, List<Token> tokens) {
         return switch (access.list(policy)) {
             case Reading.Unknown<Optional<AccessList>>(var why) ->
-                Mending.refused(
+                AdvisedRemedy.refused(
                         "the fix requires the token permissions from the access list; " + why,
                         "scan again, so that the required permissions can be determined");
             case Reading.Known<Optional<AccessList>>(var list) ->
-                access.isTooMuch(tokens.size())
-                        ? Mending.refused(
+                access.exceedsLookupLimit(tokens.size())
+                        ? AdvisedRemedy.refused(
                                 "there are too many tokens and paths to evaluate",
                                 "check user.cfg for unneeded tokens and ACL entries")
-                        : list.map(known -> asListed(access, known, tokens)).orElseGet(() -> asUsed(access, tokens));
+                        : list.map(known -> fromAccessList(access, known, tokens))
+                                .orElseGet(() -> fromUserEntries(access, tokens));
         };
     }
 
     /** The entries of a token without privilege separation have no effect, so adding them first breaks nothing. */
-    private static Mending asListed(Access access, AccessList list, List<Token> tokens) {
+    private static AdvisedRemedy fromAccessList(Access access, AccessList list, List<Token> tokens) {
         PermissionSimulation simulation = new PermissionSimulation(access.config());
         FixBlockers blockers = new FixBlockers();
         for (Token token : tokens) {
-            separate(simulation, access.config(), list, token).ifPresent(why -> blockers.add(why, toList(token)));
+            separate(simulation, access.config(), list, token)
+                    .ifPresent(why -> blockers.add(why, accessListAdvice(token)));
         }
         if (!blockers.isEmpty()) {
             return blockers.refused();
         }
         Permissions after = new Permissions(simulation.after());
-        return simulation.mending(
+        return simulation.toRemedy(
                 access,
                 tokens.stream().map(token -> narrowed(access, after, token)).toList());
     }
@@ -118,14 +120,14 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         if (list.token(token.id()).filter(entry -> !entry.separated()).isPresent()) {
             return Optional.of("the access list disables privilege separation for %s".formatted(token.id()));
         }
-        Optional<String> blocker = ListedRights.put(simulation, config, list, Principal.token(token.id()));
+        Optional<String> blocker = ListedPermissions.put(simulation, config, list, Principal.token(token.id()));
         if (blocker.isEmpty() && !token.separated()) {
             simulation.separate(token);
         }
         return blocker;
     }
 
-    private static String toList(Token token) {
+    private static String accessListAdvice(Token token) {
         return "define the token's permissions in the access list, on the narrowest path: tokens: [{ id: '%1$s', privilege_separation: true }], acl: [{ path: PATH, subject: '%1$s', role: ROLE }]"
                 .formatted(Clean.line(token.id()));
     }
@@ -133,12 +135,12 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
     private static String narrowed(Access access, Permissions after, Token token) {
         Principal subject = Principal.token(token.id());
         List<String> lost = new ArrayList<>();
-        for (String place : access.places()) {
+        for (String place : access.paths()) {
             Set<String> privileges = new TreeSet<>(
                     access.permissions().at(subject, place).privileges().keySet());
             privileges.removeAll(after.at(subject, place).privileges().keySet());
             if (!privileges.isEmpty()) {
-                lost.add("%s (%s)".formatted(place, Plural.list(privileges, NAMED)));
+                lost.add("%s (%s)".formatted(place, Plural.list(privileges, MAX_NAMES)));
             }
         }
         return lost.isEmpty()
@@ -147,12 +149,12 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                         .formatted(
                                 token.id(),
                                 count(lost.size(), "path", "paths"),
-                                lost.stream().limit(NAMED).collect(Collectors.joining("; ")),
-                                lost.size() > NAMED ? "; and more" : "");
+                                lost.stream().limit(MAX_NAMES).collect(Collectors.joining("; ")),
+                                lost.size() > MAX_NAMES ? "; and more" : "");
     }
 
     /** Without an access list, copies the user's current entries, so that the token's permissions stay the same. */
-    private static Mending asUsed(Access access, List<Token> tokens) {
+    private static AdvisedRemedy fromUserEntries(Access access, List<Token> tokens) {
         PermissionSimulation simulation = new PermissionSimulation(access.config());
         FixBlockers blockers = new FixBlockers();
         List<String> notes = new ArrayList<>();
@@ -161,25 +163,25 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                 blockers.add(
                         "%s belongs to administrator %s: copying the user's entries would make the token an administrator, and no access list defines its permissions"
                                 .formatted(token.id(), token.user()),
-                        toList(token));
+                        accessListAdvice(token));
                 continue;
             }
             List<Grant> grants = grantsOf(access, token);
-            Optional<Grant> odd = grants.stream()
+            Optional<Grant> invalid = grants.stream()
                     .filter(grant -> !AclPaths.isKnown(grant.path()))
                     .findFirst();
-            if (odd.isPresent()) {
+            if (invalid.isPresent()) {
                 blockers.add(
                         "%s has the entry %s, which pveum cannot copy because the path is not valid"
-                                .formatted(token.user(), odd.get().words()),
+                                .formatted(token.user(), invalid.get().description()),
                         "remove that entry first: holdfast fix --checks access.orphaned-acls");
                 continue;
             }
             // A user's entry and a group's entry on the same path may differ in propagation.
-            Map<List<String>, Boolean> below = new LinkedHashMap<>();
-            grants.forEach(
-                    grant -> below.merge(List.of(grant.path(), grant.role()), grant.propagate(), Boolean::logicalOr));
-            below.forEach((place, propagate) ->
+            Map<List<String>, Boolean> propagation = new LinkedHashMap<>();
+            grants.forEach(grant ->
+                    propagation.merge(List.of(grant.path(), grant.role()), grant.propagate(), Boolean::logicalOr));
+            propagation.forEach((place, propagate) ->
                     simulation.add(place.get(0), Principal.token(token.id()), place.get(1), propagate));
             simulation.separate(token);
             notes.add(
@@ -191,7 +193,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         Permissions after = new Permissions(simulation.after());
         for (Token token : blockers.isEmpty() ? tokens : List.<Token>of()) {
             Principal subject = Principal.token(token.id());
-            SortedSet<String> places = access.places();
+            SortedSet<String> places = access.paths();
             places.addAll(after.listedPaths());
             places.stream()
                     .filter(place -> !access.permissions()
@@ -205,7 +207,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                             "review the token's entries: pveum acl list",
                             "remove that entry, or grant the token the required role on that path"));
         }
-        return blockers.isEmpty() ? simulation.mending(access, notes) : blockers.refused();
+        return blockers.isEmpty() ? simulation.toRemedy(access, notes) : blockers.refused();
     }
 
     /**
@@ -246,7 +248,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                                                         + grants.stream()
                                                                 .limit(5)
                                                                 .map(grant -> "%s (line %s)"
-                                                                        .formatted(grant.words(), grant.line()))
+                                                                        .formatted(grant.description(), grant.line()))
                                                                 .collect(Collectors.joining("; ")))),
                 List.of(),
                 Optional.of(administrative ? Severity.CRITICAL : Severity.HIGH));

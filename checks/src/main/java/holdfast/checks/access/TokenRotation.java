@@ -45,19 +45,19 @@ public final class TokenRotation implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         return switch (access.list(policy)) {
             case Reading.Unknown<Optional<AccessList>>(var why) -> unknown("%s", why);
             case Reading.Known<Optional<AccessList>>(var list) ->
-                judge(access, list, policy.access().tokenRotationDays());
+                evaluate(access, list, policy.access().tokenRotationDays());
         };
     }
 
-    private static Verdict judge(Access access, Optional<AccessList> list, int limit) {
+    private static Verdict evaluate(Access access, Optional<AccessList> list, int limit) {
         List<Violation> old = new ArrayList<>();
         List<Violation> unknown = new ArrayList<>();
         LocalDate today = LocalDate.ofEpochDay(Math.floorDiv(access.now(), 86_400L));
@@ -109,7 +109,7 @@ public final class TokenRotation implements AccessCheck {
                                         since,
                                         Plural.count(today.toEpochDay() - since.toEpochDay(), "day"))),
                 "create a replacement token with the same permissions: holdfast token rotate %s --secret-file FILE"
-                        .formatted(PveumAdvice.word(token.id())),
+                        .formatted(PveumAdvice.quote(token.id())),
                 "once the old token is no longer used, repeat that command or run: "
                         + PveumAdvice.removeToken(config, token),
                 "or, with libpve-access-control 9.1 or later, regenerate the secret, which invalidates the old one immediately: "
@@ -132,6 +132,6 @@ public final class TokenRotation implements AccessCheck {
                         + Pveum.LOCALE
                         + PveumAdvice.modifyToken(
                                 token,
-                                "--comment " + PveumAdvice.word((token.comment() + " created=YYYY-MM-DD").strip())));
+                                "--comment " + PveumAdvice.quote((token.comment() + " created=YYYY-MM-DD").strip())));
     }
 }

@@ -33,19 +33,19 @@ import java.util.SortedSet;
 public final class TokenSecrets implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access));
     }
 
-    private static Verdict judge(Access access) {
+    private static Verdict evaluate(Access access) {
         return switch (access.files().secrets()) {
             case Reading.Unknown<SortedSet<String>>(var why) ->
                 unknown("the token IDs in token.cfg could not be read: %s", why);
-            case Reading.Known<SortedSet<String>>(var secrets) -> judge(access, secrets);
+            case Reading.Known<SortedSet<String>>(var secrets) -> evaluate(access, secrets);
         };
     }
 
-    private static Verdict judge(Access access, SortedSet<String> secrets) {
+    private static Verdict evaluate(Access access, SortedSet<String> secrets) {
         List<Violation> orphans = new ArrayList<>();
         for (Token token : access.config().tokens().values()) {
             if (!secrets.contains(token.id())) {
@@ -62,10 +62,10 @@ public final class TokenSecrets implements AccessCheck {
                 boolean user = access.config().user(token.owner()).isPresent();
                 String make = "pveum user token add %s %s >/dev/null && pveum user token remove %s %s"
                         .formatted(
-                                PveumAdvice.word(token.owner()),
-                                PveumAdvice.word(token.tokenName()),
-                                PveumAdvice.word(token.owner()),
-                                PveumAdvice.word(token.tokenName()));
+                                PveumAdvice.quote(token.owner()),
+                                PveumAdvice.quote(token.tokenName()),
+                                PveumAdvice.quote(token.owner()),
+                                PveumAdvice.quote(token.tokenName()));
                 orphans.add(violation(
                         Fault.of("secret-without-token", id).with("user-exists", user),
                         id + " (orphaned secret)",

@@ -17,8 +17,8 @@ import holdfast.check.Member;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.access.Access.Violation;
-import holdfast.memory.Memory;
-import holdfast.memory.Memory.Days;
+import holdfast.memory.ApiUsageHistory;
+import holdfast.memory.ApiUsageHistory.DateRange;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -47,13 +47,13 @@ import java.util.stream.Collectors;
 public final class TokenSources implements AccessCheck {
 
     /** The days of history required before a new address is significant. */
-    private static final int KNOWN = 30;
+    private static final int MIN_HISTORY_DAYS = 30;
 
     /** The number of days for which an address counts as new. */
-    private static final int NEW = 7;
+    private static final int NEW_ADDRESS_DAYS = 7;
 
     /** The nodes of a Kubernetes cluster may share a token, but rarely do this many machines. */
-    private static final int MANY = 16;
+    private static final int MANY_ADDRESSES = 16;
 
     @Override
     public Probe<Access.Facts> probe(Policy policy) {
@@ -61,22 +61,22 @@ public final class TokenSources implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         return switch (access.list(policy)) {
             case Reading.Unknown<Optional<AccessList>>(var why) -> unknown("%s", why);
-            case Reading.Known<Optional<AccessList>>(var list) -> judge(access, list);
+            case Reading.Known<Optional<AccessList>>(var list) -> evaluate(access, list);
         };
     }
 
-    private static Verdict judge(Access access, Optional<AccessList> list) {
-        Memory known = access.readUses();
+    private static Verdict evaluate(Access access, Optional<AccessList> list) {
+        ApiUsageHistory known = access.readUses();
         LocalDate today = access.today();
         List<Violation> violations = new ArrayList<>();
-        List<String> young = new ArrayList<>();
+        List<String> withoutHistory = new ArrayList<>();
         for (Token token : access.liveTokens()) {
             Map<LocalDate, SortedSet<String>> days = recent(access, token);
             List<Cidr> from = list.flatMap(all -> all.token(token.id()))
@@ -85,11 +85,11 @@ public final class TokenSources implements AccessCheck {
             if (!from.isEmpty()) {
                 outside(token, from, days).ifPresent(violations::add);
             } else if (!days.isEmpty()) {
-                crowd(token, days)
-                        .or(() -> stranger(access, token, known, today))
+                manyAddresses(token, days)
+                        .or(() -> newAddress(access, token, known, today))
                         .ifPresent(violations::add);
-                if (!isWatched(access, known, today)) {
-                    young.add(token.id());
+                if (!hasEnoughHistory(access, known, today)) {
+                    withoutHistory.add(token.id());
                 }
             }
         }
@@ -101,11 +101,11 @@ public final class TokenSources implements AccessCheck {
         return switch (access.log()) {
             case Reading.Unknown<AccessLog>(var why) -> access.unknown(why);
             case Reading.Known<AccessLog> log
-            when young.isEmpty() -> pass("no API token was used from an unexpected address");
+            when withoutHistory.isEmpty() -> pass("no API token was used from an unexpected address");
             case Reading.Known<AccessLog> log ->
                 notApplicable(
                         "the access list has no source networks (from:) for %s, and the stored scans do not yet cover %d days",
-                        names(young), KNOWN);
+                        names(withoutHistory), MIN_HISTORY_DAYS);
         };
     }
 
@@ -116,7 +116,7 @@ public final class TokenSources implements AccessCheck {
     private static Map<LocalDate, SortedSet<String>> recent(Access access, Token token) {
         Map<LocalDate, SortedSet<String>> days = new TreeMap<>(Comparator.reverseOrder());
         for (AccessLog.Use use : access.readLogs().by(token.id())) {
-            if (use.letIn() && !access.isOwn(use.address())) {
+            if (use.isAuthenticated() && !access.isMemberAddress(use.address())) {
                 days.computeIfAbsent(use.day(), day -> new TreeSet<>()).add(use.address());
             }
         }
@@ -124,22 +124,22 @@ public final class TokenSources implements AccessCheck {
     }
 
     private static Optional<Violation> outside(Token token, List<Cidr> from, Map<LocalDate, SortedSet<String>> days) {
-        Map<String, LocalDate> strangers = new TreeMap<>();
+        Map<String, LocalDate> unlisted = new TreeMap<>();
         days.forEach((day, addresses) -> addresses.stream()
                 .filter(address -> Cidr.address(address)
                         .filter(one -> from.stream().anyMatch(network -> network.contains(one)))
                         .isEmpty())
-                .forEach(address -> strangers.putIfAbsent(address, day)));
-        return strangers.isEmpty()
+                .forEach(address -> unlisted.putIfAbsent(address, day)));
+        return unlisted.isEmpty()
                 ? Optional.empty()
                 : Optional.of(violationOf(
                                 Fault.of("unlisted-address", token.id())
-                                        .with("address", strangers.keySet())
+                                        .with("address", unlisted.keySet())
                                         .with("from", from),
                                 token,
                                 "used from %s, but the access list allows only %s"
                                         .formatted(
-                                                names(strangers.entrySet().stream()
+                                                names(unlisted.entrySet().stream()
                                                         .map(one -> "%s on %s".formatted(one.getKey(), one.getValue()))
                                                         .toList()),
                                                 from.stream()
@@ -148,13 +148,13 @@ public final class TokenSources implements AccessCheck {
                         .as(Severity.HIGH));
     }
 
-    private static Optional<Violation> crowd(Token token, Map<LocalDate, SortedSet<String>> days) {
+    private static Optional<Violation> manyAddresses(Token token, Map<LocalDate, SortedSet<String>> days) {
         return days.entrySet().stream()
                 .filter(day -> day.getValue().stream()
                                 .map(TokenSources::place)
                                 .distinct()
                                 .count()
-                        >= MANY)
+                        >= MANY_ADDRESSES)
                 .findFirst()
                 .map(day -> violationOf(
                                 Fault.of("many-addresses", token.id()).with("address", day.getValue()),
@@ -168,32 +168,34 @@ public final class TokenSources implements AccessCheck {
     }
 
     /** Whether stored scans cover enough days, with no gap before the current logs. */
-    private static boolean isWatched(Access access, Memory known, LocalDate today) {
-        return known.told()
-                .filter(told -> !told.first().isAfter(today.minusDays(KNOWN)))
-                .filter(told ->
-                        access.readLogs().since().filter(told.last()::isBefore).isEmpty())
+    private static boolean hasEnoughHistory(Access access, ApiUsageHistory known, LocalDate today) {
+        return known.coverage()
+                .filter(covered -> !covered.first().isAfter(today.minusDays(MIN_HISTORY_DAYS)))
+                .filter(covered -> access.readLogs()
+                        .since()
+                        .filter(covered.last()::isBefore)
+                        .isEmpty())
                 .isPresent();
     }
 
     /** Finds a new address of a token whose addresses were stable before. */
-    private static Optional<Violation> stranger(Access access, Token token, Memory known, LocalDate today) {
-        if (!isWatched(access, known, today)) {
+    private static Optional<Violation> newAddress(Access access, Token token, ApiUsageHistory known, LocalDate today) {
+        if (!hasEnoughHistory(access, known, today)) {
             return Optional.empty();
         }
-        Map<String, Days> places = new TreeMap<>();
+        Map<String, DateRange> places = new TreeMap<>();
         known.usesOf(token.id()).forEach((address, days) -> {
-            if (!access.isOwn(address)) {
-                places.merge(place(address), days, Days::and);
+            if (!access.isMemberAddress(address)) {
+                places.merge(place(address), days, DateRange::union);
             }
         });
         List<String> before = new ArrayList<>();
         List<String> fresh = new ArrayList<>();
-        for (Map.Entry<String, Days> place : places.entrySet()) {
+        for (Map.Entry<String, DateRange> place : places.entrySet()) {
             LocalDate first = place.getValue().first();
-            if (first.isAfter(today.minusDays(NEW))) {
+            if (first.isAfter(today.minusDays(NEW_ADDRESS_DAYS))) {
                 fresh.add("%s since %s".formatted(place.getKey(), first));
-            } else if (first.isAfter(today.minusDays(KNOWN))) {
+            } else if (first.isAfter(today.minusDays(MIN_HISTORY_DAYS))) {
                 // Its addresses change often, so another one is not significant.
                 return Optional.empty();
             } else {
@@ -227,9 +229,9 @@ public final class TokenSources implements AccessCheck {
                 fault,
                 token.id(),
                 line(token.line(), "token %s: %s".formatted(token.id(), what)),
-                "review the token's activity: holdfast token trace " + PveumAdvice.word(token.id()),
+                "review the token's activity: holdfast token trace " + PveumAdvice.quote(token.id()),
                 "if the use was unauthorized, revoke the token: holdfast token revoke %s --watch 10m"
-                        .formatted(PveumAdvice.word(token.id())),
+                        .formatted(PveumAdvice.quote(token.id())),
                 "if the use is legitimate, add the networks to the token's from: in the access list");
     }
 }

@@ -30,18 +30,18 @@ import java.util.Optional;
 public final class UnknownPrivileges implements AccessCheck {
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access));
     }
 
-    private static Verdict judge(Access access) {
+    private static Verdict evaluate(Access access) {
         List<Role> roles = access.config().roles().values().stream()
                 .filter(role -> !role.unknown().isEmpty())
                 .toList();
         if (roles.isEmpty()) {
             return pass("all roles contain only supported privileges");
         }
-        return Mending.of(remedy(access, roles))
+        return AdvisedRemedy.of(remedy(access, roles))
                 .on(failFor(
                                 "roles with privileges that this Proxmox VE version does not support",
                                 roles.stream()
@@ -60,11 +60,11 @@ public final class UnknownPrivileges implements AccessCheck {
         roles.stream().filter(role -> !role.builtIn()).forEach(role -> changes.add(PveumFix.writeRole(role)));
         if (changes.isEmpty()) {
             // Built-in roles are never written to the file.
-            changes.add(PveumFix.writeAnew("without the lines for built-in roles"));
+            changes.add(PveumFix.rewriteConfig("without the lines for built-in roles"));
         }
         return PveumFix.remedy(
                 access,
-                PveumFix.odd(roles.stream().map(Role::name).toList()),
+                PveumFix.unsafeNames(roles.stream().map(Role::name).toList()),
                 changes,
                 "effective permissions do not change, because the removed privileges had no effect; add any replacements manually",
                 "undo cannot restore the removed privileges, because pveum rejects unknown privileges");
@@ -84,8 +84,8 @@ public final class UnknownPrivileges implements AccessCheck {
                                 .formatted(role.name())
                         : "pveum role modify %s --privs %s"
                                 .formatted(
-                                        PveumAdvice.word(role.name()),
-                                        PveumAdvice.word(String.join(",", role.privileges()))));
+                                        PveumAdvice.quote(role.name()),
+                                        PveumAdvice.quote(String.join(",", role.privileges()))));
         return new Violation(
                 Fault.of("unknown-privilege", role.name())
                         .with("unknown", role.unknown())

@@ -8,7 +8,7 @@ import static holdfast.checks.access.Access.names;
 import static holdfast.checks.access.Access.violation;
 
 import holdfast.check.Verdict;
-import holdfast.memory.Memory;
+import holdfast.memory.ApiUsageHistory;
 import holdfast.policy.Policy;
 import holdfast.probe.Reading;
 import holdfast.text.Plural;
@@ -33,7 +33,7 @@ final class Unused {
      */
     record Account(String id, String kind, int line, boolean withTokens, String... advice) {
 
-        private Optional<LocalDate> lastUse(Memory known) {
+        private Optional<LocalDate> lastUse(ApiUsageHistory known) {
             return known.used().keySet().stream()
                     .filter(name -> name.equals(id) || (withTokens && name.startsWith(id + "!")))
                     .flatMap(name -> known.lastUse(name).stream())
@@ -43,17 +43,18 @@ final class Unused {
 
     private Unused() {}
 
-    static Verdict judge(Access access, Policy policy, String all, List<Account> accounts) {
+    static Verdict evaluate(Access access, Policy policy, String all, List<Account> accounts) {
         return switch (access.uses()) {
-            case Reading.Unknown<Memory>(var why) -> access.unknown(why);
-            case Reading.Known<Memory>(var known) ->
-                judge(access.today(), known, policy.access().unusedDays(), all, accounts);
+            case Reading.Unknown<ApiUsageHistory>(var why) -> access.unknown(why);
+            case Reading.Known<ApiUsageHistory>(var known) ->
+                evaluate(access.today(), known, policy.access().unusedDays(), all, accounts);
         };
     }
 
-    private static Verdict judge(LocalDate today, Memory known, int wanted, String all, List<Account> accounts) {
+    private static Verdict evaluate(
+            LocalDate today, ApiUsageHistory known, int wanted, String all, List<Account> accounts) {
         LocalDate limit = today.minusDays(wanted);
-        LocalDate since = known.told().map(Memory.Days::first).orElse(today);
+        LocalDate since = known.coverage().map(ApiUsageHistory.DateRange::first).orElse(today);
         Map<Account, Optional<LocalDate>> unused = new LinkedHashMap<>();
         accounts.stream()
                 .filter(account ->

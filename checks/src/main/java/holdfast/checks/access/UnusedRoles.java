@@ -36,18 +36,18 @@ public final class UnusedRoles implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access, policy));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access, policy));
     }
 
-    private static Verdict judge(Access access, Policy policy) {
+    private static Verdict evaluate(Access access, Policy policy) {
         return switch (access.list(policy)) {
             case Reading.Unknown<Optional<AccessList>>(var why) -> unknown("%s", why);
-            case Reading.Known<Optional<AccessList>>(var list) -> judge(access, list);
+            case Reading.Known<Optional<AccessList>>(var list) -> evaluate(access, list);
         };
     }
 
-    private static Verdict judge(Access access, Optional<AccessList> list) {
+    private static Verdict evaluate(Access access, Optional<AccessList> list) {
         Set<String> used = access.config().grants().stream().map(Grant::role).collect(Collectors.toSet());
         list.ifPresent(known -> known.roles().forEach(role -> used.add(role.name())));
         List<Violation> roles = access.config().roles().values().stream()
@@ -56,7 +56,7 @@ public final class UnusedRoles implements AccessCheck {
                         Fault.of("unused-role", role.name()),
                         role.name(),
                         line(role.line(), "role %s is not used by any ACL entry".formatted(role.name())),
-                        "pveum role delete %s".formatted(PveumAdvice.word(role.name()))))
+                        "pveum role delete %s".formatted(PveumAdvice.quote(role.name()))))
                 .toList();
         if (roles.isEmpty()) {
             return pass("every custom role is in use or in the access list");

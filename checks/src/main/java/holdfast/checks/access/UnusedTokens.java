@@ -29,10 +29,10 @@ public final class UnusedTokens implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(
                 members,
-                access -> Unused.judge(
+                access -> Unused.evaluate(
                         access,
                         policy,
                         "every API token",
@@ -44,7 +44,7 @@ public final class UnusedTokens implements AccessCheck {
                                         token.line(),
                                         /* withTokens= */ false,
                                         "revoke the token and watch for clients that still use it: holdfast token revoke %s --watch 10m"
-                                                .formatted(PveumAdvice.word(token.id()))))
+                                                .formatted(PveumAdvice.quote(token.id()))))
                                 .toList()));
     }
 

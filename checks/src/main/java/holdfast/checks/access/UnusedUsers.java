@@ -29,10 +29,10 @@ public final class UnusedUsers implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(
                 members,
-                access -> Unused.judge(
+                access -> Unused.evaluate(
                         access,
                         policy,
                         "every enabled user (or one of its tokens)",

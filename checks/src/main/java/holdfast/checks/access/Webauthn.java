@@ -44,11 +44,11 @@ public final class Webauthn implements AccessCheck {
     }
 
     @Override
-    public Verdict judge(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.judge(members, access -> judge(access));
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> evaluate(access));
     }
 
-    private static Verdict judge(Access access) {
+    private static Verdict evaluate(Access access) {
         if (access.files().webauthn() instanceof Reading.Unknown<Map<String, String>>(var why)) {
             return unknown("the webauthn setting of datacenter.cfg could not be read: %s", why);
         }
@@ -73,10 +73,10 @@ public final class Webauthn implements AccessCheck {
                                     List.of())
                             .comparedOn("keys-without-setting", users);
         }
-        return judge(access, setting);
+        return evaluate(access, setting);
     }
 
-    private static Verdict judge(Access access, Map<String, String> setting) {
+    private static Verdict evaluate(Access access, Map<String, String> setting) {
         String id = setting.getOrDefault("id", "").toLowerCase(Locale.ROOT);
         Optional<String> origin = Optional.ofNullable(setting.get("origin"));
         Optional<String> host = origin.flatMap(Webauthn::host);
@@ -102,7 +102,7 @@ public final class Webauthn implements AccessCheck {
                     .comparedOn("origin-outside-id");
         }
         List<String> evidence = new ArrayList<>();
-        List<String> unread = new ArrayList<>(access.cluster().silent().keySet());
+        List<String> unread = new ArrayList<>(access.cluster().unreadable().keySet());
         List<String> servedNames = new ArrayList<>();
         boolean fits = false;
         for (Map.Entry<String, Access.Facts> member : access.facts().entrySet()) {

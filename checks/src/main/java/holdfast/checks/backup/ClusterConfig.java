@@ -40,7 +40,7 @@ import java.util.stream.Stream;
         })
 public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
 
-    record Facts(Copies copies, Instant now, Source source) {}
+    record Facts(ConfigBackups copies, Instant now, Source source) {}
 
     /** The backup script and the database that it reads. */
     record Source(Optional<Script.Installed> script, PmxcfsLog.OpenFiles database) {}
@@ -48,18 +48,18 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
     /**
      * A backup dated further ahead than this was made with a wrong clock, and would otherwise keep counting as recent.
      */
-    private static final Duration AHEAD = Duration.ofHours(1);
+    private static final Duration MAX_FUTURE_OFFSET = Duration.ofHours(1);
 
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
-                Probe.both(Copies.PROBE, new Probe.Now(), Map::entry),
+                Probe.both(ConfigBackups.PROBE, new Probe.Now(), Map::entry),
                 Probe.both(Script.PROBE, PmxcfsLog.PROBE, Source::new),
                 (read, source) -> new Facts(read.getKey(), read.getValue(), source));
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
         if (facts.source().script().filter(Script.Installed::withdrawn).isPresent()) {
             return fail("backups are made by a withdrawn version of the backup script and may lack recent changes")
                     .comparedOn("withdrawn-script")
@@ -76,22 +76,22 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                     .remedy(new Remedy.Refused(
                             "pve-cluster must be restarted first", PmxcfsLog.RESTART, Optional.empty()));
         }
-        Copies copies = facts.copies();
+        ConfigBackups copies = facts.copies();
         if (copies.last().isEmpty()) {
-            return withoutCopy(facts, policy);
+            return withoutBackup(facts, policy);
         }
-        Copies.Copy last = copies.last().get();
+        ConfigBackups.ConfigBackup last = copies.last().get();
         Duration age = Duration.between(last.made(), facts.now());
         String where = Clean.line(last.to(), 200);
-        if (!last.lost().isEmpty()) {
+        if (!last.damage().isEmpty()) {
             return failed(
-                    FaultId.of("backup-lost", last.to(), last.lossKind()),
-                    "%s/%s %s".formatted(where, Clean.line(last.file(), 200), last.lost()),
+                    FaultId.of("backup-lost", last.to(), last.damageKind()),
+                    "%s/%s %s".formatted(where, Clean.line(last.file(), 200), last.damage()),
                     "none",
                     facts,
                     policy);
         }
-        if (age.compareTo(AHEAD.negated()) < 0) {
+        if (age.compareTo(MAX_FUTURE_OFFSET.negated()) < 0) {
             return failed(
                     FaultId.of("future-date"),
                     "the last configuration backup is dated in the future: the node's clock was wrong",
@@ -99,19 +99,19 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                     facts,
                     policy);
         }
-        String old = Plural.count(age.toHours(), "hour");
+        String ageText = Plural.count(age.toHours(), "hour");
         if (age.toHours() >= policy.backup().maxHours()) {
             return failed(
                     FaultId.of("too-old"),
-                    "the last configuration backup is %s old".formatted(old),
-                    "a backup that is %s old".formatted(old),
+                    "the last configuration backup is %s old".formatted(ageText),
+                    "a backup that is %s old".formatted(ageText),
                     facts,
                     policy);
         }
-        if (!copies.trouble().isEmpty()) {
+        if (!copies.lastError().isEmpty()) {
             return failed(
                     FaultId.of("run-failed"),
-                    "the last successful backup is %s old".formatted(old),
+                    "the last successful backup is %s old".formatted(ageText),
                     "a failed backup run",
                     facts,
                     policy);
@@ -124,10 +124,10 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                     facts,
                     policy);
         }
-        if (last.isSilent()) {
+        if (last.isUnreachable()) {
             return unknown("the backup storage %s did not respond", where);
         }
-        Optional<String> other = otherwise(last, policy.backup());
+        Optional<String> other = policyMismatch(last, policy.backup());
         if (other.isPresent()) {
             return failed(
                     FaultId.of(
@@ -142,7 +142,7 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                     facts,
                     policy);
         }
-        if (!copies.isTimed()) {
+        if (!copies.isScheduled()) {
             return failed(
                     FaultId.of("timer-disabled"),
                     "no further backups are scheduled: holdfast-backup.timer is disabled",
@@ -150,18 +150,18 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                     facts,
                     policy);
         }
-        return pass("configuration backed up to %s, %s ago", where, old);
+        return pass("configuration backed up to %s, %s ago", where, ageText);
     }
 
-    private static Verdict withoutCopy(Facts facts, Policy policy) {
-        Copies copies = facts.copies();
-        if (!copies.trouble().isEmpty()) {
+    private static Verdict withoutBackup(Facts facts, Policy policy) {
+        ConfigBackups copies = facts.copies();
+        if (!copies.lastError().isEmpty()) {
             return failed(
                     FaultId.of("never-succeeded"), "no configuration backup has been made yet", "none", facts, policy);
         }
-        for (Copies.Job job : copies.others()) {
+        for (ConfigBackups.Job job : copies.others()) {
             // If the policy names a destination, backups must go there regardless of other jobs.
-            if (!job.isWithoutCluster() && policy.backup().to().isEmpty()) {
+            if (!job.excludesEtcPve() && policy.backup().to().isEmpty()) {
                 return unknown(
                         "another job copies files with %s (%s): verify manually that /etc/pve can be restored from it",
                         Clean.line(job.program(), 40), Clean.line(job.file(), 100));
@@ -170,7 +170,7 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
         return failed(
                 FaultId.of("no-backup"),
                 copies.others().stream()
-                        .filter(Copies.Job::isWithoutCluster)
+                        .filter(ConfigBackups.Job::excludesEtcPve)
                         .map(job ->
                                 "%s backs up /etc but not /etc/pve, which is a separate file system: users, permissions and guest configurations are missing"
                                         .formatted(Clean.line(job.file(), 100)))
@@ -184,7 +184,7 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
     /**
      * Describes how the backup settings differ from the policy. A policy without a destination requires no settings.
      */
-    private static Optional<String> otherwise(Copies.Copy last, Policy.Backup wanted) {
+    private static Optional<String> policyMismatch(ConfigBackups.ConfigBackup last, Policy.Backup wanted) {
         if (wanted.to().isEmpty()) {
             return Optional.empty();
         }
@@ -219,26 +219,29 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                         .formatted(
                                 Clean.line(job.file(), 100),
                                 Clean.line(job.program(), 40),
-                                job.isWithoutCluster() ? ", excluding /etc/pve" : "")));
-        String trouble = Clean.line(facts.copies().trouble(), 400);
+                                job.excludesEtcPve() ? ", excluding /etc/pve" : "")));
+        String lastError = Clean.line(facts.copies().lastError(), 400);
         return FaultId.addTo(
-                        fail("%s%s", because, trouble.isEmpty() ? "" : "; the last run failed: " + trouble),
+                        fail("%s%s", because, lastError.isEmpty() ? "" : "; the last run failed: " + lastError),
                         Stream.of(
                                 id,
                                 FaultId.of("max-hours", policy.backup().maxHours()),
-                                FaultId.of("last-run-failed", !trouble.isEmpty()),
+                                FaultId.of("last-run-failed", !lastError.isEmpty()),
                                 FaultId.of(
                                         "other-jobs",
                                         facts.copies().others().stream()
                                                 .map(job -> FaultId.of(
-                                                        "job", job.file(), job.program(), job.isWithoutCluster()))
+                                                        "job", job.file(), job.program(), job.excludesEtcPve()))
                                                 .toList())))
                 .expected("a backup on another disk or machine, at most %s old"
                         .formatted(Plural.count(policy.backup().maxHours(), "hour")))
                 .actual(actual)
                 .evidence(evidence)
-                .remedy(DailyCopy.remedy(
+                .remedy(DailyBackup.remedy(
                         policy.backup(),
-                        facts.copies().last().map(Copies.Copy::to).orElse("")));
+                        facts.copies()
+                                .last()
+                                .map(ConfigBackups.ConfigBackup::to)
+                                .orElse("")));
     }
 }

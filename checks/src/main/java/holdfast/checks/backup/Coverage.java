@@ -22,16 +22,16 @@ import java.util.stream.Stream;
 /**
  * The backup status of one guest.
  *
- * @param away the newest backup on another machine
- * @param near the newest backup on the guest's own node
- * @param doubt why a newer backup on another machine may exist
+ * @param offNode the newest backup on another machine
+ * @param onNode the newest backup on the guest's own node
+ * @param uncertainty why a newer backup on another machine may exist
  * @param defects listed backups that do not count
  */
 record Coverage(
         Guest guest,
-        Optional<Instant> away,
-        Optional<Instant> near,
-        Optional<String> doubt,
+        Optional<Instant> offNode,
+        Optional<Instant> onNode,
+        Optional<String> uncertainty,
         List<StoredBackups.Defect> defects,
         List<ExcludedDisk> excluded) {
 
@@ -61,7 +61,7 @@ record Coverage(
             for (Storage storage : facts.stored().storages()) {
                 View view = new View(facts, storage);
                 views.put(storage.name(), view);
-                hosts.computeIfAbsent(place(view), key -> new HashSet<>()).addAll(hosts(view));
+                hosts.computeIfAbsent(serverKey(view), key -> new HashSet<>()).addAll(hosts(view));
             }
             for (Backup backup : facts.stored().backups()) {
                 View view = views.get(backup.storage());
@@ -80,15 +80,15 @@ record Coverage(
         List<Coverage> all = new ArrayList<>();
         for (Guest guest : guests) {
             List<Found> found = backups.getOrDefault(guest.id(), List.of());
-            Predicate<Found> isNear =
-                    one -> hosts.getOrDefault(place(one.view()), Set.of()).contains(guest.node());
+            Predicate<Found> isOnNode =
+                    one -> hosts.getOrDefault(serverKey(one.view()), Set.of()).contains(guest.node());
             all.add(new Coverage(
                     guest,
-                    found.stream().filter(isNear.negate()).map(Found::time).max(Comparator.naturalOrder()),
-                    found.stream().filter(isNear).map(Found::time).max(Comparator.naturalOrder()),
+                    found.stream().filter(isOnNode.negate()).map(Found::time).max(Comparator.naturalOrder()),
+                    found.stream().filter(isOnNode).map(Found::time).max(Comparator.naturalOrder()),
                     unread.or(() -> found.stream()
                             .filter(one -> one.time().isAfter(oldest))
-                            .flatMap(one -> unplaced(one.view()).stream())
+                            .flatMap(one -> unknownLocation(one.view()).stream())
                             .findFirst()),
                     List.copyOf(defects.getOrDefault(guest.id(), Set.of())),
                     // Only the guest's own node discards its cached output when the configuration changes.
@@ -100,7 +100,7 @@ record Coverage(
     }
 
     /** Returns a key that is equal for all views of one server. */
-    private static String place(View view) {
+    private static String serverKey(View view) {
         Storage storage = view.storage();
         return storage.server().equals("-") || storage.server().matches("127\\..*|::1|localhost")
                 ? view.member().node() + " " + storage.name()
@@ -111,10 +111,10 @@ record Coverage(
     private static Set<String> hosts(View view) {
         Facts facts = view.member();
         Storage storage = view.storage();
-        if (facts.stored().unplaced().containsKey(storage.name())) {
+        if (facts.stored().unknownLocation().containsKey(storage.name())) {
             return facts.addresses().keySet();
         }
-        if (!storage.away()) {
+        if (!storage.isRemote()) {
             return Set.of(facts.node());
         }
         return Stream.concat(
@@ -125,9 +125,11 @@ record Coverage(
                 .collect(Collectors.toSet());
     }
 
-    private static Optional<String> unplaced(View view) {
-        return Optional.ofNullable(
-                        view.member().stored().unplaced().get(view.storage().name()))
+    private static Optional<String> unknownLocation(View view) {
+        return Optional.ofNullable(view.member()
+                        .stored()
+                        .unknownLocation()
+                        .get(view.storage().name()))
                 .map(type -> "storage %s on %s has the type %s, which may be local or remote"
                         .formatted(view.storage().name(), view.member().node(), type));
     }

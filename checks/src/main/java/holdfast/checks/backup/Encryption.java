@@ -62,18 +62,18 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
     }
 
     @Override
-    public boolean asksStandalone() {
+    public boolean appliesToStandalone() {
         return true;
     }
 
     /** A fault of one storage. */
-    private record Fault(FaultId id, Severity severity, String words, String storage, List<String> steps) {}
+    private record Fault(FaultId id, Severity severity, String message, String storage, List<String> steps) {}
 
     @Override
-    public Verdict judge(List<Member<StoredBackups>> members, Policy policy) {
+    public Verdict evaluate(List<Member<StoredBackups>> members, Policy policy) {
         SortedMap<String, Storage> storages = new TreeMap<>();
-        Map<String, String> silent = new HashMap<>();
-        Set<String> plain = new HashSet<>();
+        Map<String, String> unreachable = new HashMap<>();
+        Set<String> unencrypted = new HashSet<>();
         Set<String> encrypted = new HashSet<>();
         Set<String> listed = new HashSet<>();
         List<String> unread = new ArrayList<>();
@@ -82,27 +82,28 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                 case Reading.Unknown<StoredBackups>(var why) -> unread.add("%s: %s".formatted(member.node(), why));
                 case Reading.Known<StoredBackups>(var stored) -> {
                     stored.storages().forEach(storage -> storages.putIfAbsent(storage.name(), storage));
-                    silent.putAll(stored.silent());
+                    unreachable.putAll(stored.unreachable());
                     stored.storages().stream()
                             .map(Storage::name)
-                            .filter(name -> !stored.silent().containsKey(name))
+                            .filter(name -> !stored.unreachable().containsKey(name))
                             .forEach(listed::add);
-                    stored.backups().forEach(backup -> (backup.encrypted() ? encrypted : plain).add(backup.storage()));
+                    stored.backups()
+                            .forEach(backup -> (backup.encrypted() ? encrypted : unencrypted).add(backup.storage()));
                 }
             }
         }
         if (storages.isEmpty() && !unread.isEmpty()) {
             return unknown("the backup storages could not be read: %s", unread.getFirst());
         }
-        List<Storage> outside = storages.values().stream()
+        List<Storage> offSite = storages.values().stream()
                 .filter(storage -> policy.backup().offsite().contains(storage.name()) || isPublic(storage.server()))
                 .toList();
         Optional<Storage> unresolved = storages.values().stream()
-                .filter(storage -> !outside.contains(storage)
+                .filter(storage -> !offSite.contains(storage)
                         && !storage.server().equals("-")
                         && Cidr.enclosing(storage.server()).isEmpty())
                 .findFirst();
-        if (outside.isEmpty() && unresolved.isPresent()) {
+        if (offSite.isEmpty() && unresolved.isPresent()) {
             return unresolved(unresolved.get());
         }
         if (storages.isEmpty()
@@ -111,17 +112,17 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                                 && stored.known().isEmpty())) {
             return notApplicable("there are no guests");
         }
-        if (outside.isEmpty() && !policy.backup().offsite().isEmpty()) {
+        if (offSite.isEmpty() && !policy.backup().offsite().isEmpty()) {
             return notApplicable(
                     "backup.offsite in the policy lists %s, but no such backup storage exists",
                     String.join(", ", policy.backup().offsite()));
         }
-        if (outside.isEmpty()) {
+        if (offSite.isEmpty()) {
             return notApplicable("no backup storage has a public address or is listed in backup.offsite in the policy");
         }
-        List<Fault> faults = outside.stream()
+        List<Fault> faults = offSite.stream()
                 .flatMap(storage ->
-                        fault(storage, plain.contains(storage.name()), encrypted.contains(storage.name()), policy)
+                        fault(storage, unencrypted.contains(storage.name()), encrypted.contains(storage.name()), policy)
                                 .stream())
                 .toList();
         if (!faults.isEmpty()) {
@@ -130,18 +131,18 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
         if (unresolved.isPresent()) {
             return unresolved(unresolved.get());
         }
-        Optional<String> unheard = outside.stream()
+        Optional<String> unlisted = offSite.stream()
                 .map(Storage::name)
                 .filter(name -> !listed.contains(name))
                 .findFirst();
-        return unheard.isPresent()
+        return unlisted.isPresent()
                 ? unknown(
                         "cannot determine whether the backups on %s are encrypted: %s",
-                        unheard.get(),
-                        Clean.line(silent.getOrDefault(unheard.get(), "the backups could not be listed"), 300))
+                        unlisted.get(),
+                        Clean.line(unreachable.getOrDefault(unlisted.get(), "the backups could not be listed"), 300))
                 : pass(
                         "the backups on %s are encrypted, and each key has a master key or is listed in backup.kept_keys",
-                        String.join(", ", outside.stream().map(Storage::name).toList()));
+                        String.join(", ", offSite.stream().map(Storage::name).toList()));
     }
 
     private static Verdict unresolved(Storage storage) {
@@ -156,7 +157,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                 .isPresent();
     }
 
-    private static Optional<Fault> fault(Storage storage, boolean hasPlain, boolean hasEncrypted, Policy policy) {
+    private static Optional<Fault> fault(Storage storage, boolean hasUnencrypted, boolean hasEncrypted, Policy policy) {
         String name = storage.name();
         if (!storage.type().equals("pbs")) {
             return Optional.of(
@@ -190,9 +191,10 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                             // The list may be a day old, and autogen replaces an existing key.
                             "generate a key unless one exists: test -e %s || pvesm set %s --encryption-key autogen"
                                     .formatted(keyFile(name), name),
-                            paper(name))));
+                            printKeyAdvice(name))));
         }
-        if (!storage.masterKey() && !isKept(storage.key(), policy.backup().keptKeys())) {
+        if (!storage.masterKey()
+                && !hasDeclaredCopy(storage.key(), policy.backup().keptKeys())) {
             return Optional.of(new Fault(
                     FaultId.of("no-key-copy", name),
                     Severity.MEDIUM,
@@ -200,17 +202,17 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                     name,
                     storage.key().equals("1")
                             ? List.of(
-                                    paper(name),
+                                    printKeyAdvice(name),
                                     "then record its fingerprint in storage.cfg: pvesm set %s --encryption-key %s"
                                             .formatted(name, keyFile(name)),
                                     "if the key file has no fingerprint, add a master key instead: pvesm set %s --master-pubkey PUBLIC_KEY_FILE"
                                             .formatted(name))
                             : List.of(
-                                    paper(name),
+                                    printKeyAdvice(name),
                                     "then declare the copy in the policy: backup: { kept_keys: ['%s'] }"
                                             .formatted(storage.key()))));
         }
-        return hasPlain
+        return hasUnencrypted
                 ? Optional.of(
                         new Fault(
                                 FaultId.of("unencrypted-backups", name),
@@ -223,7 +225,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                 : Optional.empty();
     }
 
-    private static String paper(String storage) {
+    private static String printKeyAdvice(String storage) {
         return "print the key and store it outside the cluster: proxmox-backup-client key paperkey %s --output-format text"
                 .formatted(keyFile(storage));
     }
@@ -233,7 +235,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
     }
 
     /** Proxmox VE shows either the first eight bytes of a fingerprint or all of it. */
-    private static boolean isKept(String key, List<String> kept) {
+    private static boolean hasDeclaredCopy(String key, List<String> kept) {
         String wanted = key.toLowerCase(Locale.ROOT);
         return kept.stream()
                 .map(one -> one.toLowerCase(Locale.ROOT))
@@ -247,11 +249,12 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                         fail(
                                 "%s",
                                 String.join(
-                                        "; ", faults.stream().map(Fault::words).toList())),
+                                        "; ",
+                                        faults.stream().map(Fault::message).toList())),
                         faults.stream().map(Fault::id))
                 .severity(worst)
                 .expected("encrypted backups, with a copy of the key outside the cluster")
-                .actual(String.join("; ", faults.stream().map(Fault::words).toList()))
+                .actual(String.join("; ", faults.stream().map(Fault::message).toList()))
                 .advice(faults.getFirst().steps().toArray(String[]::new));
     }
 }

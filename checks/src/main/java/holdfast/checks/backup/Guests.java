@@ -57,7 +57,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
             String node, Map<String, Set<String>> addresses, List<Guest> guests, StoredBackups stored, Instant now) {}
 
     /** The maximum number of guests that a message lists. */
-    private static final int NAMED = 6;
+    private static final int MAX_LISTED = 6;
 
     @Override
     public Probe<Facts> probe(Policy policy) {
@@ -92,12 +92,12 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
     }
 
     @Override
-    public boolean asksStandalone() {
+    public boolean appliesToStandalone() {
         return true;
     }
 
     @Override
-    public Verdict judge(List<Member<Facts>> members, Policy policy) {
+    public Verdict evaluate(List<Member<Facts>> members, Policy policy) {
         List<Facts> read = new ArrayList<>();
         List<String> unread = new ArrayList<>();
         for (Member<Facts> member : members) {
@@ -123,7 +123,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                     : notApplicable("the policy exempts all guests from backups");
         }
         for (Facts facts : read) {
-            new TreeMap<>(facts.stored().silent())
+            new TreeMap<>(facts.stored().unreachable())
                     .forEach(
                             (storage, why) -> unread.add("storage %s on %s: %s".formatted(storage, facts.node(), why)));
         }
@@ -131,22 +131,22 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         Instant oldest = read.getFirst().now().minus(Duration.ofDays(days));
         List<Coverage> all = Coverage.of(guests, read, oldest, unread.stream().findFirst());
         List<Coverage> lacking = all.stream()
-                .filter(one -> one.away().filter(oldest::isBefore).isEmpty())
+                .filter(one -> one.offNode().filter(oldest::isBefore).isEmpty())
                 .toList();
         List<Coverage> without = lacking.stream()
-                .filter(one -> !isYoung(one.guest(), read, oldest))
+                .filter(one -> !isNew(one.guest(), read, oldest))
                 .toList();
-        List<Coverage> proven =
-                without.stream().filter(one -> one.doubt().isEmpty()).toList();
+        List<Coverage> confirmed =
+                without.stream().filter(one -> one.uncertainty().isEmpty()).toList();
         List<Coverage> partial = all.stream().filter(Coverage::lacksDisks).toList();
-        if (!proven.isEmpty() || !partial.isEmpty()) {
-            return failed(proven, partial, guests.size(), read.getFirst().now(), days);
+        if (!confirmed.isEmpty() || !partial.isEmpty()) {
+            return failed(confirmed, partial, guests.size(), read.getFirst().now(), days);
         }
         if (!without.isEmpty()) {
             return unknown(
                     "cannot determine whether %s a recent backup: %s",
                     names(without) + Plural.of(without.size(), " has", " have"),
-                    Clean.line(without.getFirst().doubt().orElse(""), 300));
+                    Clean.line(without.getFirst().uncertainty().orElse(""), 300));
         }
         int covered = guests.size() - lacking.size();
         if (covered == 0) {
@@ -160,15 +160,15 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                 covered == 1 ? "the guest has a backup" : "all %d guests have a backup".formatted(covered),
                 Plural.count(days, "day"),
                 lacking.isEmpty() ? "" : "; new guests that do not need one yet: %d".formatted(lacking.size()),
-                excluded.isEmpty() ? "" : "; data disks excluded by backup=0: " + Plural.list(excluded, NAMED));
+                excluded.isEmpty() ? "" : "; data disks excluded by backup=0: " + Plural.list(excluded, MAX_LISTED));
     }
 
     /** Whether the guest was created after {@code oldest}, or after the backups were listed. */
-    private static boolean isYoung(Guest guest, List<Facts> read, Instant oldest) {
+    private static boolean isNew(Guest guest, List<Facts> read, Instant oldest) {
         return read.stream().allMatch(facts -> !facts.stored().known().contains(guest.id()))
                 || read.stream()
                         .anyMatch(facts -> facts.stored()
-                                .made()
+                                .created()
                                 .getOrDefault(guest.id(), Instant.EPOCH)
                                 .isAfter(oldest));
     }
@@ -178,8 +178,8 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         List<String> evidence = new ArrayList<>();
         List<String> advice = new ArrayList<>();
         if (!without.isEmpty()) {
-            boolean allNear = without.stream()
-                    .allMatch(one -> one.near()
+            boolean allOnNode = without.stream()
+                    .allMatch(one -> one.onNode()
                             .filter(now.minus(Duration.ofDays(days))::isBefore)
                             .isPresent());
             messages.add("%s of %s %s no backup from the last %s%s: %s"
@@ -188,7 +188,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                             Plural.count(guests, "guest"),
                             Plural.of(without.size(), "has", "have"),
                             Plural.count(days, "day"),
-                            allNear ? ", except on the same node" : " on another machine",
+                            allOnNode ? ", except on the same node" : " on another machine",
                             names(without)));
             without.forEach(one -> evidence.add(evidence(one, now)));
             Set<String> nodes =
@@ -236,9 +236,9 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                 .formatted(
                         one.guest().serviceId(),
                         one.guest().node(),
-                        one.away()
+                        one.offNode()
                                 .map(time -> "the newest backup is " + Plural.count(days(time, now), "day") + " old")
-                                .or(() -> one.near()
+                                .or(() -> one.onNode()
                                         .map(time -> "backed up on the same node only, "
                                                 + Plural.count(days(time, now), "day") + " old"))
                                 .orElse("none"),
@@ -252,7 +252,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
     }
 
     private static String names(List<Coverage> guests) {
-        return Plural.list(guests.stream().map(one -> one.guest().serviceId()).toList(), NAMED);
+        return Plural.list(guests.stream().map(one -> one.guest().serviceId()).toList(), MAX_LISTED);
     }
 
     private static Stream<FaultId> excludedIds(Coverage one) {
@@ -264,7 +264,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
 
     private static FaultId missingId(Coverage one) {
         return FaultId.of(
-                one.away().isPresent() ? "too-old" : one.near().isPresent() ? "local-only" : "no-backup",
+                one.offNode().isPresent() ? "too-old" : one.onNode().isPresent() ? "local-only" : "no-backup",
                 one.guest().serviceId(),
                 one.guest().node(),
                 one.defects().stream()

@@ -63,7 +63,7 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
                             .text("open")
                             .then(text ->
                                     Reading.known(new OpenFiles(text.lines().toList())))
-                    : Reading.unknown("the open files of pmxcfs could not be listed: %s", output.complaint()));
+                    : Reading.unknown("the open files of pmxcfs could not be listed: %s", output.errorMessage()));
 
     static final List<String> RESTART = List.of(
             "stop any job that opens the live config.db with SQLite: holdfast fix --checks backup.script",
@@ -76,7 +76,7 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
     }
 
     @Override
-    public Verdict judge(OpenFiles open, Policy policy) {
+    public Verdict evaluate(OpenFiles open, Policy policy) {
         if (!open.deleted().isEmpty()) {
             return fail(
                             "pmxcfs writes to deleted files (%s): recent changes to /etc/pve are missing from backups and would be lost in a crash",

@@ -38,7 +38,7 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
      *
      * @param settings the values that the script was rendered with; empty if they are not valid
      */
-    record Installed(boolean withdrawn, Optional<DailyCopy.Script> settings) {}
+    record Installed(boolean withdrawn, Optional<DailyBackup.Script> settings) {}
 
     /** Empty if no script is installed. */
     static final Probe<Optional<Installed>> PROBE = Probe.any(
@@ -50,7 +50,7 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
                             .finished()
                             .file("script")
                             .then(text -> Reading.known(text.map(Script::parse)))
-                    : Reading.unknown("the backup script could not be read: %s", output.complaint()));
+                    : Reading.unknown("the backup script could not be read: %s", output.errorMessage()));
 
     private static Installed parse(String text) {
         Map<String, String> values = new HashMap<>();
@@ -73,7 +73,7 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
                 BackupTarget.parse(values.getOrDefault("to", ""))
                         .filter(target -> keep.matches("[1-9]\\d{0,5}")
                                 && recipients.stream().allMatch(Optional::isPresent))
-                        .map(target -> new DailyCopy.Script(
+                        .map(target -> new DailyBackup.Script(
                                 target,
                                 Integer.parseInt(keep),
                                 recipients.stream().map(Optional::orElseThrow).toList())));
@@ -85,24 +85,24 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
     }
 
     @Override
-    public Verdict judge(Optional<Installed> installed, Policy policy) {
+    public Verdict evaluate(Optional<Installed> installed, Policy policy) {
         if (installed.isEmpty()) {
             return notApplicable("holdfast has not installed a backup script");
         }
         if (!installed.get().withdrawn()) {
-            return pass("%s is not the withdrawn version", DailyCopy.SCRIPT);
+            return pass("%s is not the withdrawn version", DailyBackup.SCRIPT);
         }
-        return fail("%s %s", DailyCopy.SCRIPT, BACKUP_SCRIPT.harm())
+        return fail("%s %s", DailyBackup.SCRIPT, BACKUP_SCRIPT.harm())
                 .comparedOn("withdrawn-script")
                 .expected("a script that opens only a copy of config.db")
                 .actual("the withdrawn version")
                 .remedy(installed
                         .get()
                         .settings()
-                        .map(DailyCopy::replacement)
+                        .map(DailyBackup::replacement)
                         .orElseGet(() -> Remedy.refused(
                                 "the backup script was edited, and its destination, retention or recipients are not recognized",
-                                "remove the script: rm " + DailyCopy.SCRIPT,
+                                "remove the script: rm " + DailyBackup.SCRIPT,
                                 "set up the backup again: holdfast fix --checks backup.cluster-config")));
     }
 }

@@ -1,10 +1,10 @@
 package holdfast.checks.backup;
 
+import holdfast.probe.CacheMode;
 import holdfast.probe.ExpectedLines;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
-import holdfast.probe.Recall;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
 import holdfast.proxmox.ClusterFiles;
@@ -26,10 +26,10 @@ import java.util.stream.Stream;
  * @param backups the newest usable backup of each guest on each storage
  * @param defects listed backups that cannot restore their guest
  * @param excluded disks that vzdump skips
- * @param silent by storage, why its backups could not be listed
+ * @param unreachable by storage, why its backups could not be listed
  * @param hosts by storage, the other member on which its server runs
- * @param unplaced by storage, its file system type, if that is not known to be local or remote
- * @param made the creation times of guests, where known
+ * @param unknownLocation by storage, its file system type, if that is not known to be local or remote
+ * @param created the creation times of guests, where known
  * @param known the guests that existed when the backups were listed
  */
 record StoredBackups(
@@ -37,23 +37,23 @@ record StoredBackups(
         List<Backup> backups,
         List<Defect> defects,
         List<ExcludedDisk> excluded,
-        Map<String, String> silent,
+        Map<String, String> unreachable,
         Map<String, String> hosts,
-        Map<String, String> unplaced,
-        Map<Integer, Instant> made,
+        Map<String, String> unknownLocation,
+        Map<Integer, Instant> created,
         Set<Integer> known) {
 
     /**
      * A backup storage.
      *
      * @param type such as {@code pbs} or {@code dir}
-     * @param away whether it is on a machine other than the reporting node
+     * @param isRemote whether it is on a machine other than the reporting node
      * @param server its address, or its name if that does not resolve; {@code -} without a server
      * @param key the fingerprint of the encryption key; {@code -} without a key, {@code 1} if the fingerprint is not
      *     known
      * @param masterKey whether each backup contains the key, encrypted with a master key
      */
-    record Storage(String name, String type, boolean away, String server, String key, boolean masterKey) {
+    record Storage(String name, String type, boolean isRemote, String server, String key, boolean masterKey) {
         boolean encrypts() {
             return !key.equals("-");
         }
@@ -111,8 +111,8 @@ record StoredBackups(
                                     .finished()
                                     .text("backups")
                                     .then(text -> Reading.known(parse(text)))
-                            : Reading.unknown("backup.stored: %s", output.complaint())),
-            new Recall.Daily(answer -> !answer.contains("\nsilent\t")));
+                            : Reading.unknown("backup.stored: %s", output.errorMessage())),
+            new CacheMode.Daily(listing -> !listing.contains("\nsilent\t")));
 
     static final Probe<StoredBackups> PROBE =
             ExpectedLines.of(COMMAND, "backup.stored", Map.of("backups", ROW.pattern()));

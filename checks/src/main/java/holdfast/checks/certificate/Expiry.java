@@ -39,34 +39,41 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
     record Facts(Certificates certificates, Instant now) {}
 
     /** pveupdate renews certificates once a day, at a random time between 1:00 and 6:00. */
-    private static final Duration UPDATE = Duration.ofHours(36);
+    private static final Duration RENEWAL_GRACE = Duration.ofHours(36);
 
     /**
      * One certificate file.
      *
-     * @param trouble why it is unusable; empty if it is readable
-     * @param renewed the number of remaining days at which Proxmox VE renews it automatically; empty if it does not
+     * @param error why it is unusable; empty if it is readable
+     * @param renewalDays the number of remaining days at which Proxmox VE renews it automatically; empty if it does not
      * @param overdue when its renewal becomes overdue; until then, a close expiry date is not a finding
      */
-    private record Held(
-            String file, long daysLeft, Instant notAfter, String trouble, Optional<Integer> renewed, Instant overdue) {
+    private record CertificateFile(
+            String file,
+            long daysLeft,
+            Instant notAfter,
+            String error,
+            Optional<Integer> renewalDays,
+            Instant overdue) {
 
-        static Held of(String file, Reading<Certificate> reading, Optional<Integer> renewed, Instant now) {
+        static CertificateFile of(
+                String file, Reading<Certificate> reading, Optional<Integer> renewalDays, Instant now) {
             return switch (reading) {
                 case Reading.Known<Certificate>(var known) ->
-                    new Held(
+                    new CertificateFile(
                             file,
                             known.daysLeft(now),
                             known.notAfter(),
                             "",
-                            renewed,
-                            renewed.map(days -> known.notAfter().minus(Duration.ofDays(days)))
+                            renewalDays,
+                            renewalDays
+                                    .map(days -> known.notAfter().minus(Duration.ofDays(days)))
                                     // A certificate with a shorter lifetime is renewed every day.
                                     .map(due -> due.isBefore(known.notBefore()) ? known.notBefore() : due)
-                                    .map(due -> due.plus(UPDATE))
+                                    .map(due -> due.plus(RENEWAL_GRACE))
                                     .orElse(Instant.EPOCH));
                 case Reading.Unknown<Certificate>(var why) ->
-                    new Held(file, 0, Instant.EPOCH, why, renewed, Instant.EPOCH);
+                    new CertificateFile(file, 0, Instant.EPOCH, why, renewalDays, Instant.EPOCH);
             };
         }
 
@@ -75,7 +82,7 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
         }
 
         boolean fails(Instant now, int days) {
-            return !trouble.isEmpty() || expired(now) || (daysLeft < days && now.isAfter(overdue));
+            return !error.isEmpty() || expired(now) || (daysLeft < days && now.isAfter(overdue));
         }
     }
 
@@ -85,36 +92,39 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
         Certificates certificates = facts.certificates();
         Instant now = facts.now();
-        List<Held> held = new ArrayList<>();
-        held.add(Held.of("pve-ssl.pem", certificates.node(), renewedBelow(certificates), now));
+        List<CertificateFile> certificateFiles = new ArrayList<>();
+        certificateFiles.add(CertificateFile.of("pve-ssl.pem", certificates.node(), renewedBelow(certificates), now));
         certificates
                 .custom()
-                .map(custom -> Held.of(
+                .map(custom -> CertificateFile.of(
                         "pveproxy-ssl.pem",
                         custom,
                         certificates.acme() ? Optional.of(Reissue.ACME_DAYS) : Optional.empty(),
                         now))
-                .ifPresent(held::add);
-        held.add(Held.of("pve-root-ca.pem", certificates.authority(), Optional.empty(), now));
-        List<String> evidence = held.stream().map(Expiry::words).toList();
-        List<Held> broken =
-                held.stream().filter(one -> !one.trouble().isEmpty()).toList();
+                .ifPresent(certificateFiles::add);
+        certificateFiles.add(CertificateFile.of("pve-root-ca.pem", certificates.authority(), Optional.empty(), now));
+        List<String> evidence = certificateFiles.stream().map(Expiry::describe).toList();
+        List<CertificateFile> broken =
+                certificateFiles.stream().filter(one -> !one.error().isEmpty()).toList();
         if (!broken.isEmpty()) {
-            Held first = broken.get(0);
-            return FaultId.addTo(fail("%s cannot be used: %s", first.file(), first.trouble()), ids(held, now, policy))
+            CertificateFile first = broken.get(0);
+            return FaultId.addTo(
+                            fail("%s cannot be used: %s", first.file(), first.error()),
+                            ids(certificateFiles, now, policy))
                     .expected("a certificate in " + first.file())
-                    .actual(first.trouble())
+                    .actual(first.error())
                     .evidence(evidence)
-                    .remedy(remedy(held, facts, policy));
+                    .remedy(remedy(certificateFiles, facts, policy));
         }
         int failDays = policy.certificates().failDays();
         int warnDays = policy.certificates().warnDays();
         int days = Math.max(failDays, warnDays);
-        Held soonest = held.stream()
-                .min(Comparator.comparing((Held one) -> !one.fails(now, days)).thenComparing(Held::notAfter))
+        CertificateFile soonest = certificateFiles.stream()
+                .min(Comparator.comparing((CertificateFile one) -> !one.fails(now, days))
+                        .thenComparing(CertificateFile::notAfter))
                 .orElseThrow();
         String expected = "more than %s left (a warning below %d)".formatted(Plural.count(failDays, "day"), warnDays);
         if (soonest.expired(now)) {
@@ -124,11 +134,11 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                                     soonest.file(),
                                     Plural.count(-soonest.daysLeft() - 1, "day"),
                                     day(soonest.notAfter())),
-                            ids(held, now, policy))
+                            ids(certificateFiles, now, policy))
                     .expected(expected)
                     .actual("expired")
                     .evidence(evidence)
-                    .remedy(remedy(held, facts, policy));
+                    .remedy(remedy(certificateFiles, facts, policy));
         }
         if (soonest.fails(now, days)) {
             Verdict.Fail fail = FaultId.addTo(
@@ -137,14 +147,14 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                                     soonest.file(),
                                     Plural.count(soonest.daysLeft(), "day"),
                                     day(soonest.notAfter()),
-                                    soonest.renewed()
+                                    soonest.renewalDays()
                                             .map(": pveupdate should have renewed it with %d days left"::formatted)
                                             .orElse("")),
-                            ids(held, now, policy))
+                            ids(certificateFiles, now, policy))
                     .expected(expected)
                     .actual("%s left".formatted(Plural.count(soonest.daysLeft(), "day")))
                     .evidence(evidence)
-                    .remedy(remedy(held, facts, policy));
+                    .remedy(remedy(certificateFiles, facts, policy));
             return soonest.daysLeft() < failDays ? fail : fail.severity(Severity.LOW);
         }
         return pass(
@@ -161,36 +171,36 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
     }
 
     /** Covers every failing certificate, because the check would otherwise still fail after the fix. */
-    private static Remedy remedy(List<Held> held, Facts facts, Policy policy) {
+    private static Remedy remedy(List<CertificateFile> certificateFiles, Facts facts, Policy policy) {
         int days =
                 Math.max(policy.certificates().failDays(), policy.certificates().warnDays());
-        List<String> files = held.stream()
+        List<String> files = certificateFiles.stream()
                 .filter(one -> one.fails(facts.now(), days))
-                .map(Held::file)
+                .map(CertificateFile::file)
                 .toList();
         return Reissue.of(files, facts.certificates(), facts.now());
     }
 
-    private static String words(Held one) {
-        return one.trouble().isEmpty()
+    private static String describe(CertificateFile one) {
+        return one.error().isEmpty()
                 ? "%s: valid until %s, %s left"
                         .formatted(one.file(), day(one.notAfter()), Plural.count(one.daysLeft(), "day"))
-                : "%s: %s".formatted(one.file(), one.trouble());
+                : "%s: %s".formatted(one.file(), one.error());
     }
 
     private static String day(Instant instant) {
         return instant.toString().substring(0, 10);
     }
 
-    private static Stream<FaultId> ids(List<Held> held, Instant now, Policy policy) {
+    private static Stream<FaultId> ids(List<CertificateFile> certificateFiles, Instant now, Policy policy) {
         int failDays = policy.certificates().failDays();
         int warnDays = policy.certificates().warnDays();
         return Stream.concat(
                 Stream.of(FaultId.of("limit-days", failDays, warnDays)),
-                held.stream()
+                certificateFiles.stream()
                         .filter(one -> one.fails(now, Math.max(failDays, warnDays)))
                         .map(one -> FaultId.of(
-                                !one.trouble().isEmpty() ? "unusable" : one.expired(now) ? "expired" : "expires-soon",
+                                !one.error().isEmpty() ? "unusable" : one.expired(now) ? "expired" : "expires-soon",
                                 one.file(),
                                 one.notAfter())));
     }

@@ -46,14 +46,14 @@ public final class Names implements Check.OfNode<Names.Facts> {
         }
 
         /** Whether the cluster CA issued the served certificate. If so, its contents and how to renew it are known. */
-        boolean own() {
+        boolean isIssuedByClusterCa() {
             return files.authority() instanceof Reading.Known<Certificate>(var authority)
                     && authority.subject().equals(served().issuer());
         }
     }
 
     /** The maximum number of a certificate's names that a message lists. */
-    private static final int SHOWN = 10;
+    private static final int MAX_LISTED = 10;
 
     private static final String UPLOAD =
             "upload a certificate with its full chain: pvenode cert set FULLCHAIN.pem KEY.pem --force 1 --restart 1";
@@ -68,7 +68,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
         int port = policy.pveproxy().port();
         if (facts.endpoint().chain().isEmpty()) {
             return unknown("port %d serves no certificate: see pveproxy.listening", port);
@@ -77,17 +77,20 @@ public final class Names implements Check.OfNode<Names.Facts> {
         List<String> wanted = policy.certificates().names();
         List<String> missing = new ArrayList<>(
                 wanted.stream().filter(name -> !served.isFor(name)).toList());
-        if (facts.own() && facts.files().names() instanceof Reading.Known<NodeNames>(var names)) {
-            ownNames(names, served).filter(name -> !missing.contains(name)).forEach(missing::add);
+        if (facts.isIssuedByClusterCa() && facts.files().names() instanceof Reading.Known<NodeNames>(var names)) {
+            missingNodeNames(names, served)
+                    .filter(name -> !missing.contains(name))
+                    .forEach(missing::add);
         }
-        boolean alone = facts.endpoint().issuerMissing()
-                && !facts.own()
+        boolean chainIncomplete = facts.endpoint().issuerMissing()
+                && !facts.isIssuedByClusterCa()
                 && facts.endpoint()
                         .end()
-                        .filter(end -> policy.certificates().caFile().vouchesFor(end, facts.now()))
+                        .filter(end -> policy.certificates().caFile().trusts(end, facts.now()))
                         .isEmpty();
-        if (!missing.isEmpty() || (alone && facts.files().authority() instanceof Reading.Known<Certificate>)) {
-            return failed(facts, port, missing, alone);
+        if (!missing.isEmpty()
+                || (chainIncomplete && facts.files().authority() instanceof Reading.Known<Certificate>)) {
+            return failed(facts, port, missing, chainIncomplete);
         }
         if (facts.files().authority() instanceof Reading.Unknown<Certificate>(var why)) {
             return unknown("cannot determine whether the cluster CA issued the certificate on port %d: %s", port, why);
@@ -95,15 +98,15 @@ public final class Names implements Check.OfNode<Names.Facts> {
         return switch (facts.files().names()) {
             case Reading.Unknown<NodeNames>(var why) -> unknown("the node's names could not be read: %s", why);
             case Reading.Known<NodeNames>(var names)
-            when !facts.own() && served.names().isEmpty() ->
+            when !facts.isIssuedByClusterCa() && served.names().isEmpty() ->
                 fail(
                                 "the certificate on port %d has no subject alternative names; the node's names are %s",
-                                port, called(names))
+                                port, nodeNames(names))
                         .comparedOn("no-names", port)
                         .comparedOn("certificate", served.fingerprint())
                         .severity(Severity.LOW)
-                        .expected("a certificate for " + called(names))
-                        .actual(one(served))
+                        .expected("a certificate for " + nodeNames(names))
+                        .actual(describe(served))
                         .evidence(evidence(facts))
                         .remedy(Remedy.refused(
                                 "holdfast cannot determine which host names clients use for this node",
@@ -114,13 +117,13 @@ public final class Names implements Check.OfNode<Names.Facts> {
         };
     }
 
-    private static Verdict failed(Facts facts, int port, List<String> missing, boolean alone) {
+    private static Verdict failed(Facts facts, int port, List<String> missing, boolean chainIncomplete) {
         Certificate served = facts.served();
         String names = "the certificate on port %d is not valid for %s".formatted(port, list(missing));
         String chain =
                 "its issuer %s does not chain to a root CA that this node trusts, so an intermediate certificate may be missing"
                         .formatted(served.issuer());
-        String because = !alone
+        String because = !chainIncomplete
                 ? names
                 : missing.isEmpty()
                         ? "the certificate on port %d cannot be verified: %s".formatted(port, chain)
@@ -128,21 +131,21 @@ public final class Names implements Check.OfNode<Names.Facts> {
         Verdict.Fail fail = fail("%s", because)
                 .comparedOn("port", port)
                 .comparedOn("missing-name", missing)
-                .comparedOn("issuer-missing", alone)
+                .comparedOn("issuer-missing", chainIncomplete)
                 .comparedOn("certificate", served.fingerprint())
                 .expected(
                         missing.isEmpty()
                                 ? "a certificate chain up to a CA that clients trust"
                                 : "a certificate for " + list(missing))
-                .actual(missing.isEmpty() ? facts.endpoint().chain().size() + " in the served chain" : one(served))
+                .actual(missing.isEmpty() ? facts.endpoint().chain().size() + " in the served chain" : describe(served))
                 .evidence(evidence(facts))
-                .remedy(remedy(facts, port, missing, alone));
+                .remedy(remedy(facts, port, missing, chainIncomplete));
         // Clients may trust a root CA that the node does not.
         return missing.isEmpty() ? fail.severity(Severity.LOW) : fail;
     }
 
     /** Returns the missing names among those that Proxmox VE reliably writes into the node certificate. */
-    private static Stream<String> ownNames(NodeNames names, Certificate served) {
+    private static Stream<String> missingNodeNames(NodeNames names, Certificate served) {
         boolean reached = names.addresses().stream().anyMatch(served::isFor);
         return Stream.of(
                         Stream.of(names.name()),
@@ -154,11 +157,11 @@ public final class Names implements Check.OfNode<Names.Facts> {
                 .filter(name -> !served.isFor(name));
     }
 
-    private static Remedy remedy(Facts facts, int port, List<String> missing, boolean alone) {
-        Optional<String> foreign = facts.endpoint().foreign();
-        if (foreign.isPresent()) {
+    private static Remedy remedy(Facts facts, int port, List<String> missing, boolean chainIncomplete) {
+        Optional<String> otherProgram = facts.endpoint().foreign();
+        if (otherProgram.isPresent()) {
             return Remedy.refused(
-                    "port %d is in use by %s, which has its own certificate".formatted(port, foreign.get()),
+                    "port %d is in use by %s, which has its own certificate".formatted(port, otherProgram.get()),
                     "see pveproxy.listening");
         }
         if (!(facts.files().served() instanceof Reading.Known<Certificate>(var disk)
@@ -168,18 +171,18 @@ public final class Names implements Check.OfNode<Names.Facts> {
                             .formatted(facts.files().servedFile()),
                     "see certificate.served");
         }
-        if (alone && facts.files().servedFile().equals("pve-ssl.pem")) {
+        if (chainIncomplete && facts.files().servedFile().equals("pve-ssl.pem")) {
             return Reissue.of(List.of("pve-ssl.pem"), facts.files(), facts.now());
         }
-        if (alone) {
+        if (chainIncomplete) {
             return Remedy.refused(
                     "only the issuing CA can provide the missing intermediate certificate",
                     UPLOAD,
                     "if your clients trust its root CA, add that CA to the policy: certificates: { ca_file: roots.pem }");
         }
-        if (facts.own() && facts.files().servedFile().equals("pve-ssl.pem")) {
+        if (facts.isIssuedByClusterCa() && facts.files().servedFile().equals("pve-ssl.pem")) {
             if (facts.files().names() instanceof Reading.Known<NodeNames>(var names)
-                    && missing.stream().allMatch(name -> isWritten(names, name))) {
+                    && missing.stream().allMatch(name -> isIncludedByProxmox(names, name))) {
                 return Reissue.of(List.of("pve-ssl.pem"), facts.files(), facts.now());
             }
             return Remedy.refused(
@@ -195,7 +198,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
                 : Remedy.refused("a certificate from an external CA must be ordered manually", UPLOAD);
     }
 
-    private static boolean isWritten(NodeNames names, String name) {
+    private static boolean isIncludedByProxmox(NodeNames names, String name) {
         return Stream.concat(
                         Stream.of(names.name(), "localhost", "127.0.0.1", "::1"),
                         Stream.concat(names.searched().stream(), names.addresses().stream()))
@@ -209,22 +212,22 @@ public final class Names implements Check.OfNode<Names.Facts> {
         }
         lines.add("certificate names: " + list(facts.served().names()));
         if (facts.files().names() instanceof Reading.Known<NodeNames>(var names)) {
-            lines.add("node names: " + called(names));
+            lines.add("node names: " + nodeNames(names));
         }
         return lines;
     }
 
-    private static String called(NodeNames names) {
+    private static String nodeNames(NodeNames names) {
         return list(Stream.concat(
                         Stream.concat(Stream.of(names.name()), names.qualified().stream()), names.addresses().stream())
                 .toList());
     }
 
-    private static String one(Certificate served) {
+    private static String describe(Certificate served) {
         return "a certificate for " + list(served.names());
     }
 
     private static String list(List<String> names) {
-        return names.isEmpty() ? "no name" : Plural.list(names, SHOWN);
+        return names.isEmpty() ? "no name" : Plural.list(names, MAX_LISTED);
     }
 }

@@ -52,7 +52,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
         if (facts.orders().isEmpty()) {
             return notApplicable("this node does not use ACME certificates");
         }
@@ -129,10 +129,10 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
 
     /** The fix only starts the timer. It orders no certificate, so a missing one must not roll it back. */
     @Override
-    public Verdict judgeFixed(Facts facts, Policy policy) {
+    public Verdict evaluateFixed(Facts facts, Policy policy) {
         return facts.orders().filter(orders -> runs(orders.timer())).isPresent()
                 ? pass("pve-daily-update.timer is active and enabled")
-                : judge(facts, policy);
+                : evaluate(facts, policy);
     }
 
     /** Whether the daily timer has had two days to replace a certificate that is due, and no order is running. */

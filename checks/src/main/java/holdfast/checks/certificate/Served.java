@@ -38,7 +38,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
         int port = policy.pveproxy().port();
         if (facts.endpoint().chain().isEmpty()) {
             return unknown("port %d serves no certificate: see pveproxy.listening", port);
@@ -52,7 +52,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         .comparedOn("served", port, served.fingerprint())
                         .expected("the certificate in " + file)
                         .actual(served.subject())
-                        .evidence(List.of("served: " + words(served)))
+                        .evidence(List.of("served: " + describe(served)))
                         .remedy(Remedy.refused(
                                 "a reload would make pveproxy read an unusable certificate and take the API down",
                                 "fix %s: see certificate.expiry".formatted(file),
@@ -68,7 +68,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         .comparedOn("on-disk", file, disk.fingerprint())
                         .expected(disk.fingerprint())
                         .actual(served.fingerprint())
-                        .evidence(List.of("served: " + words(served), file + ": " + words(disk)))
+                        .evidence(List.of("served: " + describe(served), file + ": " + describe(disk)))
                         .remedy(Remedy.refused(
                                 "another program uses the port, so reloading pveproxy would have no effect",
                                 "see pveproxy.listening"));
@@ -80,16 +80,16 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         .comparedOn("on-disk", file, disk.fingerprint())
                         .expected(disk.fingerprint())
                         .actual(served.fingerprint())
-                        .evidence(List.of("served: " + words(served), file + ": " + words(disk)))
+                        .evidence(List.of("served: " + describe(served), file + ": " + describe(disk)))
                         .remedy(Remedy.steps(ApiEndpoint.RELOAD).settlingWithin(ApiEndpoint.SETTLE));
             case Reading.Known<Certificate>(var disk)
-            when policy.certificates().requireTrusted() && isOwn(facts.files(), served) ->
+            when policy.certificates().requireTrusted() && isSelfIssued(facts.files(), served) ->
                 fail("port %d serves a certificate that is self-signed or issued by the cluster CA", port)
                         .comparedOn("untrusted-issuer", disk.issuer())
                         .comparedOn("served", port, served.fingerprint())
                         .expected("a certificate from a CA that browsers and API clients trust")
                         .actual("issuer " + disk.issuer())
-                        .evidence(List.of("served: " + words(served)))
+                        .evidence(List.of("served: " + describe(served)))
                         .remedy(Remedy.refused(
                                 "a certificate from an external CA requires a host name, account or file that holdfast does not have",
                                 "order one through ACME: pvenode acme account register ACCOUNT MAIL; pvenode config set --acme domains=NAME; pvenode acme cert order",
@@ -100,13 +100,13 @@ public final class Served implements Check.OfNode<Served.Facts> {
     }
 
     /** Whether the certificate is self-signed or issued by the cluster CA. */
-    private static boolean isOwn(Certificates files, Certificate served) {
+    private static boolean isSelfIssued(Certificates files, Certificate served) {
         return served.issuer().equals(served.subject())
                 || (files.authority() instanceof Reading.Known<Certificate>(var authority)
                         && authority.subject().equals(served.issuer()));
     }
 
-    private static String words(Certificate certificate) {
+    private static String describe(Certificate certificate) {
         return "%s, valid until %s, SHA-256 %s"
                 .formatted(
                         certificate.subject(),

@@ -52,7 +52,7 @@ public final class Config implements Check.OfCluster<MemberState> {
     }
 
     @Override
-    public Verdict judge(List<Member<MemberState>> members, Policy policy) {
+    public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
         ClusterState cluster = Views.of(members);
         List<String> divergences = cluster.divergences(Set.of());
         if (!divergences.isEmpty()) {
@@ -68,7 +68,7 @@ public final class Config implements Check.OfCluster<MemberState> {
                             "restart corosync on one member at a time"));
         }
         List<String> unread = new ArrayList<>();
-        for (ClusterState.MemberView view : cluster.asked()) {
+        for (ClusterState.MemberView view : cluster.queried()) {
             if (view.state() instanceof Reading.Unknown<MemberState>(var why)) {
                 unread.add("%s could not be queried (%s)".formatted(view.node(), why));
             }

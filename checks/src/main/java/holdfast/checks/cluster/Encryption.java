@@ -39,15 +39,15 @@ public final class Encryption implements Check.OfCluster<MemberState> {
     }
 
     @Override
-    public Verdict judge(List<Member<MemberState>> members, Policy policy) {
+    public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
         ClusterState cluster = Views.of(members);
-        List<String> open = new ArrayList<>();
+        List<String> unencrypted = new ArrayList<>();
         List<String> evidence = new ArrayList<>();
         List<String> unread = new ArrayList<>();
         List<String> found = new ArrayList<>();
         List<FaultId> ids = new ArrayList<>();
-        boolean onlyWritten = false;
-        for (ClusterState.MemberView view : cluster.asked()) {
+        boolean onlyInFile = false;
+        for (ClusterState.MemberView view : cluster.queried()) {
             if (view.state() instanceof Reading.Unknown<MemberState>(var why)) {
                 unread.add("%s (%s)".formatted(view.node(), why));
             }
@@ -56,33 +56,33 @@ public final class Encryption implements Check.OfCluster<MemberState> {
             switch (view.running()) {
                 case Reading.Unknown<CorosyncConf>(var why) -> unread.add("%s (%s)".formatted(view.node(), why));
                 case Reading.Known<CorosyncConf>(var running) -> {
-                    String words = words(running.protection());
-                    found.add(words);
-                    boolean written = view.local() instanceof Reading.Known<Optional<ClusterState.Copy>>(var file)
+                    String description = description(running.protection());
+                    found.add(description);
+                    boolean enabledInFile = view.local() instanceof Reading.Known<Optional<ClusterState.Copy>>(var file)
                             && file.filter(copy -> copy.conf().protection().encrypted())
                                     .isPresent();
                     if (!running.protection().encrypted()) {
-                        open.add(view.node());
+                        unencrypted.add(view.node());
                         ids.add(FaultId.of(
                                 "unencrypted",
                                 view.node(),
                                 running.protection().transport(),
                                 running.protection().cipher(),
                                 running.protection().hash(),
-                                written));
-                        onlyWritten |= written;
+                                enabledInFile));
+                        onlyInFile |= enabledInFile;
                     }
                     evidence.add("%s: running with %s; /etc/corosync/corosync.conf: %s"
-                            .formatted(view.node(), words, written ? "encrypted" : "not encrypted"));
+                            .formatted(view.node(), description, enabledInFile ? "encrypted" : "not encrypted"));
                 }
             }
         }
-        if (!open.isEmpty()) {
+        if (!unencrypted.isEmpty()) {
             return FaultId.addTo(
                             fail(
                                     "corosync on %s does not encrypt cluster traffic%s",
-                                    String.join(", ", open),
-                                    onlyWritten ? ": corosync.conf enables encryption, but has not been loaded" : ""),
+                                    String.join(", ", unencrypted),
+                                    onlyInFile ? ": corosync.conf enables encryption, but has not been loaded" : ""),
                             ids.stream())
                     .expected("transport knet with a cipher and a hash: secauth: on")
                     .actual(String.join("; ", found.stream().distinct().toList()))
@@ -101,7 +101,7 @@ public final class Encryption implements Check.OfCluster<MemberState> {
                 : unknown("the running corosync configuration could not be read on %s", String.join("; ", unread));
     }
 
-    private static String words(CorosyncConf.Protection protection) {
+    private static String description(CorosyncConf.Protection protection) {
         return "transport %s, cipher %s, hash %s"
                 .formatted(protection.transport(), protection.cipher(), protection.hash());
     }

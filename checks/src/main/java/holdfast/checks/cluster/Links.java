@@ -58,7 +58,7 @@ public final class Links implements Check.OfCluster<MemberState> {
     }
 
     @Override
-    public Verdict judge(List<Member<MemberState>> members, Policy policy) {
+    public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
         ClusterState cluster = Views.of(members);
         List<View> views = new ArrayList<>();
         List<String> unread = new ArrayList<>();
@@ -72,10 +72,10 @@ public final class Links implements Check.OfCluster<MemberState> {
         int wanted = policy.cluster().minLinks();
         return isolated(cluster, views)
                 .or(() -> down(cluster, views))
-                .or(() -> few(cluster, views, wanted))
+                .or(() -> tooFew(cluster, views, wanted))
                 .or(() -> unread.isEmpty() ? Optional.empty() : Optional.of(unknown("%s", String.join("; ", unread))))
-                .or(() -> Views.nobody(cluster))
-                .or(() -> Views.silent(cluster))
+                .or(() -> Views.noResponse(cluster))
+                .or(() -> Views.unreachable(cluster))
                 .or(() -> unreadLinks(cluster, views))
                 .orElseGet(() -> pass(
                         "every member that was checked reaches all others over at least %s",
@@ -87,29 +87,29 @@ public final class Links implements Check.OfCluster<MemberState> {
 
     /** A member that is cut off looks the same as the last one running. Neither case counts as working links. */
     private static Optional<Verdict> isolated(ClusterState cluster, List<View> views) {
-        List<ClusterState.RespondingMember> alone = cluster.isolated();
-        if (alone.isEmpty()) {
+        List<ClusterState.RespondingMember> isolatedMembers = cluster.isolated();
+        if (isolatedMembers.isEmpty()) {
             return Optional.empty();
         }
-        boolean one = alone.size() == 1;
+        boolean one = isolatedMembers.size() == 1;
         return Optional.of(FaultId.addTo(
                         fail(
                                 "%s %s no other member over any corosync link",
-                                Views.names(alone), one ? "reaches" : "reach"),
+                                Views.names(isolatedMembers), one ? "reaches" : "reach"),
                         ids(
                                 cluster,
                                 views,
                                 "isolated",
-                                alone.stream()
+                                isolatedMembers.stream()
                                         .map(ClusterState.RespondingMember::node)
                                         .toList()))
                 .expected("all links up between all online members")
-                .actual("all links down on " + Views.names(alone))
+                .actual("all links down on " + Views.names(isolatedMembers))
                 .evidence(evidence(cluster, views))
                 .remedy(Remedy.refused(
                         "holdfast cannot repair the network from a node, and restarting corosync may fence the node",
                         "on %s, ping the other members and check the links: corosync-cfgtool -s; ip -s link"
-                                .formatted(Views.names(alone)),
+                                .formatted(Views.names(isolatedMembers)),
                         "check the node's cables, switch ports, VLANs, MTU and firewalls; its guests may still be running",
                         "scan again after the repair: corosync reconnects automatically")));
     }
@@ -119,16 +119,16 @@ public final class Links implements Check.OfCluster<MemberState> {
         if (dead.isEmpty()) {
             return Optional.empty();
         }
-        String ways = dead.stream()
+        String downLinks = dead.stream()
                 .map(one -> "link %d between %s".formatted(one.link(), one.between()))
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining(", "));
         return Optional.of(FaultId.addTo(
-                        fail("corosync links are down between online members: %s", ways),
+                        fail("corosync links are down between online members: %s", downLinks),
                         ids(cluster, views, "link-down"))
                 .expected("all links up between all online members")
-                .actual("down: " + ways)
+                .actual("down: " + downLinks)
                 .evidence(evidence(cluster, views))
                 .remedy(Remedy.refused(
                         "holdfast cannot repair the network from a node, and restarting corosync may fence the node",
@@ -137,24 +137,24 @@ public final class Links implements Check.OfCluster<MemberState> {
                         "scan again after the repair: corosync reconnects automatically")));
     }
 
-    private static Optional<Verdict> few(ClusterState cluster, List<View> views, int wanted) {
-        List<String> few = views.stream()
+    private static Optional<Verdict> tooFew(ClusterState cluster, List<View> views, int wanted) {
+        List<String> tooFew = views.stream()
                 .filter(view -> view.links().links().size() < wanted)
                 .map(view -> "%s has %s"
                         .formatted(
                                 view.responder().node(),
                                 links(view.links().links().size())))
                 .toList();
-        return few.isEmpty()
+        return tooFew.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
                         FaultId.addTo(
                                         fail(
                                                 "the policy requires %s per member: %s",
-                                                links(wanted), String.join(", ", few)),
+                                                links(wanted), String.join(", ", tooFew)),
                                         ids(cluster, views, "too-few-links", wanted))
                                 .expected(links(wanted) + " on each member")
-                                .actual(String.join(", ", few))
+                                .actual(String.join(", ", tooFew))
                                 .evidence(evidence(cluster, views))
                                 .remedy(
                                         Remedy.refused(

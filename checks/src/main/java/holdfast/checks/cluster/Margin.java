@@ -15,7 +15,7 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.quorum.ClusterState;
 import holdfast.quorum.MemberState;
-import holdfast.quorum.Votes.Pillar;
+import holdfast.quorum.Votes.CriticalVoter;
 import holdfast.text.Plural;
 import java.util.List;
 import java.util.Optional;
@@ -42,11 +42,11 @@ public final class Margin implements Check.OfCluster<MemberState> {
     }
 
     @Override
-    public Verdict judge(List<Member<MemberState>> members, Policy policy) {
+    public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
         ClusterState cluster = Views.of(members);
         Optional<ClusterState.RespondingMember> reference = cluster.referenceMember();
         if (reference.isEmpty()) {
-            return Views.nobody(cluster).orElseThrow();
+            return Views.noResponse(cluster).orElseThrow();
         }
         ClusterState.RespondingMember responder = reference.get();
         if (responder.count().quorate()
@@ -56,16 +56,17 @@ public final class Margin implements Check.OfCluster<MemberState> {
         }
         int wanted = policy.cluster().minMargin();
         int margin = cluster.margin(responder, Set.of());
-        String sum = Views.votes(responder.count());
-        return few(cluster, responder, margin, wanted, sum)
-                .or(() -> wanted > 0 ? pillars(cluster, sum) : Optional.empty())
-                .or(() -> Views.silent(cluster))
-                .or(() -> Views.unsettled(cluster))
-                .orElseGet(() -> pass("%s; spare votes: %s", sum, margin == 0 ? "none" : "%d".formatted(margin)));
+        String voteSummary = Views.votes(responder.count());
+        return tooFewVotes(cluster, responder, margin, wanted, voteSummary)
+                .or(() -> wanted > 0 ? criticalVoters(cluster, voteSummary) : Optional.empty())
+                .or(() -> Views.unreachable(cluster))
+                .or(() -> Views.configUnread(cluster))
+                .orElseGet(
+                        () -> pass("%s; spare votes: %s", voteSummary, margin == 0 ? "none" : "%d".formatted(margin)));
     }
 
-    private static Optional<Verdict> few(
-            ClusterState cluster, ClusterState.RespondingMember responder, int margin, int wanted, String sum) {
+    private static Optional<Verdict> tooFewVotes(
+            ClusterState cluster, ClusterState.RespondingMember responder, int margin, int wanted, String voteSummary) {
         if (margin >= wanted && responder.count().quorate()) {
             return Optional.empty();
         }
@@ -73,9 +74,9 @@ public final class Margin implements Check.OfCluster<MemberState> {
                         responder.count().quorate()
                                 ? fail(
                                                 "the cluster is quorate but has %s, and the policy requires %d: %s",
-                                                Plural.count(Math.max(0, margin), "spare vote"), wanted, sum)
+                                                Plural.count(Math.max(0, margin), "spare vote"), wanted, voteSummary)
                                         .comparedOn("margin-too-small", margin)
-                                : fail("the cluster has no quorum, and therefore no spare votes: %s", sum)
+                                : fail("the cluster has no quorum, and therefore no spare votes: %s", voteSummary)
                                         .comparedOn("no-quorum"),
                         Views.ids(cluster))
                 .comparedOn("min-margin", wanted)
@@ -91,24 +92,25 @@ public final class Margin implements Check.OfCluster<MemberState> {
     }
 
     /** Fails if the margin is sufficient, but a single voter has more votes than the margin. */
-    private static Optional<Verdict> pillars(ClusterState cluster, String sum) {
+    private static Optional<Verdict> criticalVoters(ClusterState cluster, String voteSummary) {
         if (!(cluster.votes() instanceof Reading.Known<holdfast.quorum.Votes>(var votes))
-                || votes.pillars().isEmpty()) {
+                || votes.criticalVoters().isEmpty()) {
             return Optional.empty();
         }
-        List<Pillar> pillars = votes.pillars();
-        String names = pillars.stream().map(Pillar::label).collect(Collectors.joining(" or "));
+        List<CriticalVoter> criticalVoters = votes.criticalVoters();
+        String names = criticalVoters.stream().map(CriticalVoter::label).collect(Collectors.joining(" or "));
         return Optional.of(FaultId.addTo(
                         fail(
                                 "%s, but the cluster would lose quorum if %s alone failed: %s",
-                                sum, names, pillars.get(0).because()),
+                                voteSummary, names, criticalVoters.get(0).because()),
                         Views.ids(cluster))
                 .comparedOn(
                         "critical-voter",
-                        pillars.stream()
-                                .map(pillar ->
-                                        (cluster.names().containsValue(pillar.name()) ? pillar.name() : "qdevice") + ":"
-                                                + pillar.votes())
+                        criticalVoters.stream()
+                                .map(criticalVoter -> (cluster.names().containsValue(criticalVoter.name())
+                                                ? criticalVoter.name()
+                                                : "qdevice")
+                                        + ":" + criticalVoter.votes())
                                 .toList())
                 .expected("quorum survives the loss of any single member or QDevice")
                 .actual("quorum depends on " + names)

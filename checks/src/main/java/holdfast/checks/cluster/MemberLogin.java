@@ -48,7 +48,7 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
     private static final Duration UPDATECERTS = Duration.ofSeconds(100);
 
     /** A failed login, with the members' names in the cluster. */
-    private record Refusal(String from, String to, String why) {
+    private record FailedLogin(String from, String to, String why) {
         /** The kind of fault is taken from the error message of ssh. */
         FaultId id() {
             String key = why.contains("Permission denied")
@@ -59,13 +59,13 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
             return FaultId.of(key, from, to);
         }
 
-        String words() {
+        String describe() {
             return "%s to %s: %s".formatted(Clean.line(from, 64), Clean.line(to, 64), Clean.line(why, 200));
         }
     }
 
     /** A member whose keys the cluster does not know. */
-    private record Stranger(String node, MemberLogins logins) {}
+    private record UnknownKeyMember(String node, MemberLogins logins) {}
 
     @Override
     public Probe<MemberLogins> probe(Policy policy) {
@@ -73,10 +73,10 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
     }
 
     @Override
-    public Verdict judge(List<Member<MemberLogins>> members, Policy policy) {
-        Map<List<String>, Refusal> refused = new LinkedHashMap<>();
+    public Verdict evaluate(List<Member<MemberLogins>> members, Policy policy) {
+        Map<List<String>, FailedLogin> refused = new LinkedHashMap<>();
         Set<List<String>> tried = new HashSet<>();
-        List<Stranger> strangers = new ArrayList<>();
+        List<UnknownKeyMember> suspects = new ArrayList<>();
         List<String> unread = new ArrayList<>();
         for (Member<MemberLogins> member : members) {
             switch (member.reading()) {
@@ -93,25 +93,25 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
                         } else {
                             login.error()
                                     .ifPresent(why ->
-                                            refused.putIfAbsent(pair, new Refusal(login.from(), login.to(), why)));
+                                            refused.putIfAbsent(pair, new FailedLogin(login.from(), login.to(), why)));
                         }
                     }
                     if (!logins.isRootKeyKnown() || !logins.isHostKeyKnown() || !logins.isLinked()) {
-                        strangers.add(new Stranger(member.node(), logins));
+                        suspects.add(new UnknownKeyMember(member.node(), logins));
                     }
                 }
             }
         }
-        List<Refusal> refusals = refused.values().stream()
-                .sorted(Comparator.comparing(Refusal::from).thenComparing(Refusal::to))
+        List<FailedLogin> refusals = refused.values().stream()
+                .sorted(Comparator.comparing(FailedLogin::from).thenComparing(FailedLogin::to))
                 .toList();
         if (!refusals.isEmpty()) {
             return FaultId.addTo(
                             fail("%s", summary(refusals)), refusals.stream().map(refusal -> refusal.id()))
                     .expected("key-based SSH login from each member to every other member")
                     .actual("%d of %d logins fail".formatted(refusals.size(), tried.size()))
-                    .evidence(refusals.stream().map(Refusal::words).toList())
-                    .remedy(remedy(refusals, strangers));
+                    .evidence(refusals.stream().map(FailedLogin::describe).toList())
+                    .remedy(remedy(refusals, suspects));
         }
         if (!unread.isEmpty()) {
             return unknown("%s", String.join("; ", unread));
@@ -128,63 +128,62 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
     }
 
     /** Summarizes the failures. If all of them involve one member, only that member is named. */
-    private static String summary(List<Refusal> refusals) {
-        Refusal first = refusals.get(0);
+    private static String summary(List<FailedLogin> refusals) {
+        FailedLogin first = refusals.get(0);
         String why = Clean.line(first.why(), 200);
         if (refusals.size() == 1) {
             return "root on %s cannot log in to %s: %s"
                     .formatted(Clean.line(first.from(), 64), Clean.line(first.to(), 64), why);
         }
-        Set<String> from = refusals.stream().map(Refusal::from).collect(Collectors.toSet());
-        Set<String> to = refusals.stream().map(Refusal::to).collect(Collectors.toSet());
+        Set<String> from = refusals.stream().map(FailedLogin::from).collect(Collectors.toSet());
+        Set<String> to = refusals.stream().map(FailedLogin::to).collect(Collectors.toSet());
         if (to.size() == 1) {
             return "%d members cannot log in to %s: %s".formatted(from.size(), Clean.line(first.to(), 64), why);
         }
         return from.size() == 1
                 ? "root on %s cannot log in to %d members: %s".formatted(Clean.line(first.from(), 64), to.size(), why)
-                : "%s, and %d more".formatted(first.words(), refusals.size() - 1);
+                : "%s, and %d more".formatted(first.describe(), refusals.size() - 1);
     }
 
-    private static Remedy remedy(List<Refusal> refusals, List<Stranger> strangers) {
-        List<Stranger> guilty = strangers.stream()
-                .filter(stranger -> refusals.stream().anyMatch(refusal -> explains(stranger.logins(), refusal)))
+    private static Remedy remedy(List<FailedLogin> refusals, List<UnknownKeyMember> suspects) {
+        List<UnknownKeyMember> causes = suspects.stream()
+                .filter(suspect -> refusals.stream().anyMatch(refusal -> explains(suspect.logins(), refusal)))
                 .toList();
-        Optional<Stranger> apart = guilty.stream()
-                .filter(stranger -> !stranger.logins().isLinked())
-                .findFirst();
-        if (apart.isPresent()) {
+        Optional<UnknownKeyMember> unlinked =
+                causes.stream().filter(suspect -> !suspect.logins().isLinked()).findFirst();
+        if (unlinked.isPresent()) {
             return refused(
                     "/root/.ssh/authorized_keys on %s is a local file instead of a link to the cluster's file, so its keys could be lost"
-                            .formatted(apart.get().node()),
+                            .formatted(unlinked.get().node()),
                     "back up the file on %s: cp -L /root/.ssh/authorized_keys /root/authorized_keys.kept"
-                            .formatted(apart.get().node()),
+                            .formatted(unlinked.get().node()),
                     "then merge its keys into the cluster's file and restore the link: pvecm updatecerts");
         }
-        if (guilty.size() == 1
-                && refusals.stream().allMatch(refusal -> explains(guilty.get(0).logins(), refusal))
-                && Names.isNodeName(guilty.get(0).logins().name())) {
-            Stranger stranger = guilty.get(0);
+        if (causes.size() == 1
+                && refusals.stream().allMatch(refusal -> explains(causes.get(0).logins(), refusal))
+                && Names.isNodeName(causes.get(0).logins().name())) {
+            UnknownKeyMember suspect = causes.get(0);
             return Remedy.steps(new Change.Run(
                             "pvecm updatecerts",
                             "publish the SSH keys of %s to the cluster"
-                                    .formatted(stranger.logins().name()),
+                                    .formatted(suspect.logins().name()),
                             "",
                             List.of(
                                     "/etc/pve/priv/authorized_keys",
                                     "/etc/pve/nodes/%s/ssh_known_hosts"
-                                            .formatted(stranger.logins().name())),
+                                            .formatted(suspect.logins().name())),
                             UPDATECERTS))
                     .guarded()
                     .needing(Remedy.Need.EVERY_MEMBER)
-                    .on(stranger.node())
-                    .advising(List.of("on %s: pvecm updatecerts".formatted(stranger.node())));
+                    .on(suspect.node())
+                    .advising(List.of("on %s: pvecm updatecerts".formatted(suspect.node())));
         }
         return refused(
-                guilty.isEmpty()
+                causes.isEmpty()
                         ? "the cluster already has the keys of all members, so the logins fail for another reason"
                         : "the logins fail for more than one reason",
                 Stream.concat(
-                                guilty.stream().map(stranger -> "on %s: pvecm updatecerts".formatted(stranger.node())),
+                                causes.stream().map(suspect -> "on %s: pvecm updatecerts".formatted(suspect.node())),
                                 Stream.of(
                                         "check that sshd accepts key-based root logins from other members: see sshd.root-login",
                                         "test the login as Proxmox VE does, on %s: pvesh get /nodes/%s/version"
@@ -197,8 +196,8 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
     }
 
     /** Whether a login fails because the cluster does not know a member's key. */
-    private static boolean explains(MemberLogins stranger, Refusal refusal) {
-        return (refusal.from().equals(stranger.name()) && !stranger.isRootKeyKnown())
-                || (refusal.to().equals(stranger.name()) && (!stranger.isHostKeyKnown() || !stranger.isLinked()));
+    private static boolean explains(MemberLogins suspect, FailedLogin refusal) {
+        return (refusal.from().equals(suspect.name()) && !suspect.isRootKeyKnown())
+                || (refusal.to().equals(suspect.name()) && (!suspect.isHostKeyKnown() || !suspect.isLinked()));
     }
 }

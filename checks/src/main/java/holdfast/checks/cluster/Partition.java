@@ -37,13 +37,13 @@ public final class Partition implements Check.OfCluster<MemberState> {
     }
 
     @Override
-    public Verdict judge(List<Member<MemberState>> members, Policy policy) {
+    public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
         ClusterState cluster = Views.of(members);
-        return Views.nobody(cluster)
+        return Views.noResponse(cluster)
                 .or(() -> split(cluster))
-                .or(() -> Views.silent(cluster))
+                .or(() -> Views.unreachable(cluster))
                 .or(() -> unseen(cluster))
-                .or(() -> alone(cluster))
+                .or(() -> singleMember(cluster))
                 .orElseGet(() -> {
                     ClusterState.RespondingMember first = cluster.responding().get(0);
                     return cluster.names().size() == 1
@@ -62,7 +62,7 @@ public final class Partition implements Check.OfCluster<MemberState> {
         if (partitions.size() < 2) {
             return Optional.empty();
         }
-        List<String> views = partitions.stream().map(cluster::words).toList();
+        List<String> views = partitions.stream().map(cluster::describe).toList();
         return Optional.of(
                 FaultId.addTo(
                                 fail(
@@ -95,7 +95,7 @@ public final class Partition implements Check.OfCluster<MemberState> {
                         String.join(", ", unseen), Plural.of(unseen.size(), "is", "are")));
     }
 
-    private static Optional<Verdict> alone(ClusterState cluster) {
+    private static Optional<Verdict> singleMember(ClusterState cluster) {
         return cluster.responding().size() == 1 && cluster.names().size() > 1
                 ? Optional.of(
                         notApplicable("only one member of this cluster was scanned, so there is nothing to compare"))

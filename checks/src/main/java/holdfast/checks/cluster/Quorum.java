@@ -40,7 +40,7 @@ public final class Quorum implements Check.OfCluster<MemberState> {
     }
 
     @Override
-    public Verdict judge(List<Member<MemberState>> members, Policy policy) {
+    public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
         if (!policy.cluster().requireQuorum()) {
             return notApplicable("the policy does not require quorum");
         }
@@ -48,10 +48,10 @@ public final class Quorum implements Check.OfCluster<MemberState> {
         List<String> evidence = evidence(cluster);
         return lost(cluster, evidence)
                 .or(() -> stopped(cluster, evidence))
-                .or(() -> Views.nobody(cluster))
+                .or(() -> Views.noResponse(cluster))
                 .or(() -> pmxcfs(cluster, evidence))
-                .or(() -> Views.silent(cluster))
-                .or(() -> unasked(cluster))
+                .or(() -> Views.unreachable(cluster))
+                .or(() -> pmxcfsUnread(cluster))
                 .orElseGet(() -> pass(
                         "quorate, %s", Views.votes(cluster.responding().get(0).count())));
     }
@@ -110,7 +110,7 @@ public final class Quorum implements Check.OfCluster<MemberState> {
 
     /** A stopped corosync reports no votes, but the node responded and its pmxcfs reports that quorum is lost. */
     private static Optional<Verdict> stopped(ClusterState cluster, List<String> evidence) {
-        List<String> stopped = cluster.asked().stream()
+        List<String> stopped = cluster.queried().stream()
                 .filter(view -> view.state() instanceof Reading.Known<MemberState>(var state)
                         && holdfast.proxmox.Quorum.stopped(state.count())
                         && state.membership().members() instanceof Reading.Known<Membership.Members>(var members)
@@ -161,7 +161,7 @@ public final class Quorum implements Check.OfCluster<MemberState> {
     }
 
     /** Returns unknown if a pmxcfs did not respond, because it may not be quorate. */
-    private static Optional<Verdict> unasked(ClusterState cluster) {
+    private static Optional<Verdict> pmxcfsUnread(ClusterState cluster) {
         for (ClusterState.RespondingMember responder : cluster.responding()) {
             if (responder.state().membership().members() instanceof Reading.Unknown<Membership.Members>(var why)) {
                 return Optional.of(unknown(

@@ -52,7 +52,7 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
     }
 
     @Override
-    public Verdict judge(List<Member<NodeFacts>> members, Policy policy) {
+    public Verdict evaluate(List<Member<NodeFacts>> members, Policy policy) {
         Map<String, List<String>> bySeries = new TreeMap<>(PackageVersion.ORDER);
         List<String> unread = new ArrayList<>();
         List<String> evidence = new ArrayList<>();
@@ -70,7 +70,7 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
                                     .add(member.node()),
                             () -> unread.add(
                                     "%s: dpkg did not report the version of %s".formatted(member.node(), QEMU)));
-                    evidence.add(words(member.node(), facts));
+                    evidence.add(describe(member.node(), facts));
                 }
             }
         }
@@ -117,7 +117,7 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
                 .orElse("");
     }
 
-    private static String words(String node, NodeFacts facts) {
+    private static String describe(String node, NodeFacts facts) {
         return "%s: Proxmox VE %s, QEMU %s, qemu-server %s, kernel %s"
                 .formatted(
                         node,

@@ -23,25 +23,25 @@ import java.util.stream.Stream;
  */
 final class Views {
 
-    private static final String NOT_ASKED = "not queried";
+    private static final String NOT_QUERIED = "not queried";
 
     /** The vote count. */
     static final Probe<MemberState> COUNT = Probe.both(
             Membership.OF_COROSYNC,
             Probe.attempt(Quorum.PROBE),
-            (membership, count) -> state(membership, count, Reading.unknown(NOT_ASKED)));
+            (membership, count) -> state(membership, count, Reading.unknown(NOT_QUERIED)));
 
     /** The vote count and the quorum state of pmxcfs. */
     static final Probe<MemberState> COUNT_AND_FILES = Probe.both(
             Membership.PROBE,
             Probe.attempt(Quorum.PROBE),
-            (membership, count) -> state(membership, count, Reading.unknown(NOT_ASKED)));
+            (membership, count) -> state(membership, count, Reading.unknown(NOT_QUERIED)));
 
     /** The running corosync configuration. */
     static final Probe<MemberState> RUNNING = Probe.both(
             Membership.OF_COROSYNC,
             Probe.attempt(RunningCorosync.PROBE),
-            (membership, corosync) -> state(membership, Reading.unknown(NOT_ASKED), corosync));
+            (membership, corosync) -> state(membership, Reading.unknown(NOT_QUERIED), corosync));
 
     /** The vote count and the running corosync configuration. */
     static final Probe<MemberState> COUNT_AND_RUNNING = Probe.both(
@@ -56,9 +56,9 @@ final class Views {
                 membership,
                 count,
                 corosync,
-                Reading.unknown(NOT_ASKED),
-                Reading.unknown(NOT_ASKED),
-                Reading.unknown(NOT_ASKED));
+                Reading.unknown(NOT_QUERIED),
+                Reading.unknown(NOT_QUERIED),
+                Reading.unknown(NOT_QUERIED));
     }
 
     static ClusterState of(List<Member<MemberState>> members) {
@@ -70,7 +70,7 @@ final class Views {
     /** Returns one line for each member's view, in inventory order. */
     static List<String> evidence(ClusterState cluster) {
         List<String> lines = new ArrayList<>();
-        for (ClusterState.MemberView view : cluster.asked()) {
+        for (ClusterState.MemberView view : cluster.queried()) {
             lines.add("%s: %s"
                     .formatted(
                             view.node(),
@@ -79,14 +79,14 @@ final class Views {
                                 case Reading.Known<MemberState>(var state) ->
                                     switch (state.count()) {
                                         case Reading.Unknown<Quorum>(var why) -> why;
-                                        case Reading.Known<Quorum>(var count) -> words(count);
+                                        case Reading.Known<Quorum>(var count) -> describe(count);
                                     };
                             }));
         }
         return lines;
     }
 
-    private static String words(Quorum count) {
+    private static String describe(Quorum count) {
         return "%s, %s, ring %s, sees %s"
                 .formatted(
                         count.quorate() ? "quorate" : "not quorate",
@@ -109,11 +109,11 @@ final class Views {
 
     /** Returns a message suffix that names scanned nodes which are no longer members; empty if there are none. */
     static String former(ClusterState cluster) {
-        return cluster.former().stream().map(former -> "; " + former.words()).collect(Collectors.joining());
+        return cluster.former().stream().map(former -> "; " + former.describe()).collect(Collectors.joining());
     }
 
     /** Returns unknown if no member reported a vote count. */
-    static Optional<Verdict> nobody(ClusterState cluster) {
+    static Optional<Verdict> noResponse(ClusterState cluster) {
         return cluster.responding().isEmpty()
                 ? Optional.of(Verdict.unknown(
                         "no member reported its quorum state: %s", String.join("; ", evidence(cluster))))
@@ -121,20 +121,20 @@ final class Views {
     }
 
     /** Returns unknown if a member reported no vote count, because its view may differ. */
-    static Optional<Verdict> silent(ClusterState cluster) {
-        List<ClusterState.Silent> silent = cluster.silent();
-        return silent.isEmpty()
+    static Optional<Verdict> unreachable(ClusterState cluster) {
+        List<ClusterState.UnresponsiveMember> unreachable = cluster.unresponsive();
+        return unreachable.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Verdict.unknown(
                         "no fault was found on the other members, but %s",
-                        silent.stream()
+                        unreachable.stream()
                                 .map(one -> "%s could not be queried (%s)".formatted(one.node(), one.why()))
                                 .collect(Collectors.joining("; "))));
     }
 
     /** Returns unknown if a member did not report its running corosync configuration. */
-    static Optional<Verdict> unsettled(ClusterState cluster) {
-        String why = cluster.asked().stream()
+    static Optional<Verdict> configUnread(ClusterState cluster) {
+        String why = cluster.queried().stream()
                 .flatMap(view -> view.state().then(MemberState::settings)
                                 instanceof Reading.Unknown<RunningCorosync.Settings>(var reason)
                         ? Stream.of("%s (%s)".formatted(view.node(), reason))
@@ -163,6 +163,6 @@ final class Views {
                                 member.count().needed(),
                                 member.count().device(),
                                 member.sees())),
-                cluster.silent().stream().map(member -> FaultId.of("no-view", member.node())));
+                cluster.unresponsive().stream().map(member -> FaultId.of("no-view", member.node())));
     }
 }

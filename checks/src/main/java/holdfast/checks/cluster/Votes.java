@@ -41,13 +41,13 @@ public final class Votes implements Check.OfCluster<MemberState> {
     }
 
     @Override
-    public Verdict judge(List<Member<MemberState>> members, Policy policy) {
+    public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
         ClusterState cluster = Views.of(members);
-        return Views.nobody(cluster)
+        return Views.noResponse(cluster)
                 .or(() -> lowered(cluster))
                 .or(() -> missing(cluster))
-                .or(() -> Views.silent(cluster))
-                .or(() -> Views.unsettled(cluster))
+                .or(() -> Views.unreachable(cluster))
+                .or(() -> Views.configUnread(cluster))
                 .orElseGet(() -> {
                     Quorum count = cluster.responding().get(0).count();
                     return pass(
@@ -102,12 +102,12 @@ public final class Votes implements Check.OfCluster<MemberState> {
                 .filter(ClusterState.RespondingMember::lacksDevice)
                 .toList();
         List<String> why = new ArrayList<>();
-        List<String> instead = new ArrayList<>();
+        List<String> advice = new ArrayList<>();
         if (!absent.isEmpty()) {
             why.add("%s %s missing".formatted(String.join(", ", absent), Plural.of(absent.size(), "is", "are")));
-            instead.add(
+            advice.add(
                     "start or repair the missing member, and check on it: systemctl status corosync pve-cluster; corosync-cfgtool -s");
-            instead.add(
+            advice.add(
                     "if the member is permanently gone, remove it from another member while the cluster is quorate: pvecm delnode NAME");
         }
         if (!without.isEmpty()) {
@@ -119,15 +119,15 @@ public final class Votes implements Check.OfCluster<MemberState> {
                                     .map(device -> device.votes() + " votes are")
                                     .orElse("vote is"),
                             without.stream()
-                                    .map(responder -> responder.node() + cell(responder))
+                                    .map(responder -> responder.node() + deviceNote(responder))
                                     .collect(Collectors.joining(", "))));
-            instead.add("on %s: systemctl status corosync-qdevice; corosync-qdevice-tool -sv"
+            advice.add("on %s: systemctl status corosync-qdevice; corosync-qdevice-tool -sv"
                     .formatted(Views.names(without)));
-            instead.add("on the QDevice host: systemctl status corosync-qnetd; corosync-qnetd-tool -l");
+            advice.add("on the QDevice host: systemctl status corosync-qnetd; corosync-qnetd-tool -l");
         }
         if (why.isEmpty()) {
             why.add("all members are online, but have fewer votes than configured");
-            instead.add("compare the votes of each member with corosync.conf: corosync-quorumtool -s");
+            advice.add("compare the votes of each member with corosync.conf: corosync-quorumtool -s");
         }
         boolean everywhere = incomplete.size() == cluster.responding().size();
         return Optional.of(FaultId.addTo(
@@ -156,13 +156,13 @@ public final class Votes implements Check.OfCluster<MemberState> {
                 .remedy(Views.refused(
                         "%d of the votes must be restored: %s"
                                 .formatted(first.wanted() - first.count().total(), String.join("; ", why)),
-                        instead.toArray(String[]::new))));
+                        advice.toArray(String[]::new))));
     }
 
     /**
      * Describes the state that votequorum reports for the member's QDevice client, such as {@code NR} (not registered).
      */
-    private static String cell(ClusterState.RespondingMember responder) {
+    private static String deviceNote(ClusterState.RespondingMember responder) {
         return deviceState(responder)
                 .map(state -> " (%s)"
                         .formatted(
@@ -178,7 +178,7 @@ public final class Votes implements Check.OfCluster<MemberState> {
         return responder.count().members().stream()
                 .filter(Quorum.Voter::local)
                 .flatMap(row -> row.device().stream())
-                .map(cell -> cell.split(",", 2)[0])
+                .map(deviceNote -> deviceNote.split(",", 2)[0])
                 .findFirst();
     }
 }

@@ -10,7 +10,7 @@ import holdfast.checks.firewall.FirewallEdit.AddRules;
 import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallEdit.SetOption;
 import holdfast.checks.firewall.FirewallLines.Kind;
-import holdfast.checks.firewall.Surroundings.Listener;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.netfilter.ProxmoxChains;
 import holdfast.policy.InputPolicy;
 import holdfast.policy.Policy;
@@ -52,7 +52,7 @@ final class EnableFirewall {
             else
                 printf '%s\\n' "$complaints"
                 false
-            fi""", "the firewall configuration files").byHand("pve-firewall compile");
+            fi""", "the firewall configuration files").manual("pve-firewall compile");
 
     private static final String ENABLE = "pvesh set /cluster/firewall/options --enable";
 
@@ -68,7 +68,7 @@ final class EnableFirewall {
      * The daemon re-executes itself and loads the files within two seconds instead of ten, while its rules stay active.
      * A rollback can then start that much sooner. The other members load the files at their usual interval.
      */
-    static final Change.Reload AT_ONCE =
+    static final Change.Reload RELOAD_NOW =
             new Change.Reload("systemctl try-reload-or-restart pve-firewall", "reload pve-firewall");
 
     /**
@@ -123,26 +123,26 @@ final class EnableFirewall {
 
     private final Enabled.Facts facts;
     private final Policy policy;
-    private final Surroundings around;
+    private final NetworkEnvironment environment;
     private final Membership membership;
     private final FirewallFile cluster;
     private final FirewallFile host;
     private final boolean nftables;
-    private final Callers callers;
+    private final RequiredAccess callers;
 
-    private EnableFirewall(Enabled.Facts facts, Policy policy, Surroundings around, Membership membership) {
+    private EnableFirewall(Enabled.Facts facts, Policy policy, NetworkEnvironment environment, Membership membership) {
         this.facts = facts;
         this.policy = policy;
-        this.around = around;
+        this.environment = environment;
         this.membership = membership;
         this.cluster = facts.cluster().orElse(FirewallFile.empty(Kind.CLUSTER));
         this.host = facts.host().orElse(FirewallFile.empty(Kind.HOST));
         this.nftables = facts.usesNftables();
-        this.callers = new Callers(policy, around, membership, cluster, host, nftables);
+        this.callers = new RequiredAccess(policy, environment, membership, cluster, host, nftables);
     }
 
     static Remedy remedy(Enabled.Facts facts, Policy policy) {
-        if (facts.around() instanceof Reading.Unknown<Surroundings>(var why)) {
+        if (facts.environment() instanceof Reading.Unknown<NetworkEnvironment>(var why)) {
             return refused(
                     "the addresses that must keep access could not be determined: " + why,
                     "check the connection to the node, then scan again");
@@ -152,7 +152,7 @@ final class EnableFirewall {
                     "the cluster members could not be determined: " + why,
                     "check the connection to the node, then scan again");
         }
-        return new EnableFirewall(facts, policy, value(facts.around()), value(facts.membership())).remedy();
+        return new EnableFirewall(facts, policy, value(facts.environment()), value(facts.membership())).remedy();
     }
 
     private static <T> T value(Reading<T> reading) {
@@ -171,11 +171,11 @@ final class EnableFirewall {
     }
 
     private Remedy.Steps steps() throws Refusal {
-        boolean on = facts.clusterOn();
+        boolean on = facts.isClusterEnabled();
         boolean hostOff = host.number("enable").orElse(1L) == 0;
         InputPolicy wanted = policy.firewall().inputPolicy();
         boolean tooWeak = Enabled.weaker(facts.configured(), wanted);
-        InputPolicy then = tooWeak ? wanted : facts.configured();
+        InputPolicy targetPolicy = tooWeak ? wanted : facts.configured();
         refuseBypass();
         if (facts.traffic() instanceof Reading.Unknown<Traffic>(var why)) {
             throw new Refusal(
@@ -183,9 +183,9 @@ final class EnableFirewall {
                     "check that this works on the node: ss -tn state established");
         }
         Traffic traffic = value(facts.traffic());
-        List<String> rules = new InUse(callers, callers.reach(then)).missingRules();
-        Callers planned = withRules(rules);
-        InUse inUse = new InUse(planned, planned.reach(then));
+        List<String> rules = new ServicesInUse(callers, callers.reach(targetPolicy)).missingRules();
+        RequiredAccess planned = withRules(rules);
+        ServicesInUse inUse = new ServicesInUse(planned, planned.reach(targetPolicy));
         List<Entry> additions = planned.additions(inUse.reach());
         inUse.refuseInterruptions(traffic);
 
@@ -205,7 +205,8 @@ final class EnableFirewall {
             changes.add(new Change.EditFile(CLUSTER_FILE, new SetOption(Kind.CLUSTER, "enable", "0"), false));
         }
         if (tooWeak || (!live && ignoredOption("policy_in"))) {
-            changes.add(new Change.EditFile(CLUSTER_FILE, new SetOption(Kind.CLUSTER, "policy_in", then.name()), live));
+            changes.add(new Change.EditFile(
+                    CLUSTER_FILE, new SetOption(Kind.CLUSTER, "policy_in", targetPolicy.name()), live));
         }
         if (hostOff) {
             changes.add(new Change.EditFile(
@@ -215,16 +216,16 @@ final class EnableFirewall {
         }
         if (!on) {
             changes.add(new Change.EditFile(CLUSTER_FILE, new SetOption(Kind.CLUSTER, "enable", "1"), true)
-                    .byHand(
+                    .manual(
                             nftables
                                     ? "keep a console open, because nftables has no trial mode: %s 1".formatted(ENABLE)
                                     : TRIAL));
         }
-        tryOut(changes);
+        dryRun(changes);
         if (!changes.isEmpty()) {
             changes.add(COMPILES);
             if (!nftables) {
-                changes.add(AT_ONCE);
+                changes.add(RELOAD_NOW);
             }
         }
         rescue(facts, changes);
@@ -252,7 +253,7 @@ final class EnableFirewall {
         if (inUse.endangersNat(traffic)) {
             steps = steps.noting(
                     "%s uses NAT, so a guest behind it with firewall=1 will need a conntrack zone on that node: %s",
-                    nodeName(membership), InUse.CONNTRACK_ZONE);
+                    nodeName(membership), ServicesInUse.CONNTRACK_ZONE);
         }
         List<Cidr> unapproved = inUse.unapprovedClients(traffic, additions);
         return unapproved.isEmpty()
@@ -262,13 +263,13 @@ final class EnableFirewall {
                         unapproved.stream().limit(12).map(Cidr::shortest).collect(Collectors.joining(", ")));
     }
 
-    private Callers withRules(List<String> rules) throws Refusal {
+    private RequiredAccess withRules(List<String> rules) throws Refusal {
         if (rules.isEmpty()) {
             return callers;
         }
         try {
             FirewallFile edited = FirewallFile.parse(Kind.CLUSTER, new AddRules(rules).apply(facts.clusterText()));
-            return new Callers(policy, around, membership, edited, host, nftables);
+            return new RequiredAccess(policy, environment, membership, edited, host, nftables);
         } catch (EditException e) {
             throw new Refusal(e.why(), "then scan again");
         }
@@ -345,7 +346,7 @@ final class EnableFirewall {
     /**
      * Applies the edits in memory, so that an impossible edit is refused now and does not fail halfway through the fix.
      */
-    private void tryOut(List<Change> changes) throws Refusal {
+    private void dryRun(List<Change> changes) throws Refusal {
         Map<String, Optional<String>> texts = new LinkedHashMap<>();
         for (Change change : changes) {
             if (change instanceof Change.EditFile(var path, var edit, var live, var byHand)) {
@@ -371,7 +372,7 @@ final class EnableFirewall {
         if (active.equals("active")) {
             return;
         }
-        String file = around.unitFiles().getOrDefault(unit, "");
+        String file = environment.unitFiles().getOrDefault(unit, "");
         if (file.isEmpty()) {
             throw new Refusal("the service %s does not exist on this node".formatted(unit), "apt install " + unit);
         }
@@ -407,7 +408,7 @@ final class EnableFirewall {
                                 "systemctl stop proxmox-firewall",
                                 List.of(),
                                 Duration.ofSeconds(60))
-                        .byHand("systemctl restart proxmox-firewall")
+                        .manual("systemctl restart proxmox-firewall")
                 : new Change.Run(
                                 """
                         loaded() { "$1" -t filter | grep -qx -e '-A PVEFW-INPUT -j PVEFW-HOST-IN'; }
@@ -416,13 +417,13 @@ final class EnableFirewall {
                                 "systemctl stop pve-firewall",
                                 List.of(),
                                 Duration.ofSeconds(60))
-                        .byHand("systemctl reload-or-restart pve-firewall");
+                        .manual("systemctl reload-or-restart pve-firewall");
     }
 
-    private Remedy.Steps notes(Remedy.Steps steps, Reach reach, List<Entry> additions) {
+    private Remedy.Steps notes(Remedy.Steps steps, ReachModel reach, List<Entry> additions) {
         Remedy.Steps noted = steps.noting(
                 "existing connections survive only if the kernel tracks them, and new connections need a rule that allows them");
-        if (!facts.clusterOn()) {
+        if (!facts.isClusterEnabled()) {
             noted = noted.noting(
                     "the firewall also takes effect for guests that have their own firewall enabled and a network device with firewall=1");
         }
@@ -440,7 +441,8 @@ final class EnableFirewall {
                             : "only the node's local network and the added addresses have");
         }
         Optional<Entry> client = additions.stream()
-                .filter(entry -> around.client().filter(entry.network()::equals).isPresent())
+                .filter(entry ->
+                        environment.client().filter(entry.network()::equals).isPresent())
                 .filter(entry -> entry.why().equals("holdfast controller"))
                 .findFirst();
         if (client.isPresent()) {
@@ -448,9 +450,9 @@ final class EnableFirewall {
                     "this machine's address %s is not in an admin network, and stays in the IP set 'management' until you remove it",
                     client.get().network().shortest());
         }
-        List<String> closed = around.listeners().stream()
-                .filter(listener -> waits(listener, reach))
-                .map(EnableFirewall::words)
+        List<String> closed = environment.listeners().stream()
+                .filter(listener -> isBlockedService(listener, reach))
+                .map(EnableFirewall::describe)
                 .distinct()
                 .toList();
         if (!closed.isEmpty()) {
@@ -459,22 +461,22 @@ final class EnableFirewall {
                     Clean.line(closed.stream().limit(12).collect(Collectors.joining(", "))),
                     Plural.more(closed.size(), 12));
         }
-        if (nftables && around.insecureMigration()) {
+        if (nftables && environment.insecureMigration()) {
             noted = noted.noting(
                     "insecure migration is configured, and with nftables, ports 60000 to 60050 need a separate rule");
         }
         return noted;
     }
 
-    private boolean waits(Listener listener, Reach reach) {
+    private boolean isBlockedService(Listener listener, ReachModel reach) {
         int port = listener.port();
         boolean known = listener.protocol().equals("tcp")
-                ? !reach.managed(port) && !around.sshPorts().contains(port)
+                ? !reach.managed(port) && !environment.sshPorts().contains(port)
                 : listener.protocol().equals("udp") && UDP.containsKey(port);
-        return known && !reach.thoughtOf(listener.protocol(), port);
+        return known && !reach.hasRuleFor(listener.protocol(), port);
     }
 
-    private static String words(Listener listener) {
+    private static String describe(Listener listener) {
         String name = (listener.protocol().equals("tcp") ? TCP : UDP).getOrDefault(listener.port(), listener.program());
         return new Listener(listener.protocol(), listener.port(), name).toString();
     }

@@ -61,10 +61,10 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
      * @param proxmoxFirewall the ActiveState of proxmox-firewall.service, the nftables back end
      * @param ipv4 the iptables rules
      * @param ipv6 the ip6tables rules; empty if the node has no reachable IPv6 address
-     * @param otherBackEnd whether proxmox-firewall is installed: without it, pve-firewall ignores {@code nftables: 1}
+     * @param hasProxmoxFirewall whether proxmox-firewall is installed: without it, pve-firewall ignores {@code nftables: 1}
      * @param nftables the table inet proxmox-firewall
      * @param now the node's time, which determines when a trial ends
-     * @param around needed only for the fix, so the check can fail without it
+     * @param environment needed only for the fix, so the check can fail without it
      * @param traffic likewise
      * @param membership likewise
      */
@@ -75,10 +75,10 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             String proxmoxFirewall,
             Reading<ProxmoxChains> ipv4,
             Optional<Reading<ProxmoxChains>> ipv6,
-            boolean otherBackEnd,
+            boolean hasProxmoxFirewall,
             Reading<ProxmoxChains> nftables,
             Instant now,
-            Reading<Surroundings> around,
+            Reading<NetworkEnvironment> environment,
             Reading<Traffic> traffic,
             Reading<Membership> membership) {
 
@@ -98,10 +98,10 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                     proxmoxFirewall,
                     ipv4,
                     ipv6,
-                    otherBackEnd,
+                    hasProxmoxFirewall,
                     nftables,
                     now,
-                    around,
+                    environment,
                     traffic,
                     read);
         }
@@ -111,7 +111,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
          * get_nftables_option).
          */
         boolean usesNftables() {
-            return otherBackEnd
+            return hasProxmoxFirewall
                     && host().flatMap(file -> file.number("nftables")).orElse(0L) == 1;
         }
 
@@ -128,7 +128,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         }
 
         /** Whether the firewall is permanently enabled for the datacenter. */
-        boolean clusterOn() {
+        boolean isClusterEnabled() {
             return enable() == 1;
         }
 
@@ -154,7 +154,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                             Duration.ofSeconds(10),
                             output -> output.ok()
                                     ? Reading.known(Sections.withClocks(output))
-                                    : Reading.unknown("%s", output.complaint())),
+                                    : Reading.unknown("%s", output.errorMessage())),
                     ServiceState.PROBE,
                     Read::new),
             KernelRules.PROBE,
@@ -195,7 +195,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 read.active("pve-firewall.service"),
                 read.active("proxmox-firewall.service"),
                 rules.iptablesChains(false),
-                rules.speaksIpv6() ? Optional.of(rules.iptablesChains(true)) : Optional.empty(),
+                rules.hasIpv6() ? Optional.of(rules.iptablesChains(true)) : Optional.empty(),
                 sections.section("back-end")
                         .orElseThrow(
                                 () -> new IllegalArgumentException("the output of the firewall probe is incomplete"))
@@ -204,7 +204,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 Instant.ofEpochSecond(sections.section("now")
                         .map(section -> Long.parseLong(section.text().strip()))
                         .orElseThrow(() -> new IllegalArgumentException("the node's time is missing"))),
-                Surroundings.parse(sections, rules, read.services()),
+                NetworkEnvironment.parse(sections, rules, read.services()),
                 Traffic.parse(rules.sections()),
                 Reading.unknown("not queried"));
     }
@@ -229,12 +229,12 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
         if (!policy.firewall().enabled()) {
             return pass("the policy does not require the firewall");
         }
         List<String> evidence = evidence(facts);
-        return switchedOff(facts, evidence)
+        return disabled(facts, evidence)
                 .or(() -> notLoaded(facts, evidence))
                 .or(() -> inputPolicy(facts, policy, evidence))
                 .map(verdict -> verdict instanceof Verdict.Fail fail
@@ -270,7 +270,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
         return is.compareTo(wanted) < 0 && !(is == InputPolicy.REJECT && wanted == InputPolicy.DROP);
     }
 
-    private static Optional<Verdict> switchedOff(Facts facts, List<String> evidence) {
+    private static Optional<Verdict> disabled(Facts facts, List<String> evidence) {
         long enable = facts.enable();
         if (enable > 1) {
             long left = enable + TRIAL_SECONDS - facts.now().getEpochSecond();
@@ -386,7 +386,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     }
 
     private static Optional<Verdict> inputPolicy(Facts facts, Policy policy, List<String> evidence) {
-        InputPolicy inForce = facts.configured();
+        InputPolicy effective = facts.configured();
         for (Reading<ProxmoxChains> reading : facts.kernel()) {
             Optional<InputPolicy> loaded =
                     reading instanceof Reading.Known<ProxmoxChains>(var kernel) ? kernel.policy() : Optional.empty();
@@ -396,17 +396,17 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                         facts.usesNftables() ? "cluster-in" : "PVEFW-HOST-IN"));
             }
             if (loaded.get() == InputPolicy.ACCEPT) {
-                inForce = InputPolicy.ACCEPT;
+                effective = InputPolicy.ACCEPT;
             }
         }
-        if (weaker(inForce, policy.firewall().inputPolicy())) {
-            return Optional.of(fail("traffic that matches no rule is allowed: the input policy is %s", inForce)
-                    .comparedOn("input-policy", inForce.name())
+        if (weaker(effective, policy.firewall().inputPolicy())) {
+            return Optional.of(fail("traffic that matches no rule is allowed: the input policy is %s", effective)
+                    .comparedOn("input-policy", effective.name())
                     .comparedOn(
                             "required-input-policy",
                             policy.firewall().inputPolicy().name())
                     .expected(policy.firewall().inputPolicy().toString())
-                    .actual(inForce.toString())
+                    .actual(effective.toString())
                     .evidence(evidence));
         }
         return Optional.empty();
@@ -414,15 +414,15 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
 
     private static List<String> evidence(Facts facts) {
         List<String> lines = new ArrayList<>();
-        lines.add("cluster.fw: " + facts.cluster().map(Enabled::words).orElse("none"));
-        lines.add("host.fw: " + facts.host().map(Enabled::words).orElse("none"));
+        lines.add("cluster.fw: " + facts.cluster().map(Enabled::describe).orElse("none"));
+        lines.add("host.fw: " + facts.host().map(Enabled::describe).orElse("none"));
         lines.add("pve-firewall: %s, proxmox-firewall: %s".formatted(facts.pveFirewall(), facts.proxmoxFirewall()));
-        lines.add("IPv4 in the kernel: " + words(facts.ipv4()));
-        facts.ipv6().ifPresent(ipv6 -> lines.add("IPv6 in the kernel: " + words(ipv6)));
+        lines.add("IPv4 in the kernel: " + describe(facts.ipv4()));
+        facts.ipv6().ifPresent(ipv6 -> lines.add("IPv6 in the kernel: " + describe(ipv6)));
         return lines;
     }
 
-    private static String words(FirewallFile file) {
+    private static String describe(FirewallFile file) {
         List<String> options = file.options().entrySet().stream()
                 .filter(option -> List.of("enable", "policy_in", "nftables").contains(option.getKey()))
                 .map(option -> option.getKey() + ": " + option.getValue())
@@ -432,7 +432,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 + (file.ignored().isEmpty() ? "" : "; ignored " + String.join("; ", file.ignored()));
     }
 
-    private static String words(Reading<ProxmoxChains> reading) {
+    private static String describe(Reading<ProxmoxChains> reading) {
         return switch (reading) {
             case Reading.Unknown<ProxmoxChains>(var why) -> why;
             case Reading.Known<ProxmoxChains>(var kernel) ->

@@ -1,11 +1,11 @@
 package holdfast.checks.firewall;
 
 import holdfast.netfilter.AddressSet;
-import holdfast.netfilter.Answer;
 import holdfast.netfilter.Endpoint;
 import holdfast.netfilter.ListeningSocket;
 import holdfast.netfilter.MemberAccess;
 import holdfast.netfilter.PacketFilter;
+import holdfast.netfilter.Reachability;
 import holdfast.netfilter.Transport;
 import holdfast.policy.Policy;
 import holdfast.text.Cidr;
@@ -28,9 +28,9 @@ final class ExposedPorts {
     private static final Set<Integer> UNPROTECTED = Set.of(53, 69, 111, 161, 514, 4789);
 
     /** A share of the internet that is larger than all networks of any single company. */
-    private static final double MANY = 1 / 128.0;
+    private static final double LARGE_SHARE = 1 / 128.0;
 
-    private static final double MANY_IPV6 = 1 / 8192.0;
+    private static final double LARGE_SHARE_IPV6 = 1 / 8192.0;
 
     private static final Cidr INTERNET = Cidr.parse("0.0.0.0/0").orElseThrow();
     private static final Cidr INTERNET_IPV6 = Cidr.parse("2000::/3").orElseThrow();
@@ -45,16 +45,16 @@ final class ExposedPorts {
     private final PacketFilter filter;
     private final PacketFilter outsideLargeSets;
     private final List<Cidr> approved;
-    private final boolean narrow;
+    private final boolean hasAdminNetworks;
     private final List<OpenPort> open = new ArrayList<>();
-    private final List<OpenPort> doubtful = new ArrayList<>();
+    private final List<OpenPort> uncertain = new ArrayList<>();
     private final SortedSet<String> evidence = new TreeSet<>();
 
     ExposedPorts(MemberAccess members, List<Cidr> approved, Policy policy) {
         this.filter = members.filter();
         this.outsideLargeSets = filter.outsideLargeSets();
         this.approved = approved;
-        this.narrow = !policy.firewall().adminNetworks().isEmpty();
+        this.hasAdminNetworks = !policy.firewall().adminNetworks().isEmpty();
         List<Integer> publicPorts = policy.firewall().publicPorts();
         for (ListeningSocket socket : filter.allSockets()) {
             if (!publicPorts.contains(socket.port())
@@ -81,8 +81,8 @@ final class ExposedPorts {
         return sorted(open);
     }
 
-    List<OpenPort> doubtful() {
-        return sorted(doubtful);
+    List<OpenPort> uncertain() {
+        return sorted(uncertain);
     }
 
     List<String> evidence() {
@@ -91,7 +91,7 @@ final class ExposedPorts {
 
     private static List<OpenPort> sorted(List<OpenPort> ports) {
         return ports.stream()
-                .sorted(Comparator.comparing((OpenPort port) -> !port.everybody())
+                .sorted(Comparator.comparing((OpenPort port) -> !port.isPublic())
                         .thenComparing(OpenPort::transport)
                         .thenComparingInt(OpenPort::port)
                         .thenComparing(port -> port.untrusted().isIpv6())
@@ -99,57 +99,62 @@ final class ExposedPorts {
                 .toList();
     }
 
-    private void examine(Service service, boolean ipv6, Function<PacketFilter, SortedMap<Integer, Answer>> query) {
-        SortedMap<Integer, Answer> answers = query.apply(filter);
+    private void examine(
+            Service service, boolean ipv6, Function<PacketFilter, SortedMap<Integer, Reachability>> query) {
+        SortedMap<Integer, Reachability> accessByPort = query.apply(filter);
         AddressSet trusted = AddressSet.of(ipv6, approved);
-        Optional<Answer> direct =
-                Optional.ofNullable(answers.get(service.port())).filter(answer -> service.direct());
-        answers.forEach((port, answer) -> {
+        Optional<Reachability> direct =
+                Optional.ofNullable(accessByPort.get(service.port())).filter(access -> service.direct());
+        accessByPort.forEach((port, access) -> {
             Optional<Integer> through = Optional.of(port).filter(other -> other != service.port() || !service.direct());
             AddressSet covered = through.isEmpty()
                     ? trusted
-                    : direct.map(Answer::in).map(trusted::or).orElse(trusted);
-            Function<Answer, OpenPort> certain = known -> {
-                AddressSet who = known.in().minus(covered);
+                    : direct.map(Reachability::in).map(trusted::or).orElse(trusted);
+            Function<Reachability, OpenPort> certain = known -> {
+                AddressSet sources = known.in().minus(covered);
                 return found(
                         service,
                         through,
-                        who,
-                        through.isEmpty() ? known.rule(who) : who.first().flatMap(known::translation));
+                        sources,
+                        through.isEmpty()
+                                ? known.rule(sources)
+                                : sources.first().flatMap(known::translation));
             };
-            OpenPort sure = certain.apply(answer);
-            if ((through.isEmpty() && !service.loopback()) || !answer.in().isEmpty()) {
+            OpenPort sure = certain.apply(access);
+            if ((through.isEmpty() && !service.loopback()) || !access.in().isEmpty()) {
                 evidence.add("%s %d%s over %s: %s"
                         .formatted(
                                 service.transport().word(),
                                 service.port(),
                                 through.map(other -> " through port " + other).orElse(""),
                                 ipv6 ? "IPv6" : "IPv4",
-                                words(answer.in())));
+                                describe(access.in())));
             }
-            AddressSet possible = answer.possible().minus(covered);
+            AddressSet possible = access.possible().minus(covered);
             if (counts(sure.untrusted(), 0)) {
                 open.add(sure);
             } else if (counts(possible, 0)) {
                 // The members of large sets are not known, but their number limits their effect.
                 double listed = filter.largeSetShare(ipv6) * (ipv6 ? 8 : 1);
-                Answer unlisted =
-                        listed == 0 ? answer : query.apply(outsideLargeSets).getOrDefault(port, answer);
-                if (share(unlisted.in().minus(covered)) - listed > many(ipv6)) {
+                Reachability unlisted =
+                        listed == 0 ? access : query.apply(outsideLargeSets).getOrDefault(port, access);
+                if (share(unlisted.in().minus(covered)) - listed > largeShare(ipv6)) {
                     open.add(certain.apply(unlisted));
-                } else if (narrow || counts(unlisted.possible().minus(covered), listed)) {
-                    doubtful.add(found(
+                } else if (hasAdminNetworks || counts(unlisted.possible().minus(covered), listed)) {
+                    uncertain.add(found(
                             service,
                             through,
                             possible,
-                            answer.cause(answer.doubt().minus(covered))));
+                            access.cause(access.uncertain().minus(covered))));
                 }
             }
         });
     }
 
-    private static OpenPort found(Service service, Optional<Integer> through, AddressSet who, Optional<String> rule) {
-        return new OpenPort(service.transport(), service.port(), service.owner(), through, who, isMost(who), rule);
+    private static OpenPort found(
+            Service service, Optional<Integer> through, AddressSet sources, Optional<String> rule) {
+        return new OpenPort(
+                service.transport(), service.port(), service.owner(), through, sources, isLargeShare(sources), rule);
     }
 
     /**
@@ -158,27 +163,27 @@ final class ExposedPorts {
      * @param more a share of the internet that is added to these addresses
      */
     private boolean counts(AddressSet untrusted, double more) {
-        return narrow ? !untrusted.isEmpty() : share(untrusted) + more > many(untrusted.isIpv6());
+        return hasAdminNetworks ? !untrusted.isEmpty() : share(untrusted) + more > largeShare(untrusted.isIpv6());
     }
 
-    static boolean isMost(AddressSet who) {
-        return share(who) > many(who.isIpv6());
+    static boolean isLargeShare(AddressSet sources) {
+        return share(sources) > largeShare(sources.isIpv6());
     }
 
-    private static double share(AddressSet who) {
-        return who.share(who.isIpv6() ? INTERNET_IPV6 : INTERNET);
+    private static double share(AddressSet sources) {
+        return sources.share(sources.isIpv6() ? INTERNET_IPV6 : INTERNET);
     }
 
-    private static double many(boolean ipv6) {
-        return ipv6 ? MANY_IPV6 : MANY;
+    private static double largeShare(boolean ipv6) {
+        return ipv6 ? LARGE_SHARE_IPV6 : LARGE_SHARE;
     }
 
-    private static String words(AddressSet who) {
-        if (who.isEmpty()) {
+    private static String describe(AddressSet sources) {
+        if (sources.isEmpty()) {
             return "not reachable";
         }
-        List<Cidr> networks = who.networks(7);
-        return (isMost(who) ? "most of the internet, such as " : "")
+        List<Cidr> networks = sources.networks(7);
+        return (isLargeShare(sources) ? "most of the internet, such as " : "")
                 + networks.stream().limit(6).map(Cidr::shortest).collect(Collectors.joining(", "))
                 + (networks.size() > 6 ? ", …" : "");
     }

@@ -57,11 +57,13 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
-                Enabled.facts(policy), KernelRules.PROBE, (firewall, rules) -> new Facts(firewall, rules.understood()));
+                Enabled.facts(policy),
+                KernelRules.PROBE,
+                (firewall, rules) -> new Facts(firewall, rules.packetFilter()));
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
         if (!policy.firewall().enabled()) {
             return pass("the policy does not require the firewall");
         }
@@ -76,19 +78,19 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                                 .then(members -> Reading.known(new ExposedPorts(members, expected, policy))))) {
                     case Reading.Unknown<ExposedPorts>(var why) ->
                         unknown("the approved networks could not be determined: %s", why);
-                    case Reading.Known<ExposedPorts>(var ports) -> judge(facts, filter, ports, policy);
+                    case Reading.Known<ExposedPorts>(var ports) -> evaluate(facts, filter, ports, policy);
                 };
         };
     }
 
     /** The networks that the policy approves or that the cluster needs. */
     private static Reading<List<Cidr>> expected(Enabled.Facts facts, Policy policy) {
-        return facts.around()
-                .then(around -> facts.membership()
+        return facts.environment()
+                .then(environment -> facts.membership()
                         .then(membership -> membership.members().then(members -> {
                             List<Cidr> expected = new ArrayList<>(LOOPBACK);
-                            expected.addAll(around.clusterNetworks());
-                            expected.addAll(around.storageNetworks());
+                            expected.addAll(environment.clusterNetworks());
+                            expected.addAll(environment.storageNetworks());
                             Stream.concat(
                                             members.nodes().values().stream().flatMap(node -> node.ip().stream()),
                                             membership.corosync().stream()
@@ -96,7 +98,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                                                     .flatMap(node -> node.addresses().stream()))
                                     .flatMap(address -> Cidr.enclosing(address)
                                             .or(() -> Optional.ofNullable(
-                                                    around.names().get(address)))
+                                                    environment.names().get(address)))
                                             .stream())
                                     .forEach(expected::add);
                             // Proxmox VE always allows the node's local networks: that of one address, or with nftables
@@ -105,12 +107,12 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                                     .flatMap(file ->
                                             Optional.ofNullable(file.aliases().get("local_network")).stream())
                                     .forEach(expected::add);
-                            Stream.concat(ownAddress(membership, members).stream(), around.selves().stream())
-                                    .flatMap(own -> around.localNetwork(own).stream())
+                            Stream.concat(ownAddress(membership, members).stream(), environment.ownAddresses().stream())
+                                    .flatMap(own -> environment.localNetwork(own).stream())
                                     .forEach(expected::add);
                             // Only the policy can approve a large part of the internet, not a file on the node.
-                            expected.removeIf(
-                                    network -> ExposedPorts.isMost(AddressSet.of(network.isIpv6(), List.of(network))));
+                            expected.removeIf(network ->
+                                    ExposedPorts.isLargeShare(AddressSet.of(network.isIpv6(), List.of(network))));
                             expected.addAll(policy.firewall().adminNetworks());
                             return Reading.known(expected);
                         })));
@@ -122,30 +124,30 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                 .flatMap(Cidr::enclosing);
     }
 
-    private static Verdict judge(Facts facts, PacketFilter filter, ExposedPorts ports, Policy policy) {
-        boolean narrow = !policy.firewall().adminNetworks().isEmpty();
+    private static Verdict evaluate(Facts facts, PacketFilter filter, ExposedPorts ports, Policy policy) {
+        boolean hasAdminNetworks = !policy.firewall().adminNetworks().isEmpty();
         List<OpenPort> open = ports.open();
         if (!open.isEmpty()) {
             return failure(open)
                     .expected(
-                            narrow
+                            hasAdminNetworks
                                     ? "access only for administrators, cluster members and storage servers"
                                     : "not open to the internet; firewall.admin_networks in the policy lists the approved networks")
                     .actual(open.stream()
-                            .map(port -> port.service() + " from " + port.callers())
+                            .map(port -> port.service() + " from " + port.sources())
                             .distinct()
                             .collect(Collectors.joining("; ")))
                     .evidence(ports.evidence())
-                    .remedy(CloseDoors.remedy(facts.firewall(), policy, open));
+                    .remedy(DisableOpenRules.remedy(facts.firewall(), policy, open));
         }
-        if (!ports.doubtful().isEmpty()) {
-            OpenPort first = ports.doubtful().getFirst();
+        if (!ports.uncertain().isEmpty()) {
+            OpenPort first = ports.uncertain().getFirst();
             return unknown(
                             "cannot determine whether %s can reach %s: it depends on %s",
-                            first.callers(),
+                            first.sources(),
                             first.service(),
                             first.rule().map(rule -> Clean.line(rule, 200)).orElse("more rules than can be evaluated"))
-                    .evidence(ports.doubtful().stream()
+                    .evidence(ports.uncertain().stream()
                             .flatMap(port -> port.rule().stream())
                             .distinct()
                             .toList());
@@ -156,7 +158,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
         List<Integer> exempt = policy.firewall().publicPorts();
         return pass(
                 "TCP and unauthenticated UDP services are %s%s",
-                narrow
+                hasAdminNetworks
                         ? "reachable only by administrators, cluster members and storage servers"
                         : "not open to the internet",
                 exempt.isEmpty() ? "" : ", except firewall.public_ports " + exempt);
@@ -165,7 +167,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
     /** Builds one clause for each group of addresses, the widest first. */
     private static Verdict.Fail failure(List<OpenPort> open) {
         Map<String, Set<String>> services = new LinkedHashMap<>();
-        open.forEach(port -> services.computeIfAbsent(port.callers(), who -> new LinkedHashSet<>())
+        open.forEach(port -> services.computeIfAbsent(port.sources(), sources -> new LinkedHashSet<>())
                 .add(port.service()));
         String sentence = services.entrySet().stream()
                 .limit(3)

@@ -25,7 +25,7 @@ sealed interface FirewallEdit extends Edit {
     String MANAGEMENT = "management";
 
     /** The maximum file size in pmxcfs. */
-    int LARGEST = 1 << 20;
+    int MAX_BYTES = 1 << 20;
 
     /** The file that this edit applies to. */
     Kind kind();
@@ -36,9 +36,9 @@ sealed interface FirewallEdit extends Edit {
     @Override
     default String apply(Optional<String> current) throws EditException {
         String text = current.orElse("");
-        FirewallLines lines = inOrder(kind(), text);
+        FirewallLines lines = validated(kind(), text);
         String edited = edited(lines);
-        if (bytes(edited) > LARGEST) {
+        if (bytes(edited) > MAX_BYTES) {
             throw new EditException(
                     "%s would exceed the 1 MiB limit of /etc/pve: remove entries that are no longer needed",
                     kind().file);
@@ -53,8 +53,8 @@ sealed interface FirewallEdit extends Edit {
                 .sum();
     }
 
-    private static FirewallLines inOrder(Kind kind, String text) throws EditException {
-        if (bytes(text) > LARGEST) {
+    private static FirewallLines validated(Kind kind, String text) throws EditException {
+        if (bytes(text) > MAX_BYTES) {
             throw new EditException(
                     "%s is larger than 1 MiB and cannot be a valid firewall file: check which program wrote it",
                     kind.file);
@@ -97,18 +97,18 @@ sealed interface FirewallEdit extends Edit {
         public String edited(FirewallLines lines) {
             Pattern own =
                     Pattern.compile("(?i)" + Pattern.quote(key) + "(?:\\s*[:=].*|\\s+\\S.*|\\s*)", Pattern.DOTALL);
-            List<Line> mine = lines.all().stream()
+            List<Line> matching = lines.all().stream()
                     .filter(line -> line.body() && line.section() == Section.OPTIONS)
                     .filter(line -> own.matcher(line.text()).matches())
                     .toList();
-            if (mine.isEmpty()) {
+            if (matching.isEmpty()) {
                 return added(lines);
             }
-            Line last = mine.get(mine.size() - 1);
-            if (mine.size() == 1 && says(last)) {
+            Line last = matching.get(matching.size() - 1);
+            if (matching.size() == 1 && hasValue(last)) {
                 return text(lines.all());
             }
-            Set<Integer> replaced = mine.stream().map(Line::number).collect(Collectors.toSet());
+            Set<Integer> replaced = matching.stream().map(Line::number).collect(Collectors.toSet());
             StringBuilder text = new StringBuilder();
             for (Line line : lines.all()) {
                 if (line.number() == last.number()) {
@@ -120,7 +120,7 @@ sealed interface FirewallEdit extends Edit {
             return text.toString();
         }
 
-        private boolean says(Line line) {
+        private boolean hasValue(Line line) {
             String effective = FirewallFile.parse(kind, "[OPTIONS]\n" + line.text())
                     .options()
                     .get(key);
@@ -134,8 +134,10 @@ sealed interface FirewallEdit extends Edit {
         private String replaced(Line line) {
             String end = lineEnd(line);
             String indent = line.raw().substring(0, line.raw().indexOf(line.text()));
-            int remark = line.text().indexOf('#');
-            return (remark < 0 ? "" : indent + line.text().substring(remark).strip() + (end.isEmpty() ? "\n" : end))
+            int commentStart = line.text().indexOf('#');
+            return (commentStart < 0
+                            ? ""
+                            : indent + line.text().substring(commentStart).strip() + (end.isEmpty() ? "\n" : end))
                     + indent
                     + key
                     + ": "
@@ -197,7 +199,7 @@ sealed interface FirewallEdit extends Edit {
 
         @Override
         public String edited(FirewallLines lines) throws EditException {
-            List<FirewallFile.Entry> there =
+            List<FirewallFile.Entry> existing =
                     FirewallFile.parse(kind(), text(lines.all())).sets().getOrDefault(MANAGEMENT, List.of());
             List<String> missing = new ArrayList<>();
             List<Cidr> covered = new ArrayList<>();
@@ -207,12 +209,12 @@ sealed interface FirewallEdit extends Edit {
                             "an IP set cannot contain %s: list specific networks instead",
                             entry.network().shortest());
                 }
-                Optional<FirewallFile.Entry> kept = FirewallFile.exclusion(there, entry.network());
-                if (kept.isPresent()) {
+                Optional<FirewallFile.Entry> exclusion = FirewallFile.exclusion(existing, entry.network());
+                if (exclusion.isPresent()) {
                     throw new EditException(
                             "line %d of cluster.fw, '%s', explicitly excludes %s from the IP set '%s': remove that line, or remove the network from those that require access",
-                            kept.get().line(),
-                            Clean.line(kept.get().text(), 60),
+                            exclusion.get().line(),
+                            Clean.line(exclusion.get().text(), 60),
                             entry.network().shortest(),
                             MANAGEMENT);
                 }
@@ -221,7 +223,7 @@ sealed interface FirewallEdit extends Edit {
                                 && !other.network().equals(entry.network()));
                 if (!wider
                         && covered.stream().noneMatch(entry.network()::equals)
-                        && there.stream()
+                        && existing.stream()
                                 .filter(other -> !other.excluded())
                                 .flatMap(other -> other.network().stream())
                                 .noneMatch(network -> network.covers(entry.network()))) {
@@ -296,9 +298,9 @@ sealed interface FirewallEdit extends Edit {
     }
 
     /** Disables rules as the Proxmox VE web interface does, by prefixing them with {@code |}. */
-    record SwitchOff(Kind kind, List<String> rules) implements FirewallEdit {
+    record DisableRules(Kind kind, List<String> rules) implements FirewallEdit {
 
-        public SwitchOff {
+        public DisableRules {
             rules = List.copyOf(rules);
         }
 
@@ -345,11 +347,11 @@ sealed interface FirewallEdit extends Edit {
         int at = 0;
         for (int i = 0; i < lines.all().size(); i++) {
             Line line = lines.all().get(i);
-            if (section.test(line) && !line.quiet()) {
+            if (section.test(line) && !line.isBlankOrComment()) {
                 at = i + 1;
             }
         }
-        StringBuilder text = new StringBuilder(ended(text(lines.all().subList(0, at))));
+        StringBuilder text = new StringBuilder(withNewline(text(lines.all().subList(0, at))));
         if (lines.all().get(at - 1).header()) {
             text.append('\n');
         }
@@ -359,14 +361,14 @@ sealed interface FirewallEdit extends Edit {
 
     /** Inserts a new section, surrounded by blank lines. */
     private static String inserted(FirewallLines lines, int at, List<String> section) {
-        String before = ended(text(lines.all().subList(0, at)));
+        String before = withNewline(text(lines.all().subList(0, at)));
         String after = text(lines.all().subList(at, lines.all().size()));
         boolean gap = at > 0 && !lines.all().get(at - 1).text().isBlank();
         return before + (gap ? "\n" : "") + String.join("\n", section) + "\n"
                 + (after.isEmpty() || lines.all().get(at).text().isBlank() ? "" : "\n") + after;
     }
 
-    private static String ended(String text) {
+    private static String withNewline(String text) {
         return text.isEmpty() || text.endsWith("\n") ? text : text + "\n";
     }
 }

@@ -51,14 +51,14 @@ record FirewallLines(List<Line> all) {
 
         /** Whether the line has content: it is not blank, a comment or a header. */
         boolean body() {
-            return !header && !quiet();
+            return !header && !isBlankOrComment();
         }
 
         boolean comment() {
             return text.startsWith("#");
         }
 
-        boolean quiet() {
+        boolean isBlankOrComment() {
             return text.isBlank() || comment();
         }
     }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  *
  * @param owner the program or the cluster member; empty if the kernel itself listens
  * @param through the port that a NAT rule redirects to the service; empty if it is reached directly
- * @param everybody whether the addresses are a large part of the internet
+ * @param isPublic whether the addresses are a large part of the internet
  */
 record OpenPort(
         Transport transport,
@@ -21,7 +21,7 @@ record OpenPort(
         String owner,
         Optional<Integer> through,
         AddressSet untrusted,
-        boolean everybody,
+        boolean isPublic,
         Optional<String> rule) {
 
     String service() {
@@ -38,14 +38,14 @@ record OpenPort(
      * internet.
      */
     List<Cidr> largest() {
-        int widest = everybody ? (untrusted.isIpv6() ? 15 : 7) : 128;
+        int widest = isPublic ? (untrusted.isIpv6() ? 15 : 7) : 128;
         return untrusted.networks(256).stream()
                 .filter(network -> network.prefix() <= widest)
                 .toList();
     }
 
-    String callers() {
-        return everybody
+    String sources() {
+        return isPublic
                 ? "any address"
                 : untrusted.networks(3).stream().map(Cidr::shortest).collect(Collectors.joining(", "))
                         + (untrusted.networks(4).size() > 3 ? " and others" : "");
@@ -54,13 +54,13 @@ record OpenPort(
     /** The id for the fingerprint. A port that is open to the internet keeps its id when a blocklist changes. */
     FaultId id() {
         return FaultId.of(
-                everybody ? "open-to-internet" : "open-to-networks",
+                isPublic ? "open-to-internet" : "open-to-networks",
                 transport,
                 port,
                 owner.substring(owner.lastIndexOf(' ') + 1),
                 through.stream().toList(),
                 untrusted.isIpv6(),
-                everybody
+                isPublic
                         ? List.of()
                         : untrusted.networks(Integer.MAX_VALUE).stream()
                                 .map(Cidr::shortest)

@@ -7,9 +7,9 @@ final class Refusal extends Exception {
     private static final long serialVersionUID = 1L;
     private final transient Remedy.Refused refused;
 
-    Refusal(String why, String... instead) {
+    Refusal(String why, String... advice) {
         super(why);
-        this.refused = Remedy.refused(why, instead);
+        this.refused = Remedy.refused(why, advice);
     }
 
     Remedy.Refused refused() {

@@ -63,7 +63,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
             HaStatus status) {
 
         /** Whether its LRM is active. An LRM in maintenance mode releases its watchdog. */
-        boolean guarded() {
+        boolean isLrmActive() {
             HighAvailability.Agent agent = status.ha().agents().get(name);
             return agent != null
                     && agent.mode().equals("active")
@@ -85,7 +85,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
     }
 
     @Override
-    public Verdict judge(List<Member<Facts>> members, Policy policy) {
+    public Verdict evaluate(List<Member<Facts>> members, Policy policy) {
         List<View> views = new ArrayList<>();
         List<String> unread = new ArrayList<>();
         for (Member<Facts> member : members) {
@@ -108,7 +108,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
         return open(views)
                 .or(() -> inactive(status, views))
                 .or(() -> armed(views))
-                .or(() -> stranded(views, status.ha()))
+                .or(() -> unrecoverable(views, status.ha()))
                 .or(() -> Optional.of(status.unrecognized())
                         .filter(lines -> !lines.isEmpty())
                         .map(Verdict::unrecognized))
@@ -183,17 +183,17 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
     }
 
     private static Optional<Verdict> armed(List<View> views) {
-        List<String> unguarded = views.stream()
+        List<String> unarmed = views.stream()
                 .filter(view ->
-                        view.guarded() && !view.facts().load().watchdog().armed())
+                        view.isLrmActive() && !view.facts().load().watchdog().armed())
                 .map(View::node)
                 .toList();
-        if (unguarded.isEmpty()) {
+        if (unarmed.isEmpty()) {
             return Optional.empty();
         }
-        String names = String.join(", ", unguarded);
+        String names = String.join(", ", unarmed);
         return Optional.of(fail("the HA agent (LRM) is active on %s, but no watchdog is armed there", names)
-                .comparedOn("watchdog-not-armed", unguarded)
+                .comparedOn("watchdog-not-armed", unarmed)
                 .expected("an armed watchdog on every member with an active HA agent")
                 .actual("no armed watchdog on " + names)
                 .evidence(evidence(views))
@@ -207,14 +207,14 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
      * Finds guests that cannot start elsewhere. HA would fence the node of such a guest, but could not recover the
      * guest.
      */
-    private static Optional<Verdict> stranded(List<View> views, HighAvailability ha) {
+    private static Optional<Verdict> unrecoverable(List<View> views, HighAvailability ha) {
         Map<String, Set<String>> interfaces = new HashMap<>();
         views.forEach(view -> interfaces.put(view.name(), view.facts().load().interfaces()));
         Set<String> names = new TreeSet<>();
         views.forEach(view -> names.addAll(view.facts().membership().memberNames()));
-        Map<String, List<String>> bound = new LinkedHashMap<>();
+        Map<String, List<String>> stuckByNode = new LinkedHashMap<>();
         List<FaultId> ids = new ArrayList<>();
-        Set<String> steps = new LinkedHashSet<>();
+        Set<String> advice = new LinkedHashSet<>();
         for (View view : views) {
             Recovery recovery = new Recovery(view.placement(), ha, interfaces);
             for (GuestConfig guest : view.guests()) {
@@ -228,7 +228,8 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                         && least.filter(Map::isEmpty).isEmpty()) {
                     Map<FaultMessage, String> lacking = least.orElse(
                             Map.of(new FaultMessage(FaultId.of("no-other-member"), "no other member"), Recovery.MOVE));
-                    bound.computeIfAbsent(view.node(), node -> new ArrayList<>())
+                    stuckByNode
+                            .computeIfAbsent(view.node(), node -> new ArrayList<>())
                             .add("%s (%s)"
                                     .formatted(
                                             guest.id(),
@@ -243,14 +244,14 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                                     guest.id(),
                                     view.node(),
                                     fault.id().value())));
-                    steps.addAll(lacking.values());
+                    advice.addAll(lacking.values());
                 }
             }
         }
-        if (bound.isEmpty()) {
+        if (stuckByNode.isEmpty()) {
             return Optional.empty();
         }
-        List<String> all = bound.entrySet().stream()
+        List<String> all = stuckByNode.entrySet().stream()
                 .map(entry -> "%s on %s".formatted(String.join(", ", entry.getValue()), entry.getKey()))
                 .toList();
         return Optional.of(FaultId.addTo(
@@ -261,7 +262,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                 .actual(String.join("; ", all))
                 .evidence(evidence(views))
                 .remedy(Remedy.refused(
-                        "guest placement is an administrator's decision", steps.toArray(String[]::new))));
+                        "guest placement is an administrator's decision", advice.toArray(String[]::new))));
     }
 
     private static List<String> evidence(List<View> views) {
@@ -271,7 +272,7 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                                 view.node(),
                                 view.facts().load().watchdog().open() ? "running" : "not running",
                                 view.facts().load().watchdog().armed() ? "armed" : "not armed",
-                                view.guarded() ? "active" : "idle"))
+                                view.isLrmActive() ? "active" : "idle"))
                 .toList();
     }
 }

@@ -85,7 +85,7 @@ record Recovery(GuestPlacement placement, HighAvailability ha, Map<String, Set<S
     /** Resources that must stay together need a member that all of them may use. */
     private boolean isAllowed(String id, String target) {
         return placement.allows(target, id)
-                && placement.bonds().stream()
+                && placement.resourceAffinities().stream()
                         .filter(bond -> bond.resources().contains(id))
                         .allMatch(bond -> bond.together()
                                 ? bond.resources().stream().allMatch(other -> placement.allows(target, other))

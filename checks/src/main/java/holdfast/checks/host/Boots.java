@@ -90,35 +90,35 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
         Startup startup = facts.startup();
-        KernelStart kernel = startup.isContainer()
-                ? new KernelStart(List.of(), List.of(), "a container uses its host's kernel")
-                : KernelStart.of(startup);
-        List<Obstacle> obstacles = Stream.of(
+        KernelBoot kernel = startup.isContainer()
+                ? new KernelBoot(List.of(), List.of(), "a container uses its host's kernel")
+                : KernelBoot.of(startup);
+        List<BootFault> obstacles = Stream.of(
                         kernel.obstacles().stream(),
-                        startup.isProxmox() ? name(startup.name()).stream() : Stream.<Obstacle>empty(),
-                        startup.isProxmox() ? nextName(startup).stream() : Stream.<Obstacle>empty(),
-                        startup.isProxmox() ? corosync(startup, facts.services()).stream() : Stream.<Obstacle>empty(),
+                        startup.isProxmox() ? name(startup.name()).stream() : Stream.<BootFault>empty(),
+                        startup.isProxmox() ? nextName(startup).stream() : Stream.<BootFault>empty(),
+                        startup.isProxmox() ? corosync(startup, facts.services()).stream() : Stream.<BootFault>empty(),
                         startup.network().stream().flatMap(network -> network.obstacles(startup.name()).stream()),
                         // systemd skips devices in a container (systemd-fstab-generator(8)).
-                        startup.isContainer() ? Stream.<Obstacle>empty() : mounts(startup.mounts()),
+                        startup.isContainer() ? Stream.<BootFault>empty() : mounts(startup.mounts()),
                         startup.isProxmox() && startup.isNetworkPending()
                                 ? Stream.of(NETWORK)
-                                : Stream.<Obstacle>empty(),
+                                : Stream.<BootFault>empty(),
                         services(facts.services()))
                 .flatMap(all -> all)
-                .sorted(Comparator.comparing(Obstacle::severity).reversed())
+                .sorted(Comparator.comparing(BootFault::severity).reversed())
                 .toList();
         if (!obstacles.isEmpty()) {
-            Obstacle worst = obstacles.get(0);
+            BootFault worst = obstacles.get(0);
             return FaultId.addTo(
-                            fail("%s%s", worst.words(), Plural.moreClauses(obstacles.size(), 1)),
-                            obstacles.stream().map(Obstacle::id))
+                            fail("%s%s", worst.message(), Plural.moreClauses(obstacles.size(), 1)),
+                            obstacles.stream().map(BootFault::id))
                     .severity(worst.severity())
                     .expected("no fault in the configuration for the next boot")
                     .actual(Plural.count(obstacles.size(), "fault"))
-                    .evidence(obstacles.stream().map(Obstacle::words).toList())
+                    .evidence(obstacles.stream().map(BootFault::message).toList())
                     .remedy(remedy(obstacles));
         }
         if (!kernel.unread().isEmpty()) {
@@ -137,17 +137,17 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         }
         return pass(
                 "%s%s, and no fault was found in the configuration for the next boot",
-                kernel.words(),
+                kernel.summary(),
                 startup.isProxmox()
                         ? ", %s resolves to %s".formatted(startup.name().text(), addresses(startup.name()))
                         : "");
     }
 
     /** pmxcfs resolves the node's name, and does not start without a non-loopback address. */
-    private static Optional<Obstacle> name(NodeName name) {
+    private static Optional<BootFault> name(NodeName name) {
         String text = Clean.line(name.text(), 64);
         if (name.addresses().stream().allMatch(Cidr::isLoopback)) {
-            return Optional.of(new Obstacle(
+            return Optional.of(new BootFault(
                     FaultId.of("name-not-routable", text, addresses(name)),
                     "the host name %s resolves to %s, and pmxcfs does not start without a non-loopback address"
                             .formatted(text, name.addresses().isEmpty() ? "no address" : addresses(name)),
@@ -155,16 +155,16 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                     hosts(text)));
         }
         if (name.addresses().stream().noneMatch(name.own()::contains)) {
-            return Optional.of(new Obstacle(
+            return Optional.of(new BootFault(
                     FaultId.of("name-not-local", text, addresses(name)),
                     "the host name %s resolves to %s, which is not an address of this node: other members would connect to the wrong address"
                             .formatted(text, addresses(name)),
                     Severity.MEDIUM,
                     hosts(text)));
         }
-        return name.isSettled()
+        return name.resolvesLocally()
                 ? Optional.empty()
-                : Optional.of(new Obstacle(
+                : Optional.of(new BootFault(
                         FaultId.of("name-not-in-hosts", text),
                         "the host name %s is not in /etc/hosts, so pmxcfs cannot start while DNS is unavailable"
                                 .formatted(text),
@@ -172,11 +172,11 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                         hosts(text)));
     }
 
-    private static Optional<Obstacle> nextName(Startup startup) {
+    private static Optional<BootFault> nextName(Startup startup) {
         String name = Clean.line(startup.name().text(), 64);
         return startup.nextName().equals(startup.name().text())
                 ? Optional.empty()
-                : Optional.of(new Obstacle(
+                : Optional.of(new BootFault(
                         FaultId.of("hostname-differs", name, startup.nextName()),
                         "/etc/hostname contains %s, but the node and its guests are registered as %s"
                                 .formatted(
@@ -190,13 +190,13 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                                 "restore the name: hostnamectl set-hostname " + Shell.word(name))));
     }
 
-    private static Optional<Obstacle> corosync(Startup startup, Map<String, ServiceState> services) {
+    private static Optional<BootFault> corosync(Startup startup, Map<String, ServiceState> services) {
         ServiceState service = services.get("corosync.service");
         return startup.corosync()
                 .or(() -> Optional.of(MISSING + "/etc/corosync/corosync.conf")
                         .filter(any -> service != null && service.isActive()))
                 .filter(state -> state.startsWith(MISSING))
-                .map(state -> new Obstacle(
+                .map(state -> new BootFault(
                         FaultId.of("corosync-file-missing", state.substring(MISSING.length())),
                         "%s is missing or too short, so corosync will not start"
                                 .formatted(Clean.line(state.substring(MISSING.length()), 100)),
@@ -217,15 +217,15 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
         return name.addresses().stream().map(Cidr::shortest).sorted().collect(Collectors.joining(", "));
     }
 
-    private static Stream<Obstacle> mounts(List<Mount> mounts) {
+    private static Stream<BootFault> mounts(List<Mount> mounts) {
         return mounts.stream()
                 .filter(Mount::isNeeded)
                 .filter(mount -> mount.isMissing() || !mount.isMounted())
                 .map(mount -> {
-                    String place = Clean.line(mount.place(), 80);
+                    String place = Clean.line(mount.mountPoint(), 80);
                     return mount.isMissing()
-                            ? new Obstacle(
-                                    FaultId.of("device-missing", mount.device(), mount.place()),
+                            ? new BootFault(
+                                    FaultId.of("device-missing", mount.device(), mount.mountPoint()),
                                     "/etc/fstab mounts %s at %s, but the device is missing: the next boot will end in emergency mode"
                                             .formatted(Clean.line(mount.device(), 80), place),
                                     Severity.HIGH,
@@ -233,8 +233,8 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                                             "holdfast cannot determine whether the device will return",
                                             "list the existing devices: lsblk -f",
                                             "remove the line from /etc/fstab, or add nofail to its options"))
-                            : new Obstacle(
-                                    FaultId.of("not-mounted", mount.place()),
+                            : new BootFault(
+                                    FaultId.of("not-mounted", mount.mountPoint()),
                                     "/etc/fstab lists %s, but it is not mounted: if the mount fails, the next boot will end in emergency mode"
                                             .formatted(place),
                                     Severity.LOW,
@@ -244,7 +244,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                 });
     }
 
-    private static final Obstacle NETWORK = new Obstacle(
+    private static final BootFault NETWORK = new BootFault(
             FaultId.of("network-pending"),
             "/etc/network/interfaces.new contains pending network changes, which the next boot will apply untested",
             Severity.MEDIUM,
@@ -254,7 +254,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                     "apply the changes now in the web interface, under the node's System > Network > Apply Configuration",
                     "or discard the changes: rm /etc/network/interfaces.new"));
 
-    private static Stream<Obstacle> services(Map<String, ServiceState> services) {
+    private static Stream<BootFault> services(Map<String, ServiceState> services) {
         ServiceState socket = services.get("ssh.socket");
         boolean socketStarts = socket != null && socket.unitFile().equals("enabled");
         return SERVICES.stream()
@@ -263,16 +263,16 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                         .flatMap(service -> service(name, service).stream()));
     }
 
-    private static Optional<Obstacle> service(String name, ServiceState service) {
+    private static Optional<BootFault> service(String name, ServiceState service) {
         if (service.isActive() && service.unitFile().equals("masked")) {
-            return Optional.of(new Obstacle(
+            return Optional.of(new BootFault(
                     FaultId.of("service-masked", name),
                     "%s is running but masked, so it will not start at the next boot".formatted(name),
                     Severity.HIGH,
                     refused("the service may have been masked intentionally", "systemctl unmask " + name)));
         }
         if (service.isActive() && service.unitFile().matches("disabled|enabled-runtime")) {
-            return Optional.of(new Obstacle(
+            return Optional.of(new BootFault(
                     FaultId.of("service-disabled", name),
                     "%s is running but disabled, so it will not start at the next boot".formatted(name),
                     Severity.HIGH,
@@ -284,7 +284,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                             Duration.ofSeconds(30)))));
         }
         return name.equals("networking.service") && service.active().equals("failed")
-                ? Optional.of(new Obstacle(
+                ? Optional.of(new BootFault(
                         FaultId.of("service-failed", name),
                         "networking.service failed to start, so the network may stay down after a reboot",
                         Severity.MEDIUM,
@@ -296,9 +296,9 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
     }
 
     /** Fixes either all faults or none, because a fix is verified by a passing check. */
-    private static Remedy remedy(List<Obstacle> obstacles) {
+    private static Remedy remedy(List<BootFault> obstacles) {
         List<Remedy.Refused> refused = obstacles.stream()
-                .map(Obstacle::remedy)
+                .map(BootFault::remedy)
                 .filter(Remedy.Refused.class::isInstance)
                 .map(Remedy.Refused.class::cast)
                 .toList();
@@ -311,7 +311,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                             .toArray(String[]::new));
         }
         List<Remedy.Steps> steps = obstacles.stream()
-                .map(Obstacle::remedy)
+                .map(BootFault::remedy)
                 .filter(Remedy.Steps.class::isInstance)
                 .map(Remedy.Steps.class::cast)
                 .toList();

@@ -5,8 +5,8 @@ import static holdfast.check.Verdict.pass;
 import static holdfast.check.Verdict.unknown;
 
 import holdfast.access.FailedLogins;
-import holdfast.access.FailedLogins.Door;
 import holdfast.access.FailedLogins.Guesser;
+import holdfast.access.FailedLogins.LoginMethod;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
@@ -15,9 +15,9 @@ import holdfast.check.FaultMessage;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.host.Fail2banState.JailState;
-import holdfast.netfilter.Answer;
 import holdfast.netfilter.KernelRules;
 import holdfast.netfilter.PacketFilter;
+import holdfast.netfilter.Reachability;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -64,22 +64,22 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
                 Probe.both(FailedLogins.probe(HOURS), Fail2banState.PROBE, Map::entry),
                 Probe.both(Probe.attempt(KernelRules.PROBE), Probe.attempt(Membership.PROBE), Map::entry),
                 (own, both) -> new Facts(
-                        own.getKey(), own.getValue(), both.getKey().then(KernelRules::understood), both.getValue()));
+                        own.getKey(), own.getValue(), both.getKey().then(KernelRules::packetFilter), both.getValue()));
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
-        Verdict jails = judgeFixed(facts, policy);
+    public Verdict evaluate(Facts facts, Policy policy) {
+        Verdict jails = evaluateFixed(facts, policy);
         if (jails instanceof Verdict.Fail) {
             return jails;
         }
-        List<Guesser> unstopped = facts.logins().unstopped().stream()
-                .filter(guesser -> !predatesJail(facts, guesser))
+        List<Guesser> unstopped = facts.logins().unblocked().stream()
+                .filter(attacker -> !predatesJail(facts, attacker))
                 .toList();
-        List<Guesser> free = unstopped.stream()
-                .filter(guesser -> !isShutOut(facts.filter(), guesser, policy))
+        List<Guesser> unblocked = unstopped.stream()
+                .filter(attacker -> !isBlocked(facts.filter(), attacker, policy))
                 .toList();
-        if (free.isEmpty()) {
+        if (unblocked.isEmpty()) {
             return jails instanceof Verdict.Unknown
                     ? jails
                     : pass(
@@ -89,23 +89,24 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
                                             ? "no address exceeded 100 failed logins in an hour"
                                             : "every address that exceeded 100 failed logins in an hour is now blocked");
         }
-        List<String> evidence = free.stream()
-                .map(guesser -> "%s (%s)".formatted(guesser.address(), guesser.door().words))
+        List<String> evidence = unblocked.stream()
+                .map(attacker -> "%s (%s)".formatted(attacker.address(), attacker.method().label))
                 .toList();
         return FaultId.addTo(
                         fail(
                                 "%s exceeded 100 failed logins in an hour and is not blocked%s",
-                                evidence.getFirst(), Plural.moreClauses(free.size(), 1)),
-                        free.stream().map(guesser -> FaultId.of("not-banned", guesser.address(), guesser.door())))
+                                evidence.getFirst(), Plural.moreClauses(unblocked.size(), 1)),
+                        unblocked.stream()
+                                .map(attacker -> FaultId.of("not-banned", attacker.address(), attacker.method())))
                 .expected("a ban after a few failures")
                 .actual("none")
                 .evidence(evidence)
-                .remedy(remedy(facts, free, policy));
+                .remedy(remedy(facts, unblocked, policy));
     }
 
     /** Evaluates the jails that holdfast has written, with or without an attack. */
     @Override
-    public Verdict judgeFixed(Facts facts, Policy policy) {
+    public Verdict evaluateFixed(Facts facts, Policy policy) {
         if (!isSetUp(facts)) {
             return pass("holdfast has not set up fail2ban");
         }
@@ -190,19 +191,20 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
     }
 
     /** Restarting fail2ban does not stop an address that is exempt, or that the running jails have already missed. */
-    private Remedy remedy(Facts facts, List<Guesser> free, Policy policy) {
+    private Remedy remedy(Facts facts, List<Guesser> unblocked, Policy policy) {
         List<Cidr> required = requiredExemptions(facts, policy).orElse(List.of());
-        if (free.stream()
-                .allMatch(guesser -> isExempt(required, guesser)
-                        || jails(facts, guesser).anyMatch(jail -> isExempt(jail.exempt(), guesser)))) {
+        if (unblocked.stream()
+                .allMatch(attacker -> isExempt(required, attacker)
+                        || jails(facts, attacker).anyMatch(jail -> isExempt(jail.exempt(), attacker)))) {
             return Remedy.refused(
                     "%s is exempt from bans because it is a cluster member, or is listed in firewall.admin_networks or fail2ban's ignoreip"
-                            .formatted(free.getFirst().address()),
+                            .formatted(unblocked.getFirst().address()),
                     "find and stop the client at that address: holdfast access failures");
         }
         return isSetUp(facts)
                 ? Remedy.refused(
-                        "fail2ban is set up but did not ban " + free.getFirst().address(),
+                        "fail2ban is set up but did not ban "
+                                + unblocked.getFirst().address(),
                         "check maxretry, findtime and bantime, and look for errors: grep -v INFO /var/log/fail2ban.log")
                 : setUp(facts, policy);
     }
@@ -228,44 +230,44 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
     }
 
     /** Whether the failures began before fail2ban started, and one of its jails would ban the address now. */
-    private static boolean predatesJail(Facts facts, Guesser guesser) {
+    private static boolean predatesJail(Facts facts, Guesser attacker) {
         return facts.fail2ban()
                         .flatMap(Fail2banState::started)
-                        .filter(guesser.since()::isBefore)
+                        .filter(attacker.since()::isBefore)
                         .isPresent()
-                && jails(facts, guesser).anyMatch(jail -> !isExempt(jail.exempt(), guesser));
+                && jails(facts, attacker).anyMatch(jail -> !isExempt(jail.exempt(), attacker));
     }
 
     /** The enabled jails for the service that is attacked, recognized by their names. */
-    private static Stream<JailState> jails(Facts facts, Guesser guesser) {
+    private static Stream<JailState> jails(Facts facts, Guesser attacker) {
         return facts.fail2ban().flatMap(Fail2banState::configured).orElse(List.of()).stream()
-                .filter(jail ->
-                        jail.name().matches(guesser.door() == Door.SSH ? "(?i).*ssh.*" : "(?i).*(proxmox|pve).*"));
+                .filter(jail -> jail.name()
+                        .matches(attacker.method() == LoginMethod.SSH ? "(?i).*ssh.*" : "(?i).*(proxmox|pve).*"));
     }
 
-    private static boolean isExempt(List<Cidr> networks, Guesser guesser) {
-        return Cidr.address(guesser.address())
+    private static boolean isExempt(List<Cidr> networks, Guesser attacker) {
+        return Cidr.address(attacker.address())
                 .filter(address -> networks.stream().anyMatch(network -> network.contains(address)))
                 .isPresent();
     }
 
     /** Whether the kernel now blocks all connections from the attacker's address to the attacked service. */
-    private static boolean isShutOut(Reading<PacketFilter> filter, Guesser guesser, Policy policy) {
-        Optional<InetAddress> caller = Cidr.address(guesser.address());
+    private static boolean isBlocked(Reading<PacketFilter> filter, Guesser attacker, Policy policy) {
+        Optional<InetAddress> caller = Cidr.address(attacker.address());
         if (!(filter instanceof Reading.Known<PacketFilter>(var rules)) || caller.isEmpty()) {
             return false;
         }
         InetAddress address = caller.get();
-        List<Answer> answers = rules.sockets().stream()
-                .filter(socket -> guesser.door() == Door.API
+        List<Reachability> accessBySocket = rules.sockets().stream()
+                .filter(socket -> attacker.method() == LoginMethod.API
                         ? socket.port() == policy.pveproxy().port()
                         : socket.program().equals("sshd"))
-                .map(socket -> rules.callers(socket, guesser.address().contains(":")))
+                .map(socket -> rules.callers(socket, attacker.address().contains(":")))
                 .flatMap(Optional::stream)
                 .toList();
-        return !answers.isEmpty()
-                && answers.stream()
-                        .noneMatch(answer ->
-                                answer.in().contains(address) || answer.doubt().contains(address));
+        return !accessBySocket.isEmpty()
+                && accessBySocket.stream()
+                        .noneMatch(access -> access.in().contains(address)
+                                || access.uncertain().contains(address));
     }
 }

@@ -150,7 +150,7 @@ public final class Fail2ban {
                                 "%s && %s".formatted(writeExemptions(jail), restart.undo()),
                                 List.of(),
                                 LIMIT,
-                                restart.byHand())
+                                restart.manual())
                         : restart);
         changes.add(new Change.Run(
                         TEST_LINES,
@@ -158,7 +158,7 @@ public final class Fail2ban {
                         "",
                         List.of(),
                         LIMIT.multipliedBy(2))
-                .byHand(""));
+                .manual(""));
         return changes;
     }
 

@@ -86,13 +86,13 @@ record GrubMenu(List<Entry> entries, String choice, List<String> unrecognized) {
     }
 
     /** Returns the entry that GRUB boots. At each level, GRUB falls back to the first one. */
-    Entry started() {
+    Entry defaultEntry() {
         return select(entries, List.of(choice.split("(?<!>)>(?!>)", -1)));
     }
 
     /** Returns the kernel that is booted, if the default is not the first entry. */
     Optional<String> chosenKernel() {
-        return Optional.of(started())
+        return Optional.of(defaultEntry())
                 .filter(entry -> !entry.equals(select(entries, List.of()))
                         && !entry.kernel().isEmpty())
                 .map(Entry::kernel);

@@ -91,8 +91,8 @@ record NetworkConfig(
                 .noneMatch(name -> isDynamic(name) || !values(name, "address").isEmpty());
     }
 
-    List<Obstacle> obstacles(NodeName node) {
-        List<Obstacle> obstacles = new ArrayList<>();
+    List<BootFault> obstacles(NodeName node) {
+        List<BootFault> obstacles = new ArrayList<>();
         Set<String> started = new LinkedHashSet<>();
         for (String name : auto) {
             Set<String> stack = new LinkedHashSet<>();
@@ -112,9 +112,9 @@ record NetworkConfig(
                                     + (links.containsKey(port) ? " has no ports configured" : " does not exist"),
                             hasAddress(name, node) ? Severity.HIGH : Severity.MEDIUM)));
         }
-        boolean isOwn = node.addresses().stream()
+        boolean resolvesToLocalAddress = node.addresses().stream()
                 .anyMatch(address -> !address.isLoopback() && node.own().contains(address));
-        if (isOwn
+        if (resolvesToLocalAddress
                 && !isEmpty()
                 && unrecognized.isEmpty()
                 && started.stream().noneMatch(name -> hasAddress(name, node) || mayGetAddress(name, node))) {
@@ -129,8 +129,8 @@ record NetworkConfig(
         return obstacles;
     }
 
-    private static Obstacle obstacle(FaultId id, String text, Severity severity) {
-        return new Obstacle(
+    private static BootFault obstacle(FaultId id, String text, Severity severity) {
+        return new BootFault(
                 id,
                 "/etc/network/interfaces: " + Clean.line(text, 200),
                 severity,

@@ -48,10 +48,10 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
     /**
      * An account that fails the check.
      *
-     * @param isUnnamed whether the only fault is that the policy does not list the account
+     * @param isUnlisted whether the only fault is that the policy does not list the account
      */
-    private record Violation(FaultId id, Account account, String why, Severity severity, boolean isUnnamed) {
-        String words() {
+    private record Violation(FaultId id, Account account, String why, Severity severity, boolean isUnlisted) {
+        String message() {
             return "%s %s".formatted(name(account.name()), why);
         }
     }
@@ -62,7 +62,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
         Accounts accounts = facts.accounts();
         Set<String> named = new HashSet<>(policy.host().rootUsers());
         named.addAll(policy.sshd().breakGlass());
@@ -72,33 +72,33 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
         // A service keeps its groups when its account expires.
         List<Account> active = accounts.all().stream()
                 .filter(account -> !account.isExpired()
-                        || (account.isSystem() && !account.powers().isEmpty()))
+                        || (account.isSystem() && !account.privilegedGroups().isEmpty()))
                 .toList();
         List<Violation> violations = new ArrayList<>();
         for (Account account : active) {
             violations.addAll(passwordViolations(account, privileged.contains(account.name())));
             if (privileged.contains(account.name()) && !named.contains(account.name())) {
                 // An empty list usually means that the policy has not been written yet.
-                boolean isHidden =
+                boolean isUnexpected =
                         account.isRoot() || !policy.host().rootUsers().isEmpty();
                 violations.add(new Violation(
                         routesId(account, accounts, privileged),
                         account,
                         routes(account, accounts, privileged),
-                        isHidden ? Severity.HIGH : Severity.MEDIUM,
+                        isUnexpected ? Severity.HIGH : Severity.MEDIUM,
                         true));
             }
         }
         violations.sort(Comparator.comparing(Violation::severity).reversed());
         if (!violations.isEmpty()) {
             return FaultId.addTo(
-                            fail("%s%s", violations.getFirst().words(), Plural.moreClauses(violations.size(), 1)),
+                            fail("%s%s", violations.getFirst().message(), Plural.moreClauses(violations.size(), 1)),
                             violations.stream().map(Violation::id))
                     .severity(violations.getFirst().severity())
                     .expected(
                             "only root, holdfast's login user, and the accounts in host.root_users and sshd.break_glass")
                     .actual(names(violations))
-                    .evidence(violations.stream().map(Violation::words).toList())
+                    .evidence(violations.stream().map(Violation::message).toList())
                     .remedy(remedy(violations, accounts, policy));
         }
         List<String> unread = accounts.withUnknownRules().stream()
@@ -110,7 +110,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                     "the sudo rules of %s are unknown: 'sudo -l -U' failed, timed out or printed an unrecognized rule",
                     Plural.list(unread, 5));
         }
-        if (!accounts.isWhole()) {
+        if (!accounts.isComplete()) {
             return unknown("the list of accounts is incomplete");
         }
         return pass(
@@ -164,9 +164,9 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                 .filter(rule -> Accounts.leadsTo(rule, privileged))
                 .toList();
         if (rules.stream().anyMatch(Rule::isRootShell)) {
-            boolean isFree = rules.stream()
+            boolean isPasswordless = rules.stream()
                     .anyMatch(rule -> rule.isRootShell() && rule.passwordOf().isEmpty());
-            routes.add("can become root with sudo" + (isFree ? ", without a password" : ""));
+            routes.add("can become root with sudo" + (isPasswordless ? ", without a password" : ""));
         } else if (!rules.isEmpty()) {
             routes.add("has sudo rules that count as root access: "
                     + Plural.list(
@@ -176,9 +176,9 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                                     .toList(),
                             6));
         }
-        if (!account.powers().isEmpty()) {
-            routes.add(
-                    "is in the group %s, which is equivalent to root".formatted(String.join(", ", account.powers())));
+        if (!account.privilegedGroups().isEmpty()) {
+            routes.add("is in the group %s, which is equivalent to root"
+                    .formatted(String.join(", ", account.privilegedGroups())));
         }
         return String.join(" and ", routes);
     }
@@ -190,7 +190,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
 
     private static Remedy remedy(List<Violation> violations, Accounts accounts, Policy policy) {
         List<Violation> faults =
-                violations.stream().filter(violation -> !violation.isUnnamed()).toList();
+                violations.stream().filter(violation -> !violation.isUnlisted()).toList();
         if (!faults.isEmpty()) {
             return refused(
                     "passwords must be set by the account's owner",
@@ -254,7 +254,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                 "unapproved-account",
                 account.name(),
                 account.isRoot(),
-                account.powers(),
+                account.privilegedGroups(),
                 accounts.sudo().of(account.name()).stream()
                         .filter(rule -> Accounts.leadsTo(rule, privileged))
                         .map(rule -> FaultId.of(

@@ -50,11 +50,11 @@ record Startup(
      * A host name and how it resolves.
      *
      * @param text without a domain
-     * @param isSettled whether it resolves without DNS
+     * @param resolvesLocally whether it resolves without DNS
      * @param addresses what it resolves to
      * @param own all addresses of the node
      */
-    record NodeName(String text, boolean isSettled, Set<Cidr> addresses, Set<Cidr> own) {
+    record NodeName(String text, boolean resolvesLocally, Set<Cidr> addresses, Set<Cidr> own) {
         NodeName {
             addresses = Set.copyOf(addresses);
             own = Set.copyOf(own);
@@ -69,9 +69,10 @@ record Startup(
      * @param options those of its options that keep the boot from waiting for it
      * @param type the file system type
      * @param device the device as the line names it
-     * @param place the mount point
+     * @param mountPoint the mount point
      */
-    record Mount(boolean isMissing, boolean isMounted, List<String> options, String type, String device, String place) {
+    record Mount(
+            boolean isMissing, boolean isMounted, List<String> options, String type, String device, String mountPoint) {
 
         private static final Set<String> REMOTE =
                 Set.of("nfs", "nfs4", "cifs", "smb3", "ceph", "glusterfs", "fuse.sshfs");
@@ -82,7 +83,7 @@ record Startup(
 
         /** Whether the boot ends in emergency mode if this mount fails (systemd.mount(5)). */
         boolean isNeeded() {
-            return place.startsWith("/") && !type.equals("swap") && !REMOTE.contains(type) && options.isEmpty();
+            return mountPoint.startsWith("/") && !type.equals("swap") && !REMOTE.contains(type) && options.isEmpty();
         }
     }
 
@@ -156,7 +157,7 @@ record Startup(
                                 .filter(mount -> !isContainer && mount.isNeeded())
                                 .filter(mount -> !Stream.of(mount.type().split(","))
                                         .allMatch(type -> type.matches(FILE_SYSTEMS)))
-                                .map(mount -> "/etc/fstab: type %s at %s".formatted(mount.type(), mount.place())))
+                                .map(mount -> "/etc/fstab: type %s at %s".formatted(mount.type(), mount.mountPoint())))
                 .flatMap(lines -> lines)
                 .toList();
     }

@@ -45,9 +45,9 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
     /**
      * Failures that share an address or a user, or that used a token.
      *
-     * @param what a phrase that describes them, such as "from ADDRESS"
+     * @param description a phrase that describes them, such as "from ADDRESS"
      */
-    private record Group(FaultId id, String what, long count) {}
+    private record Group(FaultId id, String description, long count) {}
 
     @Override
     public Probe<FailedLogins> probe(Policy policy) {
@@ -55,26 +55,26 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
     }
 
     @Override
-    public boolean asksStandalone() {
+    public boolean appliesToStandalone() {
         return true;
     }
 
     @Override
-    public Verdict judge(List<Member<FailedLogins>> members, Policy policy) {
+    public Verdict evaluate(List<Member<FailedLogins>> members, Policy policy) {
         List<FailedLogins> logs = new ArrayList<>();
-        List<String> silent = new ArrayList<>();
+        List<String> unread = new ArrayList<>();
         List<FaultId> breachIds = new ArrayList<>();
         List<String> breaches = new ArrayList<>();
         for (Member<FailedLogins> member : members) {
             switch (member.reading()) {
-                case Reading.Unknown<FailedLogins>(var why) -> silent.add("%s: %s".formatted(member.node(), why));
+                case Reading.Unknown<FailedLogins>(var why) -> unread.add("%s: %s".formatted(member.node(), why));
                 case Reading.Known<FailedLogins>(var log) -> {
                     logs.add(log);
                     log.breaches()
                             .forEach(breach -> breachIds.add(
                                     FaultId.of("password-guessed", breach.user(), member.node(), breach.address())));
                     log.breaches().stream()
-                            .map(breach -> words(member.node(), breach))
+                            .map(breach -> describe(member.node(), breach))
                             .forEach(breaches::add);
                 }
             }
@@ -102,12 +102,12 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
                             fail(
                                     "%s logins failed in the last 24 hours %s%s",
                                     groups.getFirst().count(),
-                                    groups.getFirst().what(),
+                                    groups.getFirst().description(),
                                     groups.size() > 1
                                             ? ", and %s %s"
                                                     .formatted(
                                                             groups.get(1).count(),
-                                                            groups.get(1).what())
+                                                            groups.get(1).description())
                                             : ""),
                             groups.stream().map(Group::id))
                     .expected("at most %d from one address or for one user".formatted(limit))
@@ -115,14 +115,14 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
                     .actual("more than " + limit)
                     .evidence(groups.stream()
                             .limit(12)
-                            .map(group -> "%s: %s".formatted(group.what(), group.count()))
+                            .map(group -> "%s: %s".formatted(group.description(), group.count()))
                             .toList())
                     .advice(
                             "find the source of the failed logins: holdfast access failures",
                             "close the port to untrusted networks: see firewall.exposure",
                             "block brute-force attempts: see host.brute-force");
         }
-        return silent.isEmpty()
+        return unread.isEmpty()
                 ? pass(
                         "%s from any one address or for any one user in the last 24 hours (limit: %d)",
                         all.isEmpty()
@@ -135,13 +135,13 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
                                                         .orElse(0),
                                                 "failed login")),
                         limit)
-                : unknown("the failed logins could not be read on every member: %s", silent.getFirst());
+                : unknown("the failed logins could not be read on every member: %s", unread.getFirst());
     }
 
-    private static String words(String member, Breach breach) {
+    private static String describe(String member, Breach breach) {
         return "%s on %s from %s, after %d failures within an hour"
                 .formatted(
-                        breach.user().equals(FailedLogins.NOBODY)
+                        breach.user().equals(FailedLogins.UNKNOWN)
                                 ? "an unidentified user"
                                 : Clean.line(breach.user(), 60),
                         member,
@@ -157,19 +157,19 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
             Stream.of(
                             new FaultMessage(
                                     FaultId.of("address", failure.address()),
-                                    failure.address().equals(FailedLogins.NOBODY) ? "" : "from " + failure.address()),
+                                    failure.address().equals(FailedLogins.UNKNOWN) ? "" : "from " + failure.address()),
                             new FaultMessage(
                                     FaultId.of("user", failure.user()),
-                                    failure.user().equals(FailedLogins.NOBODY)
+                                    failure.user().equals(FailedLogins.UNKNOWN)
                                             ? ""
                                             : "for " + Clean.line(failure.user(), 60)),
                             new FaultMessage(
                                     FaultId.of("invalid-token"),
-                                    failure.door() == FailedLogins.Door.TOKEN
+                                    failure.method() == FailedLogins.LoginMethod.TOKEN
                                             ? "with an invalid or expired API token"
                                             : ""))
-                    .filter(what -> !what.text().isEmpty())
-                    .forEach(what -> counts.merge(what, failure.count(), Long::sum));
+                    .filter(description -> !description.text().isEmpty())
+                    .forEach(description -> counts.merge(description, failure.count(), Long::sum));
         }
         return counts.entrySet().stream()
                 .map(entry -> new Group(entry.getKey().id(), entry.getKey().text(), entry.getValue()))

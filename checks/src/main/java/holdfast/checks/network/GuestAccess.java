@@ -2,11 +2,11 @@ package holdfast.checks.network;
 
 import holdfast.check.FaultId;
 import holdfast.netfilter.AddressSet;
-import holdfast.netfilter.Answer;
 import holdfast.netfilter.Endpoint;
 import holdfast.netfilter.ListeningSocket;
 import holdfast.netfilter.MemberAccess;
 import holdfast.netfilter.PacketFilter;
+import holdfast.netfilter.Reachability;
 import holdfast.netfilter.Transport;
 import holdfast.text.Cidr;
 import holdfast.text.Clean;
@@ -60,7 +60,7 @@ final class GuestAccess {
     private static final Set<String> PROGRAMS = Set.of("corosync", "glusterd", "pveproxy", "smbd", "sshd");
 
     /** A share of the internet that is larger than all networks of any single company. */
-    private static final double MANY = 1 / 128.0;
+    private static final double LARGE_SHARE = 1 / 128.0;
 
     private static final Cidr INTERNET = Cidr.parse("0.0.0.0/0").orElseThrow();
     private static final Cidr INTERNET_IPV6 = Cidr.parse("2000::/3").orElseThrow();
@@ -69,7 +69,7 @@ final class GuestAccess {
     private final PacketFilter filter;
     private final List<Integer> publicPorts;
     private final List<Opening> openings = new ArrayList<>();
-    private final List<String> doubts = new ArrayList<>();
+    private final List<String> uncertainties = new ArrayList<>();
     private final SortedSet<String> exceptions = new TreeSet<>();
 
     GuestAccess(MemberAccess members, List<Integer> publicPorts, Set<String> links) {
@@ -83,8 +83,8 @@ final class GuestAccess {
         return List.copyOf(openings);
     }
 
-    List<String> doubts() {
-        return List.copyOf(doubts);
+    List<String> uncertainties() {
+        return List.copyOf(uncertainties);
     }
 
     /**
@@ -97,37 +97,38 @@ final class GuestAccess {
 
     private void examine(String link) {
         List<ListeningSocket> sockets = filter.allSockets().stream()
-                .filter(socket -> matters(socket) && !publicPorts.contains(socket.port()))
+                .filter(socket -> isSensitive(socket) && !publicPorts.contains(socket.port()))
                 .sorted(Comparator.comparingInt(ListeningSocket::port))
                 .toList();
         for (ListeningSocket socket : sockets) {
             for (boolean ipv6 : List.of(false, true)) {
-                filter.callers(socket, ipv6, link).ifPresent(answer -> examine(link, service(socket), answer));
+                filter.callers(socket, ipv6, link).ifPresent(access -> examine(link, service(socket), access));
             }
         }
         for (Endpoint member : members.services()) {
             if (!publicPorts.contains(member.port())) {
-                Answer answer = members.routed(member, link);
+                Reachability access = members.routed(member, link);
                 Service service = new Service(member.host(), member.port(), "");
-                answer.in()
+                access.in()
                         .first()
                         .ifPresent(guest -> openings.add(new Opening(
                                 Path.NAT,
                                 link,
                                 service,
-                                answer.translation(guest).orElse(""))));
-                doubt(link, service, answer, !answer.doubt().isEmpty());
+                                access.translation(guest).orElse(""))));
+                addUncertainty(link, service, access, !access.uncertain().isEmpty());
             }
         }
     }
 
-    private void examine(String link, Service service, Answer answer) {
-        Optional<Opening> opening = opening(link, service, answer.in());
+    private void examine(String link, Service service, Reachability access) {
+        Optional<Opening> opening = opening(link, service, access.in());
         opening.ifPresent(openings::add);
-        doubt(link, service, answer, opening(link, service, answer.possible()).isPresent());
-        answer.possible()
-                .and(filter.behind(link, answer.in().isIpv6()))
-                .networks(GuestSeparation.NAMED)
+        addUncertainty(
+                link, service, access, opening(link, service, access.possible()).isPresent());
+        access.possible()
+                .and(filter.behind(link, access.in().isIpv6()))
+                .networks(GuestSeparation.MAX_LISTED)
                 .forEach(network -> exceptions.add(network.shortest()));
     }
 
@@ -136,7 +137,7 @@ final class GuestAccess {
         boolean ipv6 = allowed.isIpv6();
         AddressSet usable = allowed.and(filter.behind(link, ipv6));
         boolean routable = !(ipv6 ? usable.minus(AddressSet.LINK_LOCAL) : usable).isEmpty();
-        if (routable && allowed.share(ipv6 ? INTERNET_IPV6 : INTERNET) > MANY) {
+        if (routable && allowed.share(ipv6 ? INTERNET_IPV6 : INTERNET) > LARGE_SHARE) {
             return Optional.of(new Opening(Path.UNFILTERED, link, service, ""));
         }
         return filter.networks(link).stream()
@@ -147,19 +148,19 @@ final class GuestAccess {
                 .min(Comparator.comparing(Opening::path));
     }
 
-    private void doubt(String link, Service service, Answer answer, boolean possible) {
+    private void addUncertainty(String link, Service service, Reachability access, boolean possible) {
         if (possible) {
-            doubts.add("%s on %s depends on %s"
+            uncertainties.add("%s on %s depends on %s"
                     .formatted(
                             service.label(),
                             Clean.line(link, 20),
-                            answer.cause(answer.doubt())
+                            access.cause(access.uncertain())
                                     .map(rule -> Clean.line(rule, 200))
                                     .orElse("more rules than can be evaluated")));
         }
     }
 
-    private static boolean matters(ListeningSocket socket) {
+    private static boolean isSensitive(ListeningSocket socket) {
         return socket.port() == 22
                 || socket.port() == 8006
                 || PROGRAMS.contains(socket.program())

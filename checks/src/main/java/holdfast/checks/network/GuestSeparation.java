@@ -46,7 +46,7 @@ import java.util.function.Function;
 public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts> {
 
     /** The maximum number of items that a message lists. */
-    static final int NAMED = 5;
+    static final int MAX_LISTED = 5;
 
     record Facts(KernelRules rules, Reading<Membership> membership) {}
 
@@ -56,20 +56,21 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
         return switch (facts.rules().bridges()) {
             case Reading.Unknown<Bridges>(var why) -> unknown("the guests' network devices could not be read: %s", why);
             case Reading.Known<Bridges>(var bridges)
             when bridges.nics().isEmpty() -> notApplicable("no running guest on this node has a network device");
             case Reading.Known<Bridges>(var bridges) ->
-                switch (facts.rules().understood()) {
+                switch (facts.rules().packetFilter()) {
                     case Reading.Unknown<PacketFilter>(var why) ->
                         unknown("the kernel's firewall rules could not be read: %s", why);
                     case Reading.Known<PacketFilter>(var filter) ->
                         switch (facts.membership().then(membership -> MemberAccess.of(filter, membership))) {
-                            case Reading.Known<MemberAccess>(var members) -> judge(bridges, members, policy);
+                            case Reading.Known<MemberAccess>(var members) -> evaluate(bridges, members, policy);
                             case Reading.Unknown<MemberAccess>(var why) ->
-                                judge(bridges, new MemberAccess(filter, List.of()), policy) instanceof Verdict.Fail fail
+                                evaluate(bridges, new MemberAccess(filter, List.of()), policy)
+                                                instanceof Verdict.Fail fail
                                         ? fail
                                         : unknown("the cluster members could not be read: %s", why);
                         };
@@ -77,7 +78,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
         };
     }
 
-    private static Verdict judge(Bridges bridges, MemberAccess members, Policy policy) {
+    private static Verdict evaluate(Bridges bridges, MemberAccess members, Policy policy) {
         SortedMap<String, SortedSet<Integer>> guests = new TreeMap<>();
         List<String> untraced = new ArrayList<>();
         for (Bridges.Nic nic : bridges.nics()) {
@@ -94,15 +95,16 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
         if (!access.openings().isEmpty()) {
             return failure(bridges, access.openings(), guests);
         }
-        List<String> doubts = access.doubts();
-        if (doubts.isEmpty() && !untraced.isEmpty()) {
+        List<String> uncertainties = access.uncertainties();
+        if (uncertainties.isEmpty() && !untraced.isEmpty()) {
             // The rules may block these guests on every interface, in which case it does not matter where their frames
             // arrive.
             access = new GuestAccess(members, publicPorts, filter.links());
-            doubts = access.openings().isEmpty() && access.doubts().isEmpty() ? List.of() : untraced;
+            uncertainties =
+                    access.openings().isEmpty() && access.uncertainties().isEmpty() ? List.of() : untraced;
         }
-        if (!doubts.isEmpty()) {
-            return unknown("cannot determine whether guests can reach the node: %s", doubts.getFirst());
+        if (!uncertainties.isEmpty()) {
+            return unknown("cannot determine whether guests can reach the node: %s", uncertainties.getFirst());
         }
         if (!filter.unrecognized().isEmpty()) {
             return Verdict.unrecognized(filter.unrecognized());
@@ -111,7 +113,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                 ? pass("no running guest can reach SSH, the API, corosync or storage services")
                 : pass(
                         "firewall rules block guests from SSH, the API, corosync and storage services, unless a guest uses an address in %s",
-                        Plural.list(access.exceptions(), NAMED));
+                        Plural.list(access.exceptions(), MAX_LISTED));
     }
 
     private static Verdict failure(Bridges bridges, List<Opening> all, SortedMap<String, SortedSet<Integer>> guests) {
@@ -154,7 +156,7 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
                                                 ids.stream()
                                                         .map(String::valueOf)
                                                         .toList(),
-                                                NAMED)));
+                                                MAX_LISTED)));
             }
         });
         return FaultId.addTo(fail, all.stream().map(Opening::id))
@@ -165,14 +167,14 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
     }
 
     private static String list(List<Opening> openings, Function<Opening, String> part) {
-        return Plural.list(openings.stream().map(part).distinct().toList(), NAMED);
+        return Plural.list(openings.stream().map(part).distinct().toList(), MAX_LISTED);
     }
 
     private static List<String> advice(Bridges bridges, Path path, List<Opening> openings) {
         List<String> links = openings.stream()
                 .map(opening -> Clean.line(opening.link(), 20))
                 .distinct()
-                .limit(NAMED)
+                .limit(MAX_LISTED)
                 .toList();
         List<String> advice = new ArrayList<>();
         switch (path) {

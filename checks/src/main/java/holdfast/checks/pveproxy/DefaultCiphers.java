@@ -15,15 +15,15 @@ record DefaultCiphers() implements Edit {
     private static final Pattern CIPHERS = Pattern.compile("\\s*(?:export\\s+)?CIPHERS=.*");
 
     /** An assignment that ends on its own line and is followed by nothing but a comment. */
-    private static final Pattern WHOLE =
+    private static final Pattern SINGLE_ASSIGNMENT =
             Pattern.compile("\\s*(?:export\\s+)?CIPHERS=(?:\"[^\"\\\\]*\"|'[^']*'|[^\\s\"'\\\\;&|]*)\\s*(?:#.*)?");
 
     @Override
     public String apply(Optional<String> current) throws EditException {
         String text = current.orElse("");
         if (text.lines()
-                .anyMatch(line ->
-                        CIPHERS.matcher(line).matches() && !WHOLE.matcher(line).matches())) {
+                .anyMatch(line -> CIPHERS.matcher(line).matches()
+                        && !SINGLE_ASSIGNMENT.matcher(line).matches())) {
             throw new EditException("the CIPHERS line contains more than one value, or continues on another line");
         }
         return text.lines().noneMatch(line -> CIPHERS.matcher(line).matches())

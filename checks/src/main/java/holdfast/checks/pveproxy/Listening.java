@@ -46,7 +46,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
             "set or remove LISTEN_IP in /etc/default/pveproxy, or pveproxy.addresses in the policy",
             "then restart pveproxy (without quorum, the API is down for 93 seconds): systemctl restart pveproxy");
 
-    private static final Remedy UNCLEAR = Remedy.refused(
+    private static final Remedy UNKNOWN_CAUSE = Remedy.refused(
             "the services are running but the API does not respond: the cause must be found first, because a restart could make it worse",
             "journalctl -u pveproxy -n 50",
             "check the certificate (pve-ssl.pem if there is no custom one): openssl x509 -in /etc/pve/local/pveproxy-ssl.pem -noout -subject -enddate",
@@ -68,7 +68,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
         Verdict result = examine(facts, policy);
         return result instanceof Verdict.Fail fail ? FaultId.addTo(fail, ids(facts)) : result;
     }
@@ -97,20 +97,20 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                             "journalctl -u pveproxy -n 50",
                             "check that pveproxy.port in the policy (%d) is correct".formatted(port)));
         }
-        Optional<String> foreign = endpoint.foreign();
-        if (foreign.isPresent()) {
-            return fail("port %d is in use by %s instead of pveproxy", port, foreign.get())
-                    .comparedOn("other-program", port, foreign.get())
+        Optional<String> otherProgram = endpoint.foreign();
+        if (otherProgram.isPresent()) {
+            return fail("port %d is in use by %s instead of pveproxy", port, otherProgram.get())
+                    .comparedOn("other-program", port, otherProgram.get())
                     .expected("pveproxy on port %d".formatted(port))
-                    .actual(foreign.get())
+                    .actual(otherProgram.get())
                     .evidence(evidence)
-                    .remedy(ServicesFix.squatted(holders(endpoint), port));
+                    .remedy(ServicesFix.portInUse(holders(endpoint), port));
         }
         if (endpoint.listeners().stream()
                 .anyMatch(listener -> listener.processes().isEmpty())) {
             return unknown("ss did not report which process listens on port %d", port);
         }
-        return addresses(endpoint, policy, evidence).orElseGet(() -> answer(endpoint, port, evidence));
+        return addresses(endpoint, policy, evidence).orElseGet(() -> response(endpoint, port, evidence));
     }
 
     private static Verdict service(ServiceState service, int port, Facts facts, List<String> evidence) {
@@ -119,11 +119,11 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                 .foreign()
                 .map(owner -> "; port %d is in use by %s".formatted(port, owner))
                 .orElse("");
-        return fail("%s%s", service.isCrashLooping() ? name + " keeps restarting" : service.words(), holder)
+        return fail("%s%s", service.isCrashLooping() ? name + " keeps restarting" : service.describe(), holder)
                 .comparedOn(service.isCrashLooping() ? "crash-loop" : "service-inactive", service.id())
                 .comparedOn("other-program", facts.endpoint().foreign().stream().toList())
                 .expected("pveproxy and pvedaemon active")
-                .actual(service.words())
+                .actual(service.describe())
                 .evidence(evidence)
                 .remedy(ServicesFix.of(facts.services(), holders(facts.endpoint()), port));
     }
@@ -150,19 +150,19 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                 .reduce((first, last) -> last)
                 .filter(ip -> !ip.isEmpty());
         List<String> expected = policy.pveproxy().addresses();
-        boolean right;
+        boolean matches;
         String wanted;
         if (!expected.isEmpty()) {
-            right = bound.stream().allMatch(address -> expected.contains(bare(address)));
+            matches = bound.stream().allMatch(address -> expected.contains(bare(address)));
             wanted = String.join(", ", expected);
         } else if (listenIp.isPresent()) {
-            right = bound.stream().allMatch(address -> same(address, listenIp.get()));
+            matches = bound.stream().allMatch(address -> same(address, listenIp.get()));
             wanted = listenIp.get() + " (LISTEN_IP in /etc/default/pveproxy)";
         } else {
-            right = bound.stream().anyMatch(WILDCARDS::contains);
+            matches = bound.stream().anyMatch(WILDCARDS::contains);
             wanted = "all addresses";
         }
-        if (!right) {
+        if (!matches) {
             return Optional.of(fail("pveproxy listens on %s instead of %s", String.join(", ", bound), wanted)
                     .comparedOn("listen-address", bound)
                     .comparedOn(
@@ -199,7 +199,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         return address.replaceAll("[\\[\\]]", "").replaceFirst("%.*", "");
     }
 
-    private static Verdict answer(ApiEndpoint endpoint, int port, List<String> evidence) {
+    private static Verdict response(ApiEndpoint endpoint, int port, List<String> evidence) {
         if (endpoint.status().isPresent()) {
             String status = endpoint.status().get();
             if (status.startsWith("5")) {
@@ -208,7 +208,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
                         .expected("HTTP 200 for the list of realms, which requires no login")
                         .actual(status)
                         .evidence(evidence)
-                        .remedy(UNCLEAR);
+                        .remedy(UNKNOWN_CAUSE);
             }
             return status.startsWith("200") || status.startsWith("401")
                     ? pass("pveproxy responds on port %d over TLS (%s)", port, status)
@@ -224,35 +224,35 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
         if (!endpoint.connected()) {
             return fail(
                             "cannot connect to port %d on %s: %s",
-                            port, endpoint.asked().orElse("?"), orSilence(endpoint))
-                    .comparedOn("no-connection", port, endpoint.asked().orElse(""))
+                            port, endpoint.requestAddress().orElse("?"), errorOrTimeout(endpoint))
+                    .comparedOn("no-connection", port, endpoint.requestAddress().orElse(""))
                     .expected("a response over TLS")
                     .actual("no TCP connection")
                     .evidence(evidence)
-                    .remedy(UNCLEAR);
+                    .remedy(UNKNOWN_CAUSE);
         }
         return fail(
                         endpoint.chain().isEmpty()
                                 ? "port %d accepts connections, but the TLS handshake does not complete: %s"
                                 : "port %d completes the TLS handshake, but did not respond to an HTTP request: %s",
                         port,
-                        orSilence(endpoint))
+                        errorOrTimeout(endpoint))
                 .comparedOn(endpoint.chain().isEmpty() ? "no-handshake" : "no-response", port)
                 .expected("HTTP 200 for the list of realms, which requires no login")
                 .actual(endpoint.chain().isEmpty() ? "no TLS handshake" : "no HTTP response")
                 .evidence(evidence)
-                .remedy(UNCLEAR);
+                .remedy(UNKNOWN_CAUSE);
     }
 
-    private static String orSilence(ApiEndpoint endpoint) {
-        return endpoint.complaint().isEmpty() ? "no response within 9 s" : endpoint.complaint();
+    private static String errorOrTimeout(ApiEndpoint endpoint) {
+        return endpoint.error().isEmpty() ? "no response within 9 s" : endpoint.error();
     }
 
     private static List<String> evidence(Facts facts, int port) {
         List<String> lines = new ArrayList<>();
         facts.services().values().stream()
                 .filter(service -> SERVICES.contains(service.id()))
-                .map(ServiceState::words)
+                .map(ServiceState::describe)
                 .sorted()
                 .forEach(lines::add);
         facts.endpoint()

@@ -27,7 +27,7 @@ final class ServicesFix {
      */
     static Remedy of(Map<String, ServiceState> services, List<String> holders, int port) {
         if (!holders.isEmpty()) {
-            return squatted(holders, port);
+            return portInUse(holders, port);
         }
         List<Change> changes = new ArrayList<>();
         // pveproxy forwards privileged requests to pvedaemon.
@@ -63,7 +63,7 @@ final class ServicesFix {
                 .noting("pveproxy waits for quorum when it starts, which takes up to 93 seconds if there is none");
     }
 
-    static Remedy squatted(List<String> holders, int port) {
+    static Remedy portInUse(List<String> holders, int port) {
         return Remedy.refused(
                 "port %d is in use by %s, and holdfast never stops a program that it did not start"
                         .formatted(port, String.join(", ", holders)),

@@ -43,7 +43,7 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
                     "{ [ ! -e %1$s ] || bash -n %1$s; } && ".formatted(FILE)
                             + "perl -MPVE::APIServer::Utils -e 'my $set = PVE::APIServer::Utils::read_proxy_config(\"pveproxy\"); die \"TLS 1.2 and TLS 1.3 are both disabled\\n\" if $set->{DISABLE_TLS_1_2} && $set->{DISABLE_TLS_1_3}'",
                     FILE + " with the Proxmox VE parser")
-            .byHand("perl -MPVE::APIServer::Utils -e 'PVE::APIServer::Utils::read_proxy_config(\"pveproxy\")'");
+            .manual("perl -MPVE::APIServer::Utils -e 'PVE::APIServer::Utils::read_proxy_config(\"pveproxy\")'");
 
     @Override
     public Probe<Facts> probe(Policy policy) {
@@ -51,13 +51,13 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
         ApiEndpoint endpoint = facts.endpoint();
         int port = policy.pveproxy().port();
         List<String> accepted = new ArrayList<>();
         List<String> unread = new ArrayList<>();
-        sort(endpoint.outdated(), "", accepted, unread);
-        sort(endpoint.staticKey(), ", which has no forward secrecy", accepted, unread);
+        classify(endpoint.outdated(), "", accepted, unread);
+        classify(endpoint.staticKey(), ", which has no forward secrecy", accepted, unread);
         if (!accepted.isEmpty()) {
             List<String> evidence = new ArrayList<>(accepted);
             ciphers(endpoint).forEach(line -> evidence.add(FILE + ": " + line));
@@ -81,9 +81,9 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
                         port, unread.get(0));
     }
 
-    private static void sort(
-            Reading<Optional<String>> answer, String fault, List<String> accepted, List<String> unread) {
-        switch (answer) {
+    private static void classify(
+            Reading<Optional<String>> handshake, String fault, List<String> accepted, List<String> unread) {
+        switch (handshake) {
             case Reading.Known<Optional<String>>(var session) -> session.ifPresent(one -> accepted.add(one + fault));
             case Reading.Unknown<Optional<String>>(var why) -> unread.add(why);
         }
@@ -91,10 +91,10 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
 
     private static Remedy remedy(Facts facts, int port) {
         ApiEndpoint endpoint = facts.endpoint();
-        Optional<String> foreign = endpoint.foreign();
-        if (foreign.isPresent()) {
+        Optional<String> otherProgram = endpoint.foreign();
+        if (otherProgram.isPresent()) {
             return Remedy.refused(
-                    "port %d is in use by %s instead of pveproxy".formatted(port, foreign.get()),
+                    "port %d is in use by %s instead of pveproxy".formatted(port, otherProgram.get()),
                     "configure that program to accept only TLS 1.2 and newer, with ECDHE cipher suites");
         }
         // A reload also reads the certificate again, and an unusable one takes the API down.

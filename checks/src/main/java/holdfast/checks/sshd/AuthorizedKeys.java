@@ -60,35 +60,29 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
      * A key that fails the check.
      *
      * @param kind the fingerprint key of its fault
-     * @param isSuperfluous whether the fix may remove it without a manual decision
+     * @param isRemovable whether the fix may remove it without a manual decision
      */
-    private record Stranger(
-            String kind,
-            String user,
-            KeyFile file,
-            LoginKey key,
-            String why,
-            Severity severity,
-            boolean isSuperfluous) {
+    private record FailingKey(
+            String kind, String user, KeyFile file, LoginKey key, String why, Severity severity, boolean isRemovable) {
         FaultId id() {
             return FaultId.of(kind, user, file.path(), key.fingerprint(), key.comment());
         }
 
-        String words() {
+        String describe() {
             return "SSH key %s, %s, %s"
                     .formatted(
-                            AuthorizedKeys.words(key),
+                            AuthorizedKeys.describe(key),
                             user.equals(LoginKeys.AUTHORITIES) ? "a trusted certificate authority" : "for " + user,
                             why);
         }
     }
 
-    private static final int SHOWN = 8;
+    private static final int MAX_LISTED = 8;
 
     private static final String FORMER_MEMBER = "former-member-key";
     private static final String WEAK = "weak-key";
 
-    private static String words(LoginKey key) {
+    private static String describe(LoginKey key) {
         return key.fingerprint() + (key.comment().isEmpty() ? "" : " (" + Clean.line(key.comment(), 60) + ")");
     }
 
@@ -101,21 +95,21 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
-        Verdict written = judgeWritten(facts, policy);
+    public Verdict evaluate(Facts facts, Policy policy) {
+        Verdict written = evaluateWritten(facts, policy);
         // A running sshd that has not read its configuration may use other key files.
         return written instanceof Verdict.Pass
-                ? facts.sshd().inForce(facts.sshd().ofOnlyServer(written))
+                ? facts.sshd().ifLoaded(facts.sshd().ofOnlyServer(written))
                 : written;
     }
 
     @Override
-    public Verdict judgeFixed(Facts facts, Policy policy) {
-        return judgeWritten(facts, policy);
+    public Verdict evaluateFixed(Facts facts, Policy policy) {
+        return evaluateWritten(facts, policy);
     }
 
     @Override
-    public Verdict judgeWritten(Facts facts, Policy policy) {
+    public Verdict evaluateWritten(Facts facts, Policy policy) {
         LoginKeys keys = facts.sshd().keys();
         if (!(facts.membership() instanceof Reading.Known<Membership>(var membership))) {
             return unknown("the cluster members are unknown, so their keys cannot be identified");
@@ -125,7 +119,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .map(LoginKey::fingerprint)
                 .findFirst();
         List<String> listed = policy.sshd().authorizedKeys();
-        Map<String, List<Stranger>> strangers = new LinkedHashMap<>();
+        Map<String, List<FailingKey>> failingKeys = new LinkedHashMap<>();
         Set<String> unread = new LinkedHashSet<>();
         Set<String> known = new LinkedHashSet<>();
         for (String user : users(facts.accounts())) {
@@ -137,40 +131,40 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         || (file.state() == State.UNREADABLE && file.keys().isEmpty())) {
                     unread.add("%s cannot be read".formatted(file.path()));
                 }
-                if (!strangers.containsKey(file.path())) {
-                    strangers.put(
+                if (!failingKeys.containsKey(file.path())) {
+                    failingKeys.put(
                             file.path(),
-                            strangers(
+                            failingKeys(
                                     user,
                                     file,
                                     membership,
                                     own,
                                     listed,
                                     facts.sshd().login()));
-                    file.keys().forEach(key -> known.add(words(key)));
+                    file.keys().forEach(key -> known.add(describe(key)));
                 }
             }
         }
-        List<Stranger> all = strangers.values().stream()
+        List<FailingKey> all = failingKeys.values().stream()
                 .flatMap(List::stream)
-                .sorted(Comparator.comparing(Stranger::severity).reversed())
+                .sorted(Comparator.comparing(FailingKey::severity).reversed())
                 .toList();
         if (!all.isEmpty()) {
             return FaultId.addTo(
-                            fail("%s%s", all.getFirst().words(), Plural.moreClauses(all.size(), 1)),
-                            all.stream().map(Stranger::id))
+                            fail("%s%s", all.getFirst().describe(), Plural.moreClauses(all.size(), 1)),
+                            all.stream().map(FailingKey::id))
                     .severity(all.getFirst().severity())
                     .expected("only members' keys, and strong keys listed in sshd.authorized_keys")
                     .actual(all.size() == 1 ? "1 other key" : "%d other keys".formatted(all.size()))
-                    .evidence(all.stream().map(Stranger::words).toList())
+                    .evidence(all.stream().map(FailingKey::describe).toList())
                     .remedy(remedy(facts.sshd(), membership, all, listed));
         }
         facts.accounts().withUnknownRules().stream()
                 .filter(user -> !keys.of(user).isEmpty() || !keys.commands(user).isEmpty())
                 .filter(user -> !users(facts.accounts()).contains(user))
                 .forEach(user -> unread.add("whether %s can become root".formatted(user)));
-        keys.trouble().ifPresent(unread::add);
-        if (!keys.ofEverybody() || !facts.accounts().isWhole()) {
+        keys.error().ifPresent(unread::add);
+        if (!keys.isComplete() || !facts.accounts().isComplete()) {
             unread.add("whether the list of accounts is complete");
         }
         return unread.isEmpty()
@@ -178,8 +172,9 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         "keys with root access: %s%s",
                         known.isEmpty()
                                 ? "none"
-                                : String.join(", ", known.stream().limit(SHOWN).toList()),
-                        Plural.more(known.size(), SHOWN))
+                                : String.join(
+                                        ", ", known.stream().limit(MAX_LISTED).toList()),
+                        Plural.more(known.size(), MAX_LISTED))
                 : unknown("the following could not be determined: %s", String.join("; ", unread));
     }
 
@@ -198,7 +193,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
      * @param own the key that this node's root uses to log in to other members
      * @param listed the fingerprints that the policy lists
      */
-    private static List<Stranger> strangers(
+    private static List<FailingKey> failingKeys(
             String user,
             KeyFile file,
             Membership membership,
@@ -212,23 +207,23 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .filter(key -> file.isShared() && key.type().equals("RSA"))
                 .flatMap(key -> member(key).filter(members::contains).stream())
                 .collect(Collectors.groupingBy(name -> name, Collectors.counting()));
-        List<Stranger> strangers = new ArrayList<>();
+        List<FailingKey> failingKeys = new ArrayList<>();
         for (LoginKey key : file.keys()) {
             Optional<String> member = file.isShared() ? member(key) : Optional.empty();
             long claimed = key.type().equals("RSA") ? claims.getOrDefault(member.orElse(""), 0L) : 0;
             boolean isListed = listed.contains(key.fingerprint());
-            boolean isMine = login.key().filter(key.fingerprint()::equals).isPresent();
+            boolean isLoginKey = login.key().filter(key.fingerprint()::equals).isPresent();
             if (key.marks().contains("expired")
                     || (claimed == 1 && (own.isEmpty() || !member.equals(Optional.of(membership.nodeName()))))
                     || own.filter(key.fingerprint()::equals).isPresent()) {
                 continue;
             }
-            boolean maySpeak = !isListed && !isMine;
+            boolean isUnapproved = !isListed && !isLoginKey;
             // A former member leaves its directory behind. The name in the comment alone is not evidence.
-            if (maySpeak
+            if (isUnapproved
                     && key.marks().contains("member")
                     && member.filter(host -> !members.contains(host)).isPresent()) {
-                strangers.add(new Stranger(
+                failingKeys.add(new FailingKey(
                         FORMER_MEMBER,
                         user,
                         file,
@@ -236,8 +231,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         "belongs to a node that is no longer a cluster member",
                         Severity.HIGH,
                         !listed.isEmpty()));
-            } else if (claimed > 1 && maySpeak && !member.equals(Optional.of(membership.nodeName()))) {
-                strangers.add(new Stranger(
+            } else if (claimed > 1 && isUnapproved && !member.equals(Optional.of(membership.nodeName()))) {
+                failingKeys.add(new FailingKey(
                         "duplicate-member-key",
                         user,
                         file,
@@ -246,16 +241,16 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         Severity.MEDIUM,
                         false));
             } else if (key.weakness().isPresent()) {
-                strangers.add(new Stranger(
+                failingKeys.add(new FailingKey(
                         WEAK,
                         user,
                         file,
                         key,
                         "is weak: " + key.weakness().get(),
                         key.bits() >= 2048 ? Severity.MEDIUM : Severity.HIGH,
-                        maySpeak && !listed.isEmpty()));
-            } else if (maySpeak) {
-                strangers.add(new Stranger(
+                        isUnapproved && !listed.isEmpty()));
+            } else if (isUnapproved) {
+                failingKeys.add(new FailingKey(
                         "unlisted-key",
                         user,
                         file,
@@ -267,7 +262,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         !listed.isEmpty()));
             }
         }
-        return strangers;
+        return failingKeys;
     }
 
     private static Optional<String> member(LoginKey key) {
@@ -276,15 +271,15 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
     }
 
     /** The key of a removed member is never offered for approval. */
-    private static Remedy remedy(Sshd sshd, Membership membership, List<Stranger> strangers, List<String> listed) {
-        Map<Boolean, List<Stranger>> removed = strangers.stream()
+    private static Remedy remedy(Sshd sshd, Membership membership, List<FailingKey> failingKeys, List<String> listed) {
+        Map<Boolean, List<FailingKey>> removed = failingKeys.stream()
                 .collect(Collectors.partitioningBy(
-                        stranger -> stranger.kind().equals(FORMER_MEMBER) && !stranger.isSuperfluous()));
+                        failing -> failing.kind().equals(FORMER_MEMBER) && !failing.isRemovable()));
         List<String> steps = removed.getOrDefault(true, List.of()).stream()
-                .map(stranger -> "delete the removed member's key %s from %s"
-                        .formatted(words(stranger.key()), stranger.file().path()))
+                .map(failing -> "delete the removed member's key %s from %s"
+                        .formatted(describe(failing.key()), failing.file().path()))
                 .toList();
-        List<Stranger> others = removed.getOrDefault(false, List.of());
+        List<FailingKey> others = removed.getOrDefault(false, List.of());
         if (steps.isEmpty()) {
             return removal(sshd, membership, others, listed);
         }
@@ -306,16 +301,16 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .isPresent();
     }
 
-    private static Remedy removal(Sshd sshd, Membership membership, List<Stranger> strangers, List<String> listed) {
-        List<String> kept = strangers.stream()
-                .filter(stranger -> !stranger.isSuperfluous())
-                .map(stranger -> stranger.key().fingerprint())
+    private static Remedy removal(Sshd sshd, Membership membership, List<FailingKey> failingKeys, List<String> listed) {
+        List<String> needDecision = failingKeys.stream()
+                .filter(failing -> !failing.isRemovable())
+                .map(failing -> failing.key().fingerprint())
                 .distinct()
                 .toList();
-        if (!kept.isEmpty()) {
-            return strangers.stream()
-                            .anyMatch(stranger ->
-                                    !stranger.isSuperfluous() && stranger.kind().equals(WEAK))
+        if (!needDecision.isEmpty()) {
+            return failingKeys.stream()
+                            .anyMatch(failing ->
+                                    !failing.isRemovable() && failing.kind().equals(WEAK))
                     ? refused(
                             "a weak key may still be needed until it has been replaced",
                             "have the key's owner generate a new key: ssh-keygen -t ed25519",
@@ -323,28 +318,28 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                     : refused(
                             "holdfast cannot determine which of these keys are legitimate",
                             "list the legitimate keys in the policy: sshd: { authorized_keys: [%s] }"
-                                    .formatted(Stream.concat(listed.stream(), kept.stream())
+                                    .formatted(Stream.concat(listed.stream(), needDecision.stream())
                                             .map("'%s'"::formatted)
                                             .collect(Collectors.joining(", "))),
                             "then remove the other keys from "
                                     + Clean.line(
                                             String.join(
                                                     ", ",
-                                                    strangers.stream()
+                                                    failingKeys.stream()
                                                             .map(one ->
                                                                     one.file().path())
                                                             .distinct()
                                                             .toList()),
                                             400));
         }
-        Map<KeyFile, List<Stranger>> byFile = strangers.stream()
-                .collect(Collectors.groupingBy(Stranger::file, LinkedHashMap::new, Collectors.toList()));
+        Map<KeyFile, List<FailingKey>> byFile = failingKeys.stream()
+                .collect(Collectors.groupingBy(FailingKey::file, LinkedHashMap::new, Collectors.toList()));
         List<Change> changes = new ArrayList<>();
-        for (Map.Entry<KeyFile, List<Stranger>> entry : byFile.entrySet()) {
+        for (Map.Entry<KeyFile, List<FailingKey>> entry : byFile.entrySet()) {
             KeyFile file = entry.getKey();
             String user = entry.getValue().getFirst().user();
             List<String> out = entry.getValue().stream()
-                    .map(stranger -> stranger.key().fingerprint())
+                    .map(failing -> failing.key().fingerprint())
                     .distinct()
                     .toList();
             if (sshd.login().byKey()
@@ -374,10 +369,10 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                             new RemoveKeys(
                                     out,
                                     entry.getValue().stream()
-                                            .map(stranger -> stranger.key().line())
+                                            .map(failing -> failing.key().line())
                                             .collect(Collectors.toSet())),
                             true)
-                    .byHand("remove from %s: %s".formatted(file.path(), String.join(", ", out))));
+                    .manual("remove from %s: %s".formatted(file.path(), String.join(", ", out))));
         }
         Remedy.Steps steps =
                 Remedy.steps(changes.toArray(Change[]::new)).guarded().needing(Remedy.Need.BREAK_GLASS);

@@ -89,22 +89,22 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
     /**
      * What is known about one user.
      *
-     * @param holdsAnyway whether the faults apply regardless of the configuration that the running sshd has loaded
+     * @param isCertain whether the faults apply regardless of the configuration that the running sshd has loaded
      */
     private record Assessment(
             String user,
             List<FaultMessage> faults,
-            boolean holdsAnyway,
-            List<String> doubts,
+            boolean isCertain,
+            List<String> uncertainties,
             boolean isVerified,
             boolean isIndependent) {
 
-        static Assessment failed(String user, List<FaultMessage> faults, boolean holdsAnyway) {
-            return new Assessment(user, faults, holdsAnyway, List.of(), false, false);
+        static Assessment failed(String user, List<FaultMessage> faults, boolean isCertain) {
+            return new Assessment(user, faults, isCertain, List.of(), false, false);
         }
 
-        static Assessment doubtful(String user, String doubt) {
-            return new Assessment(user, List.of(), false, List.of(doubt), false, false);
+        static Assessment uncertain(String user, String uncertainty) {
+            return new Assessment(user, List.of(), false, List.of(uncertainty), false, false);
         }
     }
 
@@ -117,17 +117,17 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
-        Verdict written = judgeWritten(facts, policy);
+    public Verdict evaluate(Facts facts, Policy policy) {
+        Verdict written = evaluateWritten(facts, policy);
         return written instanceof Verdict.NotApplicable
                         || policy.sshd().breakGlass().stream()
-                                .anyMatch(user -> assess(user, facts, policy).holdsAnyway())
+                                .anyMatch(user -> assess(user, facts, policy).isCertain())
                 ? written
-                : facts.configuration().sshd().inForce(written);
+                : facts.configuration().sshd().ifLoaded(written);
     }
 
     @Override
-    public Verdict judgeWritten(Facts facts, Policy policy) {
+    public Verdict evaluateWritten(Facts facts, Policy policy) {
         List<String> users = policy.sshd().breakGlass();
         if (users.isEmpty()) {
             return notApplicable("the policy lists no users in sshd.break_glass");
@@ -160,13 +160,13 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                     .evidence(evidence)
                     .advice("repair the account, or remove it from sshd.break_glass");
         }
-        List<String> doubts = all.stream()
-                .filter(one -> !one.doubts().isEmpty())
+        List<String> uncertainties = all.stream()
+                .filter(one -> !one.uncertainties().isEmpty())
                 .map(one -> "cannot determine whether %s can log in and become root: %s"
-                        .formatted(one.user(), String.join("; ", one.doubts())))
+                        .formatted(one.user(), String.join("; ", one.uncertainties())))
                 .toList();
-        if (!doubts.isEmpty()) {
-            return unknown("%s", String.join("; ", doubts));
+        if (!uncertainties.isEmpty()) {
+            return unknown("%s", String.join("; ", uncertainties));
         }
         if (all.stream().noneMatch(Assessment::isIndependent)) {
             if (users.stream()
@@ -199,7 +199,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
     private static Assessment assess(String user, Facts facts, Policy policy) {
         Configuration configuration = facts.configuration();
         if (!(configuration.accounts().named(user) instanceof Reading.Known<Optional<Account>>(var account))) {
-            return Assessment.doubtful(user, "the account lookup timed out");
+            return Assessment.uncertain(user, "the account lookup timed out");
         }
         if (account.isEmpty()) {
             return Assessment.failed(
@@ -230,9 +230,9 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                             FaultId.of("test-login-failed"), result.get().detail())),
                     true);
         }
-        Optional<String> trouble = configuration.sshd().keys().trouble();
-        if (trouble.isPresent()) {
-            return Assessment.doubtful(user, trouble.get());
+        Optional<String> keyError = configuration.sshd().keys().error();
+        if (keyError.isPresent()) {
+            return Assessment.uncertain(user, keyError.get());
         }
         Optional<Result> applicable = result;
         // One admin network is enough. The controller's own address counts where the policy names none.
@@ -240,40 +240,40 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                 .filter(login -> !hasAdminNetworks || login.caller().kind() == Sshd.Kind.ADMIN)
                 .map(login -> assess(login, applicable))
                 .min(Comparator.comparingInt((Assessment one) -> one.faults().size())
-                        .thenComparingInt(one -> one.doubts().size()))
-                .orElseGet(() -> Assessment.doubtful(user, "sshd's settings for this user were not queried"));
+                        .thenComparingInt(one -> one.uncertainties().size()))
+                .orElseGet(() -> Assessment.uncertain(user, "sshd's settings for this user were not queried"));
     }
 
     private static Assessment assess(EmergencyLogin login, Optional<Result> result) {
         String user = login.account().name();
         List<FaultMessage> faults = login.accountFaults();
         Outcome outcome = result.map(Result::outcome).orElse(Outcome.INCOMPLETE);
-        boolean isDisproved = outcome == Outcome.ROOT && login.caller().kind() == Sshd.Kind.CLIENT;
-        if (!isDisproved && (!faults.isEmpty() || login.sshdFault().isPresent())) {
+        boolean loginSucceeded = outcome == Outcome.ROOT && login.caller().kind() == Sshd.Kind.CLIENT;
+        if (!loginSucceeded && (!faults.isEmpty() || login.sshdFault().isPresent())) {
             return Assessment.failed(
                     user,
                     Stream.concat(faults.stream(), login.sshdFault().stream()).toList(),
                     !faults.isEmpty());
         }
-        List<String> doubts = new ArrayList<>();
+        List<String> uncertainties = new ArrayList<>();
         if (outcome == Outcome.INCOMPLETE) {
-            doubts.addAll(login.loginDoubts());
+            uncertainties.addAll(login.loginUncertainties());
         }
         if (login.mayHaveUsedSharedKeyOnly()) {
-            doubts.add("RevokedKeys may list the user's keys");
+            uncertainties.add("RevokedKeys may list the user's keys");
         }
         if (outcome != Outcome.ROOT) {
-            doubts.addAll(login.sudoDoubts());
+            uncertainties.addAll(login.sudoUncertainties());
         }
-        if (outcome == Outcome.INCOMPLETE && (result.isPresent() || !doubts.isEmpty())) {
-            doubts.add(result.map(incomplete -> "the test login did not complete: " + incomplete.detail())
+        if (outcome == Outcome.INCOMPLETE && (result.isPresent() || !uncertainties.isEmpty())) {
+            uncertainties.add(result.map(incomplete -> "the test login did not complete: " + incomplete.detail())
                     .orElse("no test login was possible with the keys on this machine"));
         }
         return new Assessment(
                 user,
                 List.of(),
                 false,
-                doubts.stream().distinct().toList(),
+                uncertainties.stream().distinct().toList(),
                 outcome == Outcome.ROOT,
                 login.isIndependentOfCluster());
     }

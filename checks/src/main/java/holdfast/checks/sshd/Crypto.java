@@ -53,17 +53,17 @@ public final class Crypto implements Check.OfNode<Sshd> {
     }
 
     @Override
-    public Verdict judge(Sshd facts, Policy policy) {
-        return facts.ofOnlyServer(HostKeySizes.added(judgeFixed(facts, policy), facts));
+    public Verdict evaluate(Sshd facts, Policy policy) {
+        return facts.ofOnlyServer(HostKeySizes.added(evaluateFixed(facts, policy), facts));
     }
 
     /** The fix changes algorithms only. */
     @Override
-    public Verdict judgeFixed(Sshd facts, Policy policy) {
+    public Verdict evaluateFixed(Sshd facts, Policy policy) {
         Optional<OfferedAlgorithms> offered = facts.login().offered();
         if (offered.isEmpty()) {
             // A local run has no key exchange to evaluate.
-            return facts.inForce(judgeWritten(facts, policy));
+            return facts.ifLoaded(evaluateWritten(facts, policy));
         }
         Map<String, List<String>> lists = new LinkedHashMap<>();
         lists.put("KexAlgorithms", offered.get().keyExchanges());
@@ -82,7 +82,7 @@ public final class Crypto implements Check.OfNode<Sshd> {
     }
 
     @Override
-    public Verdict judgeWritten(Sshd facts, Policy policy) {
+    public Verdict evaluateWritten(Sshd facts, Policy policy) {
         Map<String, List<String>> lists = new LinkedHashMap<>();
         for (String keyword : StrongAlgorithms.KEYWORDS) {
             List<String> names = names(facts, keyword);
@@ -145,8 +145,8 @@ public final class Crypto implements Check.OfNode<Sshd> {
     private static Remedy remedy(Sshd facts, Map<String, List<String>> weak, String software) {
         StrongAlgorithms strong = StrongAlgorithms.of(software);
         List<AlgorithmSetting> settings = new ArrayList<>();
-        List<Placement.Cause> causes = new ArrayList<>();
-        Sshd.Caller anybody = new Sshd.Caller("root", "", "", Sshd.Kind.OUTSIDE, facts.algorithms(), List.of());
+        List<DropInFix.Cause> causes = new ArrayList<>();
+        Sshd.Caller anyClient = new Sshd.Caller("root", "", "", Sshd.Kind.OUTSIDE, facts.algorithms(), List.of());
         for (String keyword : StrongAlgorithms.KEYWORDS) {
             List<String> offered = weak.getOrDefault(keyword, List.of());
             List<String> now = names(facts, keyword);
@@ -172,15 +172,15 @@ public final class Crypto implements Check.OfNode<Sshd> {
                             && !line.file().equals(DROP_IN));
             // If a custom list exists, subtracting names from sshd's default list would enable other algorithms again.
             settings.add(new AlgorithmSetting(keyword, isSet ? left : out, !isSet));
-            causes.add(new Placement.Cause(keyword.toLowerCase(Locale.ROOT), anybody));
+            causes.add(new DropInFix.Cause(keyword.toLowerCase(Locale.ROOT), anyClient));
         }
-        return Placement.hindrance(facts, DROP_IN, causes)
+        return DropInFix.refusal(facts, DROP_IN, causes)
                 .orElseGet(
-                        () -> Placement.steps(
+                        () -> DropInFix.steps(
                                         facts,
                                         new Change.WriteFile(DROP_IN, "sshd/crypto.conf", new DropIn(settings)),
                                         causes.stream()
-                                                .map(Placement.Cause::keyword)
+                                                .map(DropInFix.Cause::keyword)
                                                 .toList())
                                 .noting(
                                         "clients from before 2014, and some backup and monitoring programs, may not support the remaining algorithms"));

@@ -41,7 +41,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
                     "%s blocks all logins except root's"
                             .formatted(accounts.nologin().getFirst())));
         }
-        if (usableKeys().findAny().isEmpty() && authorities().findAny().isEmpty() && !asksCommand()) {
+        if (usableKeys().findAny().isEmpty() && authorities().findAny().isEmpty() && !usesKeysCommand()) {
             faults.add(whyNoKey());
         }
         if (!account.isRoot() && accounts.sudo().isKnown(account)) {
@@ -68,7 +68,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
             return Optional.of(new FaultMessage(
                     FaultId.of("pubkey-disabled", caller.origin()), "sshd does not accept public keys" + from));
         }
-        if (!Allowed.in(caller.settings(), account.name(), caller.address(), account.groups())) {
+        if (!AllowLists.allows(caller.settings(), account.name(), caller.address(), account.groups())) {
             return Optional.of(new FaultMessage(
                     FaultId.of("not-allowed", caller.origin()),
                     "AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks the login" + from));
@@ -108,26 +108,26 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
     }
 
     /** Returns what might reject the login, which only a real login can show. */
-    List<String> loginDoubts() {
-        List<String> doubts = new ArrayList<>();
+    List<String> loginUncertainties() {
+        List<String> uncertainties = new ArrayList<>();
         accounts.pam().stream()
                 .filter(module -> usesPam() && module.service().equals("sshd") && !module.checksPassword())
-                .forEach(module -> doubts.add("%s may reject the login".formatted(module.name())));
+                .forEach(module -> uncertainties.add("%s may reject the login".formatted(module.name())));
         if (!account.shell().matches(SHELLS)) {
-            doubts.add("%s is not a known shell".formatted(account.shell()));
+            uncertainties.add("%s is not a known shell".formatted(account.shell()));
         }
         if (!caller.setting("revokedkeys").equals("none")) {
-            doubts.add("RevokedKeys may list the user's keys");
+            uncertainties.add("RevokedKeys may list the user's keys");
         }
         if (usableKeys().findAny().isEmpty() && authorities().findAny().isEmpty()) {
-            doubts.add("the user's keys or principals come from a command");
+            uncertainties.add("the user's keys or principals come from a command");
         }
         if (!needsOnlyKey()) {
             accounts.pam().stream()
                     .filter(module -> usesPam() && module.service().equals("sshd") && module.checksPassword())
-                    .forEach(module -> doubts.add("%s may reject the user's password".formatted(module.name())));
+                    .forEach(module -> uncertainties.add("%s may reject the user's password".formatted(module.name())));
         }
-        return doubts;
+        return uncertainties;
     }
 
     boolean dependsOnAddress() {
@@ -144,7 +144,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
     }
 
     /** Returns what might reject sudo, which only a real login can show. */
-    List<String> sudoDoubts() {
+    List<String> sudoUncertainties() {
         if (account.isRoot()) {
             return List.of();
         }
@@ -161,7 +161,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
 
     /** Whether the login works while /etc/pve hangs. */
     boolean isIndependentOfCluster() {
-        return (asksCommand() && usableKeys().findAny().isEmpty())
+        return (usesKeysCommand() && usableKeys().findAny().isEmpty())
                 || Stream.concat(files(account.name()), files(LoginKeys.AUTHORITIES))
                         .filter(file -> !file.isShared() && file.state() == State.READ)
                         .flatMap(file -> file.keys().stream())
@@ -209,7 +209,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         return caller.setting("usepam").equals("yes");
     }
 
-    private boolean asksCommand() {
+    private boolean usesKeysCommand() {
         return !caller.setting("authorizedkeyscommand").equals("none")
                 || (!caller.setting("authorizedprincipalscommand").equals("none")
                         && files(LoginKeys.AUTHORITIES).findAny().isPresent());
@@ -263,7 +263,8 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         return files(account.name())
                 .filter(file -> file.state() != State.READ)
                 .map(file -> new FaultMessage(
-                        FaultId.of("key-file", file.state(), file.culprit()), file.state().words + file.culprit()))
+                        FaultId.of("key-file", file.state(), file.culprit()),
+                        file.state().messagePrefix + file.culprit()))
                 .findFirst()
                 .or(() -> listed(account.name())
                         .filter(key -> !key.marks().contains("member"))

@@ -13,7 +13,7 @@ record IncludeFirst() implements Edit {
     private static final String INCLUDE = "Include /etc/ssh/sshd_config.d/*.conf";
 
     /** A line that includes only that directory. A line with additional patterns stays in place. */
-    private static final Pattern OURS = Pattern.compile(
+    private static final Pattern DROP_IN_INCLUDE = Pattern.compile(
             "\\s*\"?include\"?[ \\t=]+\"?(/etc/ssh/)?sshd_config\\.d/\\*\\.conf\"?\\s*(#.*)?",
             Pattern.CASE_INSENSITIVE);
 
@@ -27,10 +27,10 @@ record IncludeFirst() implements Edit {
         }
         List<String> lines = new ArrayList<>(List.of(current.get().split("\n", -1)));
         int first = first(lines);
-        if (first < lines.size() && OURS.matcher(lines.get(first)).matches()) {
+        if (first < lines.size() && DROP_IN_INCLUDE.matcher(lines.get(first)).matches()) {
             return current.get();
         }
-        lines.removeIf(line -> OURS.matcher(line).matches());
+        lines.removeIf(line -> DROP_IN_INCLUDE.matcher(line).matches());
         lines.add(first(lines), INCLUDE);
         return String.join("\n", lines);
     }

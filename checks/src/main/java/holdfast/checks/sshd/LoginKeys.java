@@ -18,15 +18,15 @@ import java.util.stream.Stream;
  * @param files by user, or by {@link #AUTHORITIES}, {@link #OWN} and {@link #HOST}
  * @param commands each user's {@code AuthorizedKeysCommand} programs, whose keys are unknown
  * @param logins sshd's settings for each break-glass user from each address that administrators use
- * @param trouble why ssh-keygen did not report the keys
- * @param ofEverybody whether all accounts with a shell were examined
+ * @param error why ssh-keygen did not report the keys
+ * @param isComplete whether all accounts with a shell were examined
  */
 record LoginKeys(
         Map<String, List<KeyFile>> files,
         Map<String, List<String>> commands,
         List<Sshd.Caller> logins,
-        Optional<String> trouble,
-        boolean ofEverybody) {
+        Optional<String> error,
+        boolean isComplete) {
 
     /** The keys of {@code TrustedUserCAKeys}. */
     static final String AUTHORITIES = "*";
@@ -49,10 +49,10 @@ record LoginKeys(
         UNREADABLE("the user cannot read the key file "),
         HANGS("the file system hangs when reading ");
 
-        final String words;
+        final String messagePrefix;
 
-        State(String words) {
-            this.words = words;
+        State(String messagePrefix) {
+            this.messagePrefix = messagePrefix;
         }
     }
 
@@ -114,20 +114,21 @@ record LoginKeys(
         Map<String, List<String>> commands = new HashMap<>();
         List<Sshd.Caller> logins = new ArrayList<>();
         sections.all().forEach((name, section) -> {
-            String[] words = name.split(" ");
-            if (words[0].equals("keys")) {
+            String[] messagePrefix = name.split(" ");
+            if (messagePrefix[0].equals("keys")) {
                 List<String> programs = new ArrayList<>();
-                files.put(words[1], files(section.text(), programs));
-                commands.put(words[1], programs.stream().distinct().toList());
-            } else if (words[0].equals("login")) {
-                Sshd.Kind kind = Sshd.Kind.valueOf(words[3]);
-                logins.add(new Sshd.Caller(words[1], words[2], "", kind, Settings.parse(section.text()), List.of()));
+                files.put(messagePrefix[1], files(section.text(), programs));
+                commands.put(messagePrefix[1], programs.stream().distinct().toList());
+            } else if (messagePrefix[0].equals("login")) {
+                Sshd.Kind kind = Sshd.Kind.valueOf(messagePrefix[3]);
+                logins.add(new Sshd.Caller(
+                        messagePrefix[1], messagePrefix[2], "", kind, Settings.parse(section.text()), List.of()));
             }
         });
         logins.sort(Comparator.comparing(Sshd.Caller::user)
                 .thenComparing(Sshd.Caller::kind)
                 .thenComparing(Sshd.Caller::address));
-        Sections.Section people = required(sections, "people");
+        Sections.Section accounts = required(sections, "people");
         return new LoginKeys(
                 files,
                 commands,
@@ -136,9 +137,9 @@ record LoginKeys(
                         .filter(section -> !section.ok() || !section.text().isEmpty())
                         .map(section -> "ssh-keygen failed: "
                                 + section.text().lines().findFirst().orElse("no output")),
-                people.ok()
+                accounts.ok()
                         && files.containsKey(AUTHORITIES)
-                        && Stream.of(people.text().split(" ")).allMatch(files::containsKey));
+                        && Stream.of(accounts.text().split(" ")).allMatch(files::containsKey));
     }
 
     private static Sections.Section required(Sections sections, String name) {
@@ -158,7 +159,7 @@ record LoginKeys(
                         Integer.parseInt(field[1]),
                         field[2],
                         field[3],
-                        words(field[4]),
+                        messagePrefix(field[4]),
                         Long.parseLong(field[5]),
                         field[6].equals("-") ? "" : field[6].strip()));
             } else if (FILE.matcher(line).matches() || FILE.matcher(line + "\t").matches()) {
@@ -167,7 +168,7 @@ record LoginKeys(
                         field[2].equals("shared"),
                         State.valueOf(field[3].toUpperCase(Locale.ROOT)),
                         field[4],
-                        words(field[5]),
+                        messagePrefix(field[5]),
                         keys.reversed()));
                 keys.clear();
             } else if (field[0].equals("command")) {
@@ -182,7 +183,7 @@ record LoginKeys(
         return List.copyOf(files.reversed());
     }
 
-    private static Set<String> words(String text) {
+    private static Set<String> messagePrefix(String text) {
         return text.isEmpty() ? Set.of() : Set.copyOf(List.of(text.split(" ")));
     }
 

@@ -38,12 +38,12 @@ public final class MaxAuthTries implements Check.OfNode<Sshd> {
     }
 
     @Override
-    public Verdict judge(Sshd facts, Policy policy) {
-        return facts.inForce(judgeWritten(facts, policy));
+    public Verdict evaluate(Sshd facts, Policy policy) {
+        return facts.ifLoaded(evaluateWritten(facts, policy));
     }
 
     @Override
-    public Verdict judgeWritten(Sshd facts, Policy policy) {
+    public Verdict evaluateWritten(Sshd facts, Policy policy) {
         int limit = policy.sshd().maxAuthTries();
         List<Sshd.Caller> failing = facts.callers().stream()
                 .filter(caller -> tries(caller) > limit)
@@ -74,17 +74,17 @@ public final class MaxAuthTries implements Check.OfNode<Sshd> {
     }
 
     private static Remedy remedy(Sshd facts, List<Sshd.Caller> failing, int limit) {
-        List<Placement.Cause> causes = failing.stream()
-                .map(caller -> new Placement.Cause(KEYWORD, caller))
+        List<DropInFix.Cause> causes = failing.stream()
+                .map(caller -> new DropInFix.Cause(KEYWORD, caller))
                 .toList();
-        return Placement.hindrance(facts, DROP_IN, causes)
+        return DropInFix.refusal(facts, DROP_IN, causes)
                 // Overriding every block would raise the limit for those that set a lower one.
-                .or(() -> Placement.laterMatch(facts, DROP_IN, causes)
+                .or(() -> DropInFix.laterMatch(facts, DROP_IN, causes)
                         .map(line -> Remedy.refused(
                                 "MaxAuthTries %s in %s is in the block 'Match %s', which a drop-in file does not override"
                                         .formatted(line.value(), line.place(), line.match()),
                                 "edit that line manually")))
-                .orElseGet(() -> Placement.steps(
+                .orElseGet(() -> DropInFix.steps(
                                 facts,
                                 new Change.WriteFile(DROP_IN, "sshd/max-auth-tries.conf", new DropIn(limit)),
                                 List.of(KEYWORD))

@@ -49,19 +49,19 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
     }
 
     @Override
-    public Verdict judge(Sshd facts, Policy policy) {
-        Verdict written = judgeWritten(facts, policy);
-        return policy.sshd().passwordAuthentication() ? written : facts.inForce(written);
+    public Verdict evaluate(Sshd facts, Policy policy) {
+        Verdict written = evaluateWritten(facts, policy);
+        return policy.sshd().passwordAuthentication() ? written : facts.ifLoaded(written);
     }
 
     @Override
-    public Verdict judgeWritten(Sshd facts, Policy policy) {
+    public Verdict evaluateWritten(Sshd facts, Policy policy) {
         if (policy.sshd().passwordAuthentication()) {
             return pass("the policy allows SSH password authentication");
         }
         // Root can use a password only with PermitRootLogin yes, which sshd.root-login covers.
         List<Sshd.Caller> open = facts.callers().stream()
-                .filter(Sshd.Caller::passwordOpens)
+                .filter(Sshd.Caller::allowsPassword)
                 .filter(caller -> !caller.user().equals("root")
                         || caller.setting("permitrootlogin").equals("yes"))
                 .toList();
@@ -79,7 +79,7 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
         return FaultId.addTo(
                         fail(
                                 "%s can log in with a password from %s: %s",
-                                who(open),
+                                describeUsers(open),
                                 everywhere
                                         ? "any address"
                                         : open.stream()
@@ -114,14 +114,14 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
     }
 
     private static Remedy fix(Sshd facts, List<Sshd.Caller> open) {
-        List<Placement.Cause> causes = open.stream()
-                .map(caller -> new Placement.Cause(caller.passwordSetting(), caller))
+        List<DropInFix.Cause> causes = open.stream()
+                .map(caller -> new DropInFix.Cause(caller.passwordSetting(), caller))
                 .toList();
-        Optional<Written.Line> laterMatch = Placement.laterMatch(facts, DROP_IN, causes);
-        return Placement.hindrance(facts, DROP_IN, causes)
+        Optional<ConfigLines.Line> laterMatch = DropInFix.laterMatch(facts, DROP_IN, causes);
+        return DropInFix.refusal(facts, DROP_IN, causes)
                 .or(() -> secondFactor(facts))
                 .orElseGet(() -> {
-                    Remedy.Steps steps = Placement.steps(
+                    Remedy.Steps steps = DropInFix.steps(
                             facts,
                             new Change.WriteFile(
                                     DROP_IN, "sshd/password-authentication.conf", new DropIn(laterMatch.isPresent())),
@@ -164,7 +164,7 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
     }
 
     /** The user "nobody" represents every user that no Match block names. */
-    private static String who(List<Sshd.Caller> open) {
+    private static String describeUsers(List<Sshd.Caller> open) {
         List<String> users =
                 open.stream().map(Sshd.Caller::user).distinct().sorted().toList();
         return users.contains("nobody") ? "any user" : Plural.list(users, 3);

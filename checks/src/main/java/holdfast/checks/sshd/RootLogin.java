@@ -71,12 +71,12 @@ public final class RootLogin implements Check.OfNode<Sshd> {
     }
 
     @Override
-    public Verdict judge(Sshd facts, Policy policy) {
-        return facts.inForce(judgeWritten(facts, policy));
+    public Verdict evaluate(Sshd facts, Policy policy) {
+        return facts.ifLoaded(evaluateWritten(facts, policy));
     }
 
     @Override
-    public Verdict judgeWritten(Sshd facts, Policy policy) {
+    public Verdict evaluateWritten(Sshd facts, Policy policy) {
         List<Sshd.Caller> root = facts.callers().stream()
                 .filter(caller -> caller.user().equals("root"))
                 .toList();
@@ -89,34 +89,34 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         if (!tooOpen.isEmpty()) {
             return tooOpen(facts, policy, tooOpen);
         }
-        Optional<Sshd.Caller> cutOff = members(root).stream()
+        Optional<Sshd.Caller> lockedOut = members(root).stream()
                 .sorted(Comparator.comparing(Sshd.Caller::kind))
                 .filter(caller -> caller.rootLogin().compareTo(policy.sshd().rootLoginFromPeers()) < 0
                         || (caller.setting("permitrootlogin").equals("forced-commands-only")
                                 && policy.sshd().rootLoginFromPeers() != holdfast.policy.RootLogin.NO))
                 .findFirst();
-        if (cutOff.isPresent()) {
+        if (lockedOut.isPresent()) {
             return FaultId.addTo(
                             fail(
                                     "root cannot log in from %s; %s",
-                                    (cutOff.get().kind() == Sshd.Kind.SELF
+                                    (lockedOut.get().kind() == Sshd.Kind.SELF
                                                     ? "the node's own address %s, so 'pvecm qdevice setup' and 'pvecm qdevice remove' fail partway through"
                                                     : "cluster member %s, which breaks migration, replication and shells between nodes")
-                                            .formatted(cutOff.get().address()),
-                                    keptOut(facts, cutOff.get())),
+                                            .formatted(lockedOut.get().address()),
+                                    blockReason(facts, lockedOut.get())),
                             facts.ids(
-                                    List.of(cutOff.get()),
+                                    List.of(lockedOut.get()),
                                     "permitrootlogin",
                                     "permitrootlogin",
                                     "pubkeyauthentication"))
                     .comparedOn(
-                            cutOff.get().rootIsListed() ? "member-locked-out" : "member-not-allowed",
+                            lockedOut.get().isRootAllowed() ? "member-locked-out" : "member-not-allowed",
                             policy.sshd().rootLoginFromPeers().name())
                     .expected("root login from cluster members: "
                             + policy.sshd().rootLoginFromPeers().label())
-                    .actual("PermitRootLogin " + cutOff.get().setting("permitrootlogin"))
-                    .evidence(Sshd.evidence(List.of(cutOff.get()), "permitrootlogin", "pubkeyauthentication"))
-                    .remedy(letPeersIn(facts, policy, cutOff.get()));
+                    .actual("PermitRootLogin " + lockedOut.get().setting("permitrootlogin"))
+                    .evidence(Sshd.evidence(List.of(lockedOut.get()), "permitrootlogin", "pubkeyauthentication"))
+                    .remedy(allowMembers(facts, policy, lockedOut.get()));
         }
         if (facts.missingPeers().isPresent()) {
             return unknown(
@@ -139,8 +139,8 @@ public final class RootLogin implements Check.OfNode<Sshd> {
     }
 
     /** Explains why root cannot log in. PermitRootLogin is not the only possible cause. */
-    private static String keptOut(Sshd facts, Sshd.Caller caller) {
-        if (!caller.rootIsListed()) {
+    private static String blockReason(Sshd facts, Sshd.Caller caller) {
+        if (!caller.isRootAllowed()) {
             return "AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks root";
         }
         return caller.setting("permitrootlogin").equals("no")
@@ -201,26 +201,26 @@ public final class RootLogin implements Check.OfNode<Sshd> {
     }
 
     /** Changing PermitRootLogin does not help members that another setting blocks. */
-    private static Remedy letPeersIn(Sshd facts, Policy policy, Sshd.Caller cutOff) {
-        boolean byThisKeyword = cutOff.rootIsListed()
-                && (cutOff.setting("permitrootlogin").equals("no")
-                        || cutOff.setting("permitrootlogin").equals("forced-commands-only"));
+    private static Remedy allowMembers(Sshd facts, Policy policy, Sshd.Caller lockedOut) {
+        boolean byThisKeyword = lockedOut.isRootAllowed()
+                && (lockedOut.setting("permitrootlogin").equals("no")
+                        || lockedOut.setting("permitrootlogin").equals("forced-commands-only"));
         return byThisKeyword
-                ? remedy(facts, policy, List.of(cutOff))
+                ? remedy(facts, policy, List.of(lockedOut))
                 : Remedy.refused(
                         "%s, and holdfast does not remove a restriction that may be intentional"
-                                .formatted(keptOut(facts, cutOff)),
+                                .formatted(blockReason(facts, lockedOut)),
                         "allow root from %s in the sshd configuration: Match User root Address %s"
-                                .formatted(cutOff.address(), cutOff.address()));
+                                .formatted(lockedOut.address(), lockedOut.address()));
     }
 
     private static Remedy remedy(Sshd facts, Policy policy, List<Sshd.Caller> failing) {
-        List<Placement.Cause> causes = failing.stream()
-                .map(caller -> new Placement.Cause("permitrootlogin", caller))
+        List<DropInFix.Cause> causes = failing.stream()
+                .map(caller -> new DropInFix.Cause("permitrootlogin", caller))
                 .toList();
-        Optional<Written.Line> laterMatch = Placement.laterMatch(facts, DROP_IN, causes);
-        boolean overrule = laterMatch.isPresent();
-        Remedy fix = Placement.hindrance(facts, DROP_IN, causes)
+        Optional<ConfigLines.Line> laterMatch = DropInFix.laterMatch(facts, DROP_IN, causes);
+        boolean override = laterMatch.isPresent();
+        Remedy fix = DropInFix.refusal(facts, DROP_IN, causes)
                 .or(() -> clusterBreaks(facts, policy))
                 .or(() -> laterMatch
                         // Overriding every later block with anything but "no" could allow logins that other blocks
@@ -229,15 +229,15 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                         .map(line -> Remedy.refused(
                                 "%s %s in %s is in the block 'Match %s', which a drop-in file does not override"
                                         .formatted(
-                                                Written.spelled(line.keyword()),
+                                                ConfigLines.canonicalName(line.keyword()),
                                                 line.value(),
                                                 line.place(),
                                                 line.match()),
                                 "edit that line manually")))
                 .orElseGet(() -> {
-                    Remedy.Steps steps = Placement.steps(
+                    Remedy.Steps steps = DropInFix.steps(
                             facts,
-                            new Change.WriteFile(DROP_IN, "sshd/root-login.conf", dropIn(facts, policy, overrule)),
+                            new Change.WriteFile(DROP_IN, "sshd/root-login.conf", dropIn(facts, policy, override)),
                             List.of("permitrootlogin"));
                     if (policy.sshd().rootLogin() == holdfast.policy.RootLogin.NO) {
                         steps = steps.noting(
@@ -248,7 +248,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                                                 ? "USER"
                                                 : facts.login().user());
                     }
-                    return overrule
+                    return override
                             ? steps.noting(
                                     "the block 'Match %s' in %s will no longer affect root login",
                                     laterMatch.get().match(), laterMatch.get().place())
@@ -304,7 +304,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                 : Optional.empty();
     }
 
-    private static DropIn dropIn(Sshd facts, Policy policy, boolean overrule) {
+    private static DropIn dropIn(Sshd facts, Policy policy, boolean override) {
         List<Cidr> peers = peers(facts.callers());
         // The migration and replication networks matter only if there are other members.
         List<Cidr> all = peers.isEmpty()
@@ -312,7 +312,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                 : Stream.concat(peers.stream(), facts.peerNetworks().stream())
                         .distinct()
                         .toList();
-        return new DropIn(policy.sshd().rootLogin(), all, policy.sshd().rootLoginFromPeers(), overrule);
+        return new DropIn(policy.sshd().rootLogin(), all, policy.sshd().rootLoginFromPeers(), override);
     }
 
     /**

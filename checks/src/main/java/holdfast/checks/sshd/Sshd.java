@@ -36,17 +36,17 @@ import java.util.stream.Stream;
  * @param login how this run logged in
  * @param keys the keys of root, the break-glass users and every account with a shell
  * @param otherServer a message about a second SSH server, which has its own configuration and was not queried
- * @param unread a message on why the running daemon may differ from its files
+ * @param staleReason a message on why the running daemon may differ from its files
  * @param socketActivated whether ssh.socket is active
  */
 record Sshd(
         List<Caller> callers,
         Map<String, String> algorithms,
-        Written written,
+        ConfigLines written,
         Optional<String> missingPeers,
         List<Cidr> peerNetworks,
         Optional<String> otherServer,
-        Optional<String> unread,
+        Optional<String> staleReason,
         boolean socketActivated,
         LoginUsed login,
         LoginKeys keys)
@@ -92,10 +92,10 @@ record Sshd(
         MATCH("listed in a Match block"),
         OUTSIDE("any other address");
 
-        final String words;
+        final String description;
 
-        Kind(String words) {
-            this.words = words;
+        Kind(String description) {
+            this.description = description;
         }
     }
 
@@ -124,7 +124,7 @@ record Sshd(
         }
 
         /** Whether a password alone is enough to log in, including through PAM's keyboard-interactive method. */
-        boolean passwordOpens() {
+        boolean allowsPassword() {
             boolean plain = setting("passwordauthentication").equals("yes");
             boolean interactive = setting("kbdinteractiveauthentication").equals("yes")
                     && setting("usepam").equals("yes");
@@ -148,7 +148,7 @@ record Sshd(
 
         /** Returns root's effective access, given PermitRootLogin, the password methods and the allow lists. */
         RootLogin rootLogin() {
-            if (!rootIsListed()) {
+            if (!isRootAllowed()) {
                 return RootLogin.NO;
             }
             boolean keys = setting("pubkeyauthentication").equals("yes")
@@ -157,7 +157,7 @@ record Sshd(
                                     settings.getOrDefault(method, "no").equals("yes"));
             return switch (setting("permitrootlogin")) {
                 case "no" -> RootLogin.NO;
-                case "yes" -> passwordOpens() ? RootLogin.YES : keys ? RootLogin.PROHIBIT_PASSWORD : RootLogin.NO;
+                case "yes" -> allowsPassword() ? RootLogin.YES : keys ? RootLogin.PROHIBIT_PASSWORD : RootLogin.NO;
                 case "without-password", "prohibit-password", "forced-commands-only" ->
                     keys ? RootLogin.PROHIBIT_PASSWORD : RootLogin.NO;
                 default ->
@@ -167,8 +167,8 @@ record Sshd(
         }
 
         /** Whether AllowUsers, DenyUsers, AllowGroups and DenyGroups allow root from this address. */
-        boolean rootIsListed() {
-            return Allowed.in(settings, "root", address, rootGroups);
+        boolean isRootAllowed() {
+            return AllowLists.allows(settings, "root", address, rootGroups);
         }
 
         /** The address for a fingerprint, which must not depend on where the controller is. */
@@ -177,7 +177,7 @@ record Sshd(
         }
 
         String from() {
-            return "%s (%s)%s".formatted(address, kind.words, to.isEmpty() ? "" : " to local address " + to);
+            return "%s (%s)%s".formatted(address, kind.description, to.isEmpty() ? "" : " to local address " + to);
         }
     }
 
@@ -185,10 +185,10 @@ record Sshd(
     static Probe<Sshd> probe(Policy policy) {
         String admins =
                 policy.firewall().adminNetworks().stream().map(Cidr::sample).collect(Collectors.joining(" "));
-        return Probe.both(asked(policy, admins), new Probe.Login(), Sshd::enteredBy);
+        return Probe.both(effective(policy, admins), new Probe.Login(), Sshd::withLogin);
     }
 
-    private static Probe<Sshd> asked(Policy policy, String admins) {
+    private static Probe<Sshd> effective(Policy policy, String admins) {
         return Probe.any(
                 "sshd.effective",
                 Perl.command(
@@ -200,7 +200,7 @@ record Sshd(
                 Duration.ofSeconds(25),
                 output -> output.ok()
                         ? parse(Sections.withClocks(output))
-                        : Reading.unknown("sshd could not be queried: %s", output.complaint()));
+                        : Reading.unknown("sshd could not be queried: %s", output.errorMessage()));
     }
 
     /**
@@ -241,7 +241,7 @@ record Sshd(
         if (failed.isPresent()) {
             return Reading.unknown("the section '%s' of the sshd probe could not be read", failed.get());
         }
-        Written written = Written.parse(
+        ConfigLines written = ConfigLines.parse(
                 sections.section("written").map(Sections.Section::text).orElse(""));
         boolean match = sections.section("match")
                 .map(section -> !section.text().isBlank() || written.hasMatch())
@@ -266,15 +266,17 @@ record Sshd(
                 sections.section("local").map(section -> section.text().strip()).orElse("");
         List<Caller> callers = new ArrayList<>();
         sections.all().forEach((name, section) -> {
-            String[] words = name.split(" ");
-            if (words.length < 3 || !words[0].equals("ask")) {
+            String[] description = name.split(" ");
+            if (description.length < 3 || !description[0].equals("ask")) {
                 return;
             }
-            Map<String, String> settings = Settings.parse(answer(sections, section.text()));
-            String to = words.length < 4 || words[3].equals(here) ? "" : words[3].replaceFirst("/(\\d+)$", " port $1");
+            Map<String, String> settings = Settings.parse(settingsText(sections, section.text()));
+            String to = description.length < 4 || description[3].equals(here)
+                    ? ""
+                    : description[3].replaceFirst("/(\\d+)$", " port $1");
             if (match) {
-                Kind kind = Objects.requireNonNull(addresses.get(words[2]), "settings for an unlisted address");
-                callers.add(new Caller(words[1], words[2], to, kind, settings, rootGroups));
+                Kind kind = Objects.requireNonNull(addresses.get(description[2]), "settings for an unlisted address");
+                callers.add(new Caller(description[1], description[2], to, kind, settings, rootGroups));
             } else {
                 // Without Match blocks, the settings for one connection apply to all.
                 addresses.forEach((address, kind) -> {
@@ -314,7 +316,7 @@ record Sshd(
                                 .filter(line -> !line.isBlank())
                                 .findFirst())
                         .map("a second SSH server is running and was not checked: %s"::formatted),
-                Loaded.trouble(sections),
+                ReloadState.staleReason(sections),
                 sections.section("socket")
                         .filter(section -> section.text().strip().equals("yes"))
                         .isPresent(),
@@ -323,7 +325,7 @@ record Sshd(
     }
 
     /** Connections that no Match block distinguishes share one section, and the others refer to it. */
-    private static String answer(Sections sections, String text) {
+    private static String settingsText(Sections sections, String text) {
         return text.startsWith(LIKE)
                 ? sections.section("ask " + text.substring(LIKE.length()).strip())
                         .map(Sections.Section::text)
@@ -332,7 +334,7 @@ record Sshd(
                 : text;
     }
 
-    private Sshd enteredBy(LoginUsed used) {
+    private Sshd withLogin(LoginUsed used) {
         return new Sshd(
                 callers,
                 algorithms,
@@ -340,7 +342,7 @@ record Sshd(
                 missingPeers,
                 peerNetworks,
                 otherServer,
-                unread,
+                staleReason,
                 socketActivated,
                 used,
                 keys);
@@ -354,17 +356,17 @@ record Sshd(
     }
 
     /** Turns a result that is based on the files into unknown if the daemon has not loaded them. */
-    Verdict inForce(Verdict written) {
-        if (unread.isEmpty() || written instanceof Verdict.Unknown) {
+    Verdict ifLoaded(Verdict written) {
+        if (staleReason.isEmpty() || written instanceof Verdict.Unknown) {
             return written;
         }
         return written instanceof Verdict.Fail fail
                 ? Verdict.unknown(
                         "the effective settings are unknown: %s; after a reload: %s; run '%s' and scan again",
-                        unread.get(), fail.because(), reloadCommand())
+                        staleReason.get(), fail.because(), reloadCommand())
                 : Verdict.unknown(
                         "the sshd configuration files are compliant, but %s: run '%s' and scan again",
-                        unread.get(), reloadCommand());
+                        staleReason.get(), reloadCommand());
     }
 
     /** A reload terminates a socket-activated sshd, which cannot bind the port that systemd holds. */

@@ -2,10 +2,10 @@ package holdfast.checks.storage;
 
 import holdfast.check.FaultId;
 import holdfast.check.Severity;
+import holdfast.probe.CacheMode;
 import holdfast.probe.Partial;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
-import holdfast.probe.Recall;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
 import holdfast.text.Clean;
@@ -22,17 +22,17 @@ import java.util.stream.Stream;
  * for the day.
  *
  * @param healthy the number of disks that passed their self-assessment
- * @param silent the number of disks that reported none: asleep, virtual, or behind a controller
+ * @param unreported the number of disks that reported none: asleep, virtual, or behind a controller
  * @param pools the ZFS pools whose usage is known
  * @param zfs separate from {@code smart}, because a container ignores its host's pools
  */
-record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Health zfs) implements Partial {
+record DiskHealth(int healthy, int unreported, Health smart, List<String> pools, Health zfs) implements Partial {
 
     /** The bits of smartctl's exit status for a failing disk and for attributes below their thresholds. */
     private static final int FAILING = 8 | 16;
 
     /** The bits for a disk that did not respond. */
-    private static final int SILENT = 1 | 2 | 4;
+    private static final int NO_RESPONSE = 1 | 2 | 4;
 
     /** The highest exit status of {@code smartctl -H}. */
     private static final int HIGHEST = 63;
@@ -54,7 +54,7 @@ record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Hea
                     Perl.command(ScriptFile.beside(DiskHealth.class, "disks.pl")),
                     Duration.ofSeconds(30),
                     output -> of(output.stdout())),
-            new Recall.Daily(output -> of(output).isFaultless()));
+            new CacheMode.Daily(output -> of(output).isFaultless()));
 
     @Override
     public List<String> unrecognized() {
@@ -72,7 +72,7 @@ record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Hea
         Sections sections = Sections.parse(output).finished();
         Health smart = new Health();
         int healthy = 0;
-        int silent = 0;
+        int unreported = 0;
         for (String line : smart.text(sections, "disks").orElse("").lines().toList()) {
             Matcher disk = DISK.matcher(line);
             int status = disk.matches() ? Integer.parseInt(disk.group(2)) : -1;
@@ -87,8 +87,8 @@ record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Hea
                         "SMART predicts that disk %s will fail soon".formatted(Clean.line(disk.group(1), 20)),
                         "show the disk's SMART data: smartctl -a " + Shell.word("/dev/" + disk.group(1)),
                         "back up the disk's data, then replace the disk");
-            } else if ((status & SILENT) != 0) {
-                silent++;
+            } else if ((status & NO_RESPONSE) != 0) {
+                unreported++;
             } else {
                 healthy++;
             }
@@ -109,7 +109,7 @@ record DiskHealth(int healthy, int silent, Health smart, List<String> pools, Hea
                 zfs.unrecognized("zpool list", line);
             }
         });
-        return new DiskHealth(healthy, silent, smart, List.copyOf(pools), zfs);
+        return new DiskHealth(healthy, unreported, smart, List.copyOf(pools), zfs);
     }
 
     /** {@code zpool status -x} lists only pools with a problem. */

@@ -47,7 +47,7 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
     }
 
     @Override
-    public Verdict judge(Facts facts, Policy policy) {
+    public Verdict evaluate(Facts facts, Policy policy) {
         StorageState state = facts.state();
         List<Fault> faults = new ArrayList<>(state.health().faults());
         if (facts.disks() instanceof Reading.Known<DiskHealth>(var disks)) {
@@ -107,7 +107,7 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
                                 : "SMART passed on %d of %d disks%s"
                                         .formatted(
                                                 disks.healthy(),
-                                                disks.healthy() + disks.silent(),
-                                                disks.silent() == 0 ? "" : ", and the others report no status"));
+                                                disks.healthy() + disks.unreported(),
+                                                disks.unreported() == 0 ? "" : ", and the others report no status"));
     }
 }

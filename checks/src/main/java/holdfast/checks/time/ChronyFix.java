@@ -88,7 +88,7 @@ public final class ChronyFix {
 
     private Remedy remedy() {
         if (facts.chrony().installed()) {
-            Optional<Remedy> refused = keepAlone();
+            Optional<Remedy> refused = useOnlyChrony();
             if (refused.isPresent()) {
                 return refused.get();
             }
@@ -105,16 +105,16 @@ public final class ChronyFix {
     }
 
     /** For an installed chrony: stops the other daemons, starts chrony, and adds servers if it has no source. */
-    private Optional<Remedy> keepAlone() {
+    private Optional<Remedy> useOnlyChrony() {
         ServiceUnit chrony = facts.units().getOrDefault("chrony", new ServiceUnit(CHRONY, "", "", "", false));
         boolean runs = facts.active().contains("chrony");
-        if (runs && !follows() && servers.isEmpty()) {
+        if (runs && !isSynchronized() && servers.isEmpty()) {
             return Optional.of(Remedy.refused(
                     "chrony is running but cannot reach or trust its sources, and the policy lists no others",
                     "list NTP servers in the policy, for example: time: { servers: [ntp.example.com] }",
                     "or allow UDP port 123 to the current sources: chronyc -n sources"));
         }
-        if (!follows() && !servers.isEmpty()) {
+        if (!isSynchronized() && !servers.isEmpty()) {
             switch (facts.chrony().readsSources()) {
                 case Reading.Unknown<Boolean>(var why) -> {
                     return Optional.of(Remedy.refused(
@@ -151,7 +151,7 @@ public final class ChronyFix {
                             start.undo(),
                             start.touches(),
                             start.limit())
-                    .byHand(start.byHand()));
+                    .manual(start.manual()));
         }
         return Optional.empty();
     }
@@ -163,11 +163,11 @@ public final class ChronyFix {
                 "time/holdfast.sources",
                 new Sources(servers.stream().map(HostName::new).toList())));
         changes.add(
-                new Change.Validate("chronyd -p -f %s >/dev/null".formatted(FILE), "the new time sources").byHand(""));
+                new Change.Validate("chronyd -p -f %s >/dev/null".formatted(FILE), "the new time sources").manual(""));
         changes.add(new Change.Validate("chronyd -p >/dev/null", "the complete chrony configuration"));
         if (runs) {
             changes.add(new Change.Reload(SLEW + " && chronyc reload sources", "reload the chrony sources")
-                    .byHand("chronyc reload sources"));
+                    .manual("chronyc reload sources"));
         }
     }
 
@@ -194,7 +194,7 @@ public final class ChronyFix {
                         uninstall(replaced),
                         List.of(),
                         INSTALL)
-                .byHand("apt install chrony"));
+                .manual("apt install chrony"));
         notes.add(
                 "packages are installed from the node's repositories, and nothing is removed except other time daemons");
         if (!replaced.isEmpty()) {
@@ -226,8 +226,8 @@ public final class ChronyFix {
         return undo.toString();
     }
 
-    private boolean follows() {
-        return facts.answers().get("chrony") instanceof Reading.Known<TimeState.Answer>(var answer)
-                && answer.synchronised();
+    private boolean isSynchronized() {
+        return facts.statuses().get("chrony") instanceof Reading.Known<TimeState.DaemonStatus>(var status)
+                && status.isSynchronized();
     }
 }

@@ -50,7 +50,7 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
     }
 
     @Override
-    public Verdict judge(List<Member<ClockOffset>> members, Policy policy) {
+    public Verdict evaluate(List<Member<ClockOffset>> members, Policy policy) {
         List<Measured> measured = new ArrayList<>();
         List<String> unread = new ArrayList<>();
         for (Member<ClockOffset> member : members) {
@@ -77,7 +77,7 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
         DoubleSummaryStatistics offsets =
                 measured.stream().mapToDouble(one -> one.clock().millis()).summaryStatistics();
         double skew = offsets.getMax() - offsets.getMin();
-        double doubt = most - skew;
+        double uncertainty = most - skew;
         int limit = policy.time().maxSkewMs();
         if (fast.earliest() - slow.latest() > limit) {
             double apart = fast.clock().millis() - slow.clock().millis();
@@ -112,21 +112,21 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
                                             .formatted(slow.node(), fast.node()),
                                     "wait for chrony to slew the clocks, then scan again; never step the clock of a running member"));
         }
-        if (most > limit && doubt <= limit) {
+        if (most > limit && uncertainty <= limit) {
             return unknown(
                     "the clocks appear to be %s ms apart, but network latency limits the accuracy to ±%s ms",
-                    "%.0f".formatted(skew), "%.0f".formatted(doubt));
+                    "%.0f".formatted(skew), "%.0f".formatted(uncertainty));
         }
-        if (doubt > limit) {
+        if (uncertainty > limit) {
             return unknown(
                     "network latency is too high to measure a clock skew of %d ms: the accuracy is ±%s ms",
-                    limit, "%.0f".formatted(doubt));
+                    limit, "%.0f".formatted(uncertainty));
         }
         if (!unread.isEmpty()) {
             return unknown("the clock of %s could not be read; the other clocks agree", String.join(", ", unread));
         }
         return pass(
                 "the clocks of %d members agree to within %s",
-                measured.size(), "%.0f ms (±%.0f ms)".formatted(skew, doubt));
+                measured.size(), "%.0f ms (±%.0f ms)".formatted(skew, uncertainty));
     }
 }

@@ -37,32 +37,32 @@ public final class Synchronized implements Check.OfNode<TimeState> {
     }
 
     @Override
-    public Verdict judge(TimeState facts, Policy policy) {
-        List<String> evidence = facts.answers().entrySet().stream()
-                .map(entry -> entry.getKey() + ": " + words(entry.getValue()))
+    public Verdict evaluate(TimeState facts, Policy policy) {
+        List<String> evidence = facts.statuses().entrySet().stream()
+                .map(entry -> entry.getKey() + ": " + describe(entry.getValue()))
                 .sorted()
                 .toList();
         String wanted = "one time daemon, synchronized to within %d ms"
                 .formatted(policy.time().maxOffsetMs());
-        if (!facts.strays().isEmpty()) {
-            String stray = String.join(", ", facts.strays());
+        if (!facts.unmanaged().isEmpty()) {
+            String unmanaged = String.join(", ", facts.unmanaged());
             return fail(
                             "%s is running outside its systemd service%s",
-                            stray,
+                            unmanaged,
                             facts.active().isEmpty()
                                     ? " and will not start at the next boot"
                                     : " and conflicts with %s".formatted(String.join(" and ", facts.active())))
                     .comparedOn(
                             "unmanaged-daemon",
-                            facts.strays().stream()
+                            facts.unmanaged().stream()
                                     .map(line -> line.split(" ", 2)[0])
                                     .toList())
                     .comparedOn("daemon", facts.active())
                     .expected(wanted)
-                    .actual(stray)
+                    .actual(unmanaged)
                     .evidence(evidence)
                     .remedy(Remedy.refused(
-                            "%s may have been started intentionally".formatted(stray),
+                            "%s may have been started intentionally".formatted(unmanaged),
                             "find out what started the process: systemctl status PID",
                             "stop the process, and run a single time daemon as a systemd service"));
         }
@@ -85,58 +85,59 @@ public final class Synchronized implements Check.OfNode<TimeState> {
                     .remedy(ChronyFix.of(facts, policy));
         }
         String daemon = facts.active().get(0);
-        Reading<TimeState.Answer> reading = facts.answers().get(daemon);
+        Reading<TimeState.DaemonStatus> reading = facts.statuses().get(daemon);
         return switch (reading) {
             case null -> unknown("%s was not queried", daemon);
-            case Reading.Unknown<TimeState.Answer>(var why) ->
+            case Reading.Unknown<TimeState.DaemonStatus>(var why) ->
                 unknown("%s is running but did not respond: %s", daemon, why);
-            case Reading.Known<TimeState.Answer>(var answer) -> judge(daemon, answer, facts, wanted, evidence, policy);
+            case Reading.Known<TimeState.DaemonStatus>(var status) ->
+                evaluate(daemon, status, facts, wanted, evidence, policy);
         };
     }
 
-    private static String words(Reading<TimeState.Answer> reading) {
+    private static String describe(Reading<TimeState.DaemonStatus> reading) {
         return switch (reading) {
-            case Reading.Unknown<TimeState.Answer>(var why) -> why;
-            case Reading.Known<TimeState.Answer>(var answer) ->
+            case Reading.Unknown<TimeState.DaemonStatus>(var why) -> why;
+            case Reading.Known<TimeState.DaemonStatus>(var status) ->
                 "%s, source %s, offset %s"
                         .formatted(
-                                answer.detail(),
-                                answer.source().isEmpty() ? "none" : answer.source(),
-                                answer.offsetMillis().isPresent()
+                                status.detail(),
+                                status.source().isEmpty() ? "none" : status.source(),
+                                status.offsetMillis().isPresent()
                                         ? "%.3f ms"
-                                                .formatted(answer.offsetMillis().getAsDouble())
+                                                .formatted(status.offsetMillis().getAsDouble())
                                         : "not reported");
         };
     }
 
-    private static Verdict judge(
+    private static Verdict evaluate(
             String daemon,
-            TimeState.Answer answer,
+            TimeState.DaemonStatus status,
             TimeState facts,
             String wanted,
             List<String> evidence,
             Policy policy) {
-        if (!answer.synchronised()) {
-            return fail("the clock is not synchronized: %s", answer.detail())
-                    .comparedOn(answer.state(), daemon)
-                    .comparedOn("source", answer.source())
+        if (!status.isSynchronized()) {
+            return fail("the clock is not synchronized: %s", status.detail())
+                    .comparedOn(status.state(), daemon)
+                    .comparedOn("source", status.source())
                     .expected(wanted)
-                    .actual(answer.detail())
+                    .actual(status.detail())
                     .evidence(evidence)
                     .remedy(ChronyFix.of(facts, policy));
         }
-        if (answer.offsetMillis().isPresent()
-                && answer.offsetMillis().getAsDouble() > policy.time().maxOffsetMs()) {
+        if (status.offsetMillis().isPresent()
+                && status.offsetMillis().getAsDouble() > policy.time().maxOffsetMs()) {
             return fail(
                             "the clock is %s ms off from %s, which exceeds the limit of %d ms",
-                            "%.1f".formatted(answer.offsetMillis().getAsDouble()),
-                            answer.source(),
+                            "%.1f".formatted(status.offsetMillis().getAsDouble()),
+                            status.source(),
                             policy.time().maxOffsetMs())
                     .comparedOn("offset-too-large", daemon)
-                    .comparedOn("source", answer.source())
+                    .comparedOn("source", status.source())
                     .comparedOn("max-offset-ms", policy.time().maxOffsetMs())
                     .expected(wanted)
-                    .actual("%.1f ms".formatted(answer.offsetMillis().getAsDouble()))
+                    .actual("%.1f ms".formatted(status.offsetMillis().getAsDouble()))
                     .evidence(evidence)
                     .advice(
                             "wait for the time daemon to slew the clock, then scan again; never step the clock of a running cluster member");
@@ -144,11 +145,11 @@ public final class Synchronized implements Check.OfNode<TimeState> {
         return pass(
                 "%s is synchronized to %s%s",
                 daemon,
-                answer.source(),
-                answer.offsetMillis().isPresent()
+                status.source(),
+                status.offsetMillis().isPresent()
                         ? ", with an offset of %s ms"
                                 .formatted(
-                                        "%.1f".formatted(answer.offsetMillis().getAsDouble()))
+                                        "%.1f".formatted(status.offsetMillis().getAsDouble()))
                         : ", and does not report its offset");
     }
 }

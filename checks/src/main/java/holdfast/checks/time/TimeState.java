@@ -25,27 +25,28 @@ import java.util.regex.Pattern;
  * @param masked the daemons whose units are masked
  * @param units each daemon's unit, by package name
  * @param chrony chrony's installation and configuration
- * @param strays daemons that adjust the clock outside these units, each with its process ID
- * @param answers each running daemon's status, or why it did not respond
+ * @param unmanaged daemons that adjust the clock outside these units, each with its process ID
+ * @param statuses each running daemon's status, or why it did not respond
  */
 record TimeState(
         List<String> active,
         List<String> masked,
         Map<String, ServiceUnit> units,
         Chrony chrony,
-        List<String> strays,
-        Map<String, Reading<Answer>> answers) {
+        List<String> unmanaged,
+        Map<String, Reading<DaemonStatus>> statuses) {
 
     /**
      * The status that one daemon reports.
      *
      * @param state the fingerprint key for this status
-     * @param synchronised whether it is synchronized to a source other than its own clock
+     * @param isSynchronized whether it is synchronized to a source other than its own clock
      * @param offsetMillis the clock's offset from that source; empty if the daemon does not report it
      * @param source the source's name or address
      * @param detail what is wrong, or the command that reported the status
      */
-    record Answer(String state, boolean synchronised, OptionalDouble offsetMillis, String source, String detail) {}
+    record DaemonStatus(
+            String state, boolean isSynchronized, OptionalDouble offsetMillis, String source, String detail) {}
 
     /**
      * The chrony installation, whether or not its daemon is running.
@@ -95,9 +96,9 @@ record TimeState(
     TimeState {
         active = List.copyOf(active);
         masked = List.copyOf(masked);
-        strays = List.copyOf(strays);
+        unmanaged = List.copyOf(unmanaged);
         units = Map.copyOf(units);
-        answers = Map.copyOf(answers);
+        statuses = Map.copyOf(statuses);
     }
 
     static TimeState parse(Sections sections) {
@@ -136,9 +137,9 @@ record TimeState(
         double now = sections.section("now")
                 .map(section -> Double.parseDouble(section.text().strip()))
                 .orElseThrow(() -> new IllegalArgumentException("the node's time is missing"));
-        Map<String, Reading<Answer>> answers = new TreeMap<>();
+        Map<String, Reading<DaemonStatus>> statuses = new TreeMap<>();
         for (String daemon : active) {
-            answers.put(
+            statuses.put(
                     daemon,
                     switch (daemon) {
                         case "chrony" -> chrony(sections, now);
@@ -159,7 +160,7 @@ record TimeState(
                         .lines()
                         .filter(line -> !line.isBlank())
                         .toList(),
-                answers);
+                statuses);
     }
 
     private static final Pattern PACKAGE = Pattern.compile("([a-z0-9-]+) (installed|config-files)");
@@ -183,59 +184,60 @@ record TimeState(
     }
 
     /** Parses the CSV output of chronyc(1) tracking: 14 fields, with the offset in seconds. */
-    static Reading<Answer> chrony(Sections sections, double now) {
+    static Reading<DaemonStatus> chrony(Sections sections, double now) {
         Sections.Section tracking = sections.section("chrony-tracking").orElse(new Sections.Section("", 1));
         String[] fields = tracking.text().strip().split(",", -1);
         if (!tracking.ok() || fields.length < 14) {
-            return unanswered("chronyc", tracking);
+            return noResponse("chronyc", tracking);
         }
         double offset = Math.abs(Double.parseDouble(fields[4])) * 1e3;
         String reference = fields[0].toUpperCase(Locale.ROOT);
         String source = fields[1].isEmpty() ? reference : fields[1];
         if (fields[13].equals("Not synchronised") || reference.equals("00000000")) {
-            return Reading.known(new Answer(
+            return Reading.known(new DaemonStatus(
                     "unsynchronized", false, OptionalDouble.empty(), "", "chrony reports 'Not synchronised'"));
         }
         // 127.127.1.1 is chrony's own clock (the "local" directive), not a real source.
         if (reference.equals("7F7F0101")) {
-            return Reading.known(new Answer(
+            return Reading.known(new DaemonStatus(
                     "local-clock", false, OptionalDouble.empty(), "", "chrony uses only its local clock (7F7F0101)"));
         }
         Sections.Section sources = sections.section("chrony-sources").orElse(new Sections.Section("", 1));
         if (!sources.ok()) {
-            return unanswered("chronyc sources", sources);
+            return noResponse("chronyc sources", sources);
         }
         boolean selected = sources.text().lines().anyMatch(line -> line.matches("[\\^=#],\\*,.*"));
         if (!selected) {
-            return Reading.known(new Answer(
+            return Reading.known(new DaemonStatus(
                     "no-source", false, OptionalDouble.of(offset), source, "chrony has selected none of its sources"));
         }
         double age = now - Double.parseDouble(fields[3]);
         double interval = Double.parseDouble(fields[12]);
         if (age > Math.max(3600, 4 * interval)) {
-            return Reading.known(new Answer(
+            return Reading.known(new DaemonStatus(
                     "stale",
                     false,
                     OptionalDouble.of(offset),
                     source,
                     "chrony's last update from %s is %.0f minutes old".formatted(source, age / 60)));
         }
-        return Reading.known(new Answer("synchronized", true, OptionalDouble.of(offset), source, "chronyc tracking"));
+        return Reading.known(
+                new DaemonStatus("synchronized", true, OptionalDouble.of(offset), source, "chronyc tracking"));
     }
 
     /** Parses timedatectl show-timesync. The server's last packet gives the offset only indirectly. */
-    static Reading<Answer> timesyncd(Sections sections) {
+    static Reading<DaemonStatus> timesyncd(Sections sections) {
         Sections.Section section = sections.section("timesyncd").orElse(new Sections.Section("", 1));
         if (!section.ok()) {
-            return unanswered("timedatectl show-timesync", section);
+            return noResponse("timedatectl show-timesync", section);
         }
         String server = value(section.text(), "ServerAddress").orElse("");
         String message = value(section.text(), "NTPMessage").orElse("");
         boolean synced = sections.section("timedatectl")
-                .flatMap(answer -> value(answer.text(), "NTPSynchronized"))
+                .flatMap(part -> value(part.text(), "NTPSynchronized"))
                 .equals(Optional.of("yes"));
         if (server.isEmpty() || message.isEmpty()) {
-            return Reading.known(new Answer(
+            return Reading.known(new DaemonStatus(
                     "no-response",
                     false,
                     OptionalDouble.empty(),
@@ -243,7 +245,7 @@ record TimeState(
                     "systemd-timesyncd has received no response from any server"));
         }
         if (!synced) {
-            return Reading.known(new Answer(
+            return Reading.known(new DaemonStatus(
                     "unsynchronized",
                     false,
                     OptionalDouble.empty(),
@@ -252,45 +254,45 @@ record TimeState(
         }
         // The kernel's flag and the last message remain after the server becomes unreachable.
         double now = sections.section("now")
-                .map(answer -> Double.parseDouble(answer.text().strip()))
+                .map(part -> Double.parseDouble(part.text().strip()))
                 .orElseThrow(() -> new IllegalArgumentException("the node's time is missing"));
-        Optional<Double> answered = sections.section("timesyncd-last")
+        Optional<Double> lastSync = sections.section("timesyncd-last")
                 .filter(Sections.Section::ok)
-                .map(answer -> Double.parseDouble(answer.text().strip()));
-        if (answered.isEmpty()) {
-            return Reading.known(new Answer(
+                .map(part -> Double.parseDouble(part.text().strip()));
+        if (lastSync.isEmpty()) {
+            return Reading.known(new DaemonStatus(
                     "never-synchronized",
                     false,
                     OptionalDouble.empty(),
                     server,
                     "systemd-timesyncd has not synchronized since it started"));
         }
-        if (now - answered.get() > TIMESYNCD_SILENT_SECONDS) {
-            return Reading.known(new Answer(
+        if (now - lastSync.get() > TIMESYNCD_STALE_SECONDS) {
+            return Reading.known(new DaemonStatus(
                     "stale",
                     false,
                     OptionalDouble.empty(),
                     server,
                     "the last synchronization with %s was %s minutes ago"
-                            .formatted(server, "%.0f".formatted((now - answered.get()) / 60))));
+                            .formatted(server, "%.0f".formatted((now - lastSync.get()) / 60))));
         }
         return Reading.known(
-                new Answer("synchronized", true, OptionalDouble.empty(), server, "timedatectl show-timesync"));
+                new DaemonStatus("synchronized", true, OptionalDouble.empty(), server, "timedatectl show-timesync"));
     }
 
     /** Three times the longest polling interval: PollIntervalMaxSec is 2048 s (timesyncd.conf(5)). */
-    private static final double TIMESYNCD_SILENT_SECONDS = 3 * 2048;
+    private static final double TIMESYNCD_STALE_SECONDS = 3 * 2048;
 
     private static final Pattern NTP_OFFSET = Pattern.compile("\\boffset=([-+]?\\d+(?:\\.\\d+)?)");
 
     /** Parses the system variables of ntpq(1), with the offset in milliseconds, and the selected peer. */
-    static Reading<Answer> ntp(Sections sections) {
+    static Reading<DaemonStatus> ntp(Sections sections) {
         Sections.Section variables = sections.section("ntp-rv").orElse(new Sections.Section("", 1));
         Sections.Section peers = sections.section("ntp-peers").orElse(new Sections.Section("", 1));
         if (!variables.ok()
                 || variables.text().contains("Connection refused")
                 || !variables.text().contains("leap")) {
-            return unanswered("ntpq", variables);
+            return noResponse("ntpq", variables);
         }
         Optional<String> peer = peers.text()
                 .lines()
@@ -302,7 +304,7 @@ record TimeState(
                 ? OptionalDouble.of(Math.abs(Double.parseDouble(offset.group(1))))
                 : OptionalDouble.empty();
         if (!variables.text().contains("leap_none") && !variables.text().contains("leap=00")) {
-            return Reading.known(new Answer(
+            return Reading.known(new DaemonStatus(
                     "unsynchronized",
                     false,
                     OptionalDouble.empty(),
@@ -310,22 +312,22 @@ record TimeState(
                     "ntpd reports the clock as unsynchronized (leap alarm)"));
         }
         if (peer.isEmpty() || peer.get().startsWith("127.127.1.") || peer.get().startsWith("LOCAL")) {
-            return Reading.known(new Answer("no-source", false, millis, "", "ntpd has selected no peer"));
+            return Reading.known(new DaemonStatus("no-source", false, millis, "", "ntpd has selected no peer"));
         }
-        return Reading.known(new Answer("synchronized", true, millis, peer.get(), "ntpq -c rv"));
+        return Reading.known(new DaemonStatus("synchronized", true, millis, peer.get(), "ntpq -c rv"));
     }
 
     private static final Pattern OPENNTPD_OFFSET = Pattern.compile("clock offset is ([-+]?\\d+(?:\\.\\d+)?)ms");
 
     /** Parses ntpctl(8), which prints "clock synced" or "clock unsynced", and an offset only if it is significant. */
-    static Reading<Answer> openntpd(Sections sections) {
+    static Reading<DaemonStatus> openntpd(Sections sections) {
         Sections.Section section = sections.section("openntpd").orElse(new Sections.Section("", 1));
         if (!section.ok()) {
-            return unanswered("ntpctl", section);
+            return noResponse("ntpctl", section);
         }
         Matcher offset = OPENNTPD_OFFSET.matcher(section.text());
         return section.text().contains("clock synced")
-                ? Reading.known(new Answer(
+                ? Reading.known(new DaemonStatus(
                         "synchronized",
                         true,
                         offset.find()
@@ -333,17 +335,17 @@ record TimeState(
                                 : OptionalDouble.empty(),
                         "its peers",
                         "ntpctl -s status"))
-                : Reading.known(new Answer(
+                : Reading.known(new DaemonStatus(
                         "unsynchronized", false, OptionalDouble.empty(), "", "openntpd reports 'clock unsynced'"));
     }
 
-    private static Reading<Answer> unanswered(String tool, Sections.Section section) {
-        String said = section.text()
+    private static Reading<DaemonStatus> noResponse(String tool, Sections.Section section) {
+        String firstLine = section.text()
                 .lines()
                 .filter(line -> !line.isBlank())
                 .findFirst()
                 .orElse("no output");
-        return Reading.unknown("%s: %s", tool, said);
+        return Reading.unknown("%s: %s", tool, firstLine);
     }
 
     private static Optional<String> value(String text, String key) {

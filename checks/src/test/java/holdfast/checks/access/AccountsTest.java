@@ -1,8 +1,8 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.POLICY;
-import static holdfast.checks.access.SomeAccess.log;
-import static holdfast.checks.access.SomeAccess.wellKept;
+import static holdfast.checks.access.AccessFixture.POLICY;
+import static holdfast.checks.access.AccessFixture.compliant;
+import static holdfast.checks.access.AccessFixture.log;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Check;
@@ -30,7 +30,7 @@ final class AccountsTest {
     void compliantClusterPasses(Check<?> check) {
         bench(
                         check,
-                        wellKept()
+                        compliant()
                                 .log(log("alice@pve", "alice@pve!backup", "bob@pve", "carol@pve"))
                                 .source())
                 .under(POLICY)

@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.amongPeople;
-import static holdfast.checks.access.SomeAccess.with;
+import static holdfast.checks.access.AccessFixture.with;
+import static holdfast.checks.access.AccessFixture.withUsers;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -14,7 +14,7 @@ final class AdministratorsTest {
 
     @Test
     void unapprovedAdministratorsAreReported() {
-        amongPeople(
+        withUsers(
                         new Administrators(),
                         "group:ops:alice@pve::\nacl:1:/:@ops,carol@corp:Administrator:\nacl:0:/:bob@pve,bob@pve!ci:Administrator:\n")
                 .failsAs(
@@ -28,24 +28,24 @@ final class AdministratorsTest {
 
     @Test
     void approvedGroupCoversItsMembers() {
-        amongPeople(new Administrators(), "group:ops:alice@pve::\nacl:1:/:@ops:Administrator:\n")
+        withUsers(new Administrators(), "group:ops:alice@pve::\nacl:1:/:@ops:Administrator:\n")
                 .under("access: { administrators: ['@ops'] }")
                 .passes("2 administrators on /");
     }
 
     @Test
     void groupPassesOnlyIfAllMembersAreApproved() {
-        amongPeople(new Administrators(), "group:ops:alice@pve::\nacl:1:/:@ops:Administrator:\n")
+        withUsers(new Administrators(), "group:ops:alice@pve::\nacl:1:/:@ops:Administrator:\n")
                 .under("access: { administrators: [alice@pve] }")
                 .passes();
-        amongPeople(new Administrators(), "group:ops:alice@pve,bob@pve::\nacl:1:/:@ops:Administrator:\n")
+        withUsers(new Administrators(), "group:ops:alice@pve,bob@pve::\nacl:1:/:@ops:Administrator:\n")
                 .under("access: { administrators: [alice@pve] }")
                 .fails("@ops (alice@pve, bob@pve)");
     }
 
     @Test
     void tokenMustBeApprovedSeparatelyFromItsUser() {
-        amongPeople(new Administrators(), "acl:1:/:bob@pve,bob@pve!ci:Administrator:\ntoken:bob@pve!all:0:0::\n")
+        withUsers(new Administrators(), "acl:1:/:bob@pve,bob@pve!ci:Administrator:\ntoken:bob@pve!all:0:0::\n")
                 .under("access: { administrators: [bob@pve] }")
                 .fails("not in access.administrators: bob@pve!all, bob@pve!ci")
                 .showing(
@@ -55,14 +55,14 @@ final class AdministratorsTest {
 
     @Test
     void tokenGrantCountsEvenIfUserLacksPrivilege() {
-        amongPeople(new Administrators(), "acl:1:/:bob@pve!ci:Administrator:\n")
+        withUsers(new Administrators(), "acl:1:/:bob@pve!ci:Administrator:\n")
                 .fails("bob@pve!ci (currently limited by the permissions of bob@pve)");
     }
 
     @ParameterizedTest
     @CsvSource({"Permissions.Modify", "Sys.Modify", "Realm.Allocate"})
     void singleAdministrativePrivilegeIsEnough(String privilege) {
-        amongPeople(new Administrators(), "role:Odd:VM.Audit,%s:\nacl:1:/:alice@pve:Odd:\n".formatted(privilege))
+        withUsers(new Administrators(), "role:Odd:VM.Audit,%s:\nacl:1:/:alice@pve:Odd:\n".formatted(privilege))
                 .fails("alice@pve")
                 .showing("alice@pve: Odd on / (user.cfg line 6)");
     }
@@ -71,8 +71,8 @@ final class AdministratorsTest {
     @ParameterizedTest
     @CsvSource({"Permissions.Modify, true", "Sys.Modify, false", "Realm.Allocate, false"})
     void nonPropagatingRootEntryCountsOnlyWithPermissionsModify(String privilege, boolean more) {
-        CheckBench bench = amongPeople(
-                new Administrators(), "role:Odd:VM.Audit,%s:\nacl:0:/:alice@pve:Odd:\n".formatted(privilege));
+        CheckBench bench =
+                withUsers(new Administrators(), "role:Odd:VM.Audit,%s:\nacl:0:/:alice@pve:Odd:\n".formatted(privilege));
         if (more) {
             bench.fails("alice@pve");
         } else {
@@ -82,10 +82,10 @@ final class AdministratorsTest {
 
     @Test
     void adviceGrantsReplacementBeforeRemovingPermissions() {
-        amongPeople(new Administrators(), "acl:1:/:alice@pve:Administrator:\n")
+        withUsers(new Administrators(), "acl:1:/:alice@pve:Administrator:\n")
                 .advising(
                         "pveum acl modify 'PATH' --users 'alice@pve' --roles 'ROLE' && pveum user permissions 'alice@pve' --path 'PATH' --output-format json | grep -qF '\"PRIVILEGE\"' && pveum acl delete '/' --users 'alice@pve' --roles 'Administrator'");
-        amongPeople(new Administrators(), "acl:1:/:bob@pve:Administrator:\ntoken:bob@pve!all:0:0::\n")
+        withUsers(new Administrators(), "acl:1:/:bob@pve:Administrator:\ntoken:bob@pve!all:0:0::\n")
                 .under("access: { administrators: [bob@pve] }")
                 .advising(
                         "pveum acl modify 'PATH' --tokens 'bob@pve!all' --roles 'ROLE' && pveum user token modify 'bob@pve' 'all' --privsep 1")
@@ -103,7 +103,7 @@ final class AdministratorsTest {
 
     @Test
     void emptyAdministratorGroupIsReported() {
-        amongPeople(new Administrators(), "group:ops:::\nacl:1:/:@ops:Administrator:\n")
+        withUsers(new Administrators(), "group:ops:::\nacl:1:/:@ops:Administrator:\n")
                 .fails("@ops (no members)");
     }
 
@@ -121,12 +121,14 @@ final class AdministratorsTest {
         String group = "group:ops:alice@pve::\n";
         String ops = "acl:1:/:@ops:Administrator:\n";
         String bob = "acl:1:/:bob@pve:Administrator:\n";
-        amongPeople(new Administrators(), group + ops + bob)
+        withUsers(new Administrators(), group + ops + bob)
                 .fails("@ops")
-                .isTheSameAfter(
-                        SomeAccess.with(SomeAccess.PEOPLE + group + bob + ops).source())
-                .differsAfter(SomeAccess.with(SomeAccess.PEOPLE + group + ops).source())
-                .differsAfter(SomeAccess.with(SomeAccess.PEOPLE + group.replace("alice@pve", "carol@corp") + ops + bob)
-                        .source());
+                .isTheSameAfter(AccessFixture.with(AccessFixture.USERS + group + bob + ops)
+                        .source())
+                .differsAfter(
+                        AccessFixture.with(AccessFixture.USERS + group + ops).source())
+                .differsAfter(
+                        AccessFixture.with(AccessFixture.USERS + group.replace("alice@pve", "carol@corp") + ops + bob)
+                                .source());
     }
 }

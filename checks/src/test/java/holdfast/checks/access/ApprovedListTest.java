@@ -1,6 +1,6 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.amongPeople;
+import static holdfast.checks.access.AccessFixture.withUsers;
 
 import holdfast.check.Severity;
 import org.junit.jupiter.api.Test;
@@ -18,17 +18,17 @@ final class ApprovedListTest {
 
     @Test
     void stateMatchingAccessListPasses() {
-        amongPeople(new ApprovedList(), "user:dan@pve:1:0::::::\nacl:1:/vms:alice@pve:PVEVMUser:\n")
+        withUsers(new ApprovedList(), "user:dan@pve:1:0::::::\nacl:1:/vms:alice@pve:PVEVMUser:\n")
                 .under(LIST)
                 .passes("5 users, 1 token and 1 ACL entry match the access list")
                 .neverPassesUnread()
                 .detectsMutations();
-        amongPeople(new ApprovedList(), "").skips("the policy has no access list for this cluster");
+        withUsers(new ApprovedList(), "").skips("the policy has no access list for this cluster");
     }
 
     @Test
     void addedRemovedAndChangedItemsAreReported() {
-        amongPeople(
+        withUsers(
                         new ApprovedList(),
                         "user:eve@pve:1:0::::::\ntoken:bob@pve!new:0:1::\nacl:0:/vms:alice@pve:PVEVMUser:\nacl:1:/vms/100:bob@pve:PVEVMUser:\n")
                 .under(LIST)
@@ -44,7 +44,7 @@ final class ApprovedListTest {
 
     @Test
     void unapprovedAdministratorRaisesSeverity() {
-        amongPeople(new ApprovedList(), "acl:1:/:bob@pve:Administrator:\n")
+        withUsers(new ApprovedList(), "acl:1:/:bob@pve:Administrator:\n")
                 .under(LIST)
                 .failsAs(Severity.HIGH, "+ acl Administrator on / for bob@pve");
     }

@@ -1,10 +1,10 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.amongPeople;
-import static holdfast.checks.access.SomeAccess.fresh;
-import static holdfast.checks.access.SomeAccess.in;
-import static holdfast.checks.access.SomeAccess.wellKept;
-import static holdfast.checks.access.SomeAccess.with;
+import static holdfast.checks.access.AccessFixture.compliant;
+import static holdfast.checks.access.AccessFixture.fresh;
+import static holdfast.checks.access.AccessFixture.in;
+import static holdfast.checks.access.AccessFixture.with;
+import static holdfast.checks.access.AccessFixture.withUsers;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,13 +18,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DestructiveReachTest {
 
     private static CheckBench among(String lines) {
-        return amongPeople(new DestructiveReach(), lines);
+        return withUsers(new DestructiveReach(), lines);
     }
 
     @Test
     void compliantClusterPasses() {
-        bench(new DestructiveReach(), wellKept().source())
-                .under(SomeAccess.POLICY)
+        bench(new DestructiveReach(), compliant().source())
+                .under(AccessFixture.POLICY)
                 .passes("only approved administrators can")
                 .neverPassesUnread()
                 .detectsMutations();
@@ -37,8 +37,8 @@ final class DestructiveReachTest {
 
     @Test
     void unreadableGuestListIsUnknown() {
-        bench(new DestructiveReach(), wellKept().unread("guests").source())
-                .cannotTell("the list of guests could not be read");
+        bench(new DestructiveReach(), compliant().unread("guests").source())
+                .isUnknown("the list of guests could not be read");
     }
 
     @Test
@@ -50,7 +50,7 @@ final class DestructiveReachTest {
                 .showing("VM.Allocate on 3 of 3 guests through PVEVMAdmin on / (user.cfg line 5); backups on local")
                 .advising("pveum acl delete '/' --users 'alice@pve' --roles 'PVEVMAdmin'")
                 .advising("access: { administrators: ['alice@pve'] }")
-                .refusesToMend("no access list defines replacement permissions for these accounts");
+                .refusesToFix("no access list defines replacement permissions for these accounts");
     }
 
     @Test
@@ -77,7 +77,7 @@ final class DestructiveReachTest {
     void backupServerControlsDeletionOfItsBackups() {
         bench(
                         new DestructiveReach(),
-                        with(SomeAccess.PEOPLE + "acl:1:/:alice@pve:PVEVMAdmin,PVEDatastoreUser:\n")
+                        with(AccessFixture.USERS + "acl:1:/:alice@pve:PVEVMAdmin,PVEDatastoreUser:\n")
                                 .backups("vault pbs\n")
                                 .source())
                 .failsAs(Severity.HIGH, "alice@pve can delete all guests")
@@ -88,7 +88,7 @@ final class DestructiveReachTest {
     void unreadableBackupStoragesDoNotHideFailure() {
         bench(
                         new DestructiveReach(),
-                        with(SomeAccess.PEOPLE + "acl:1:/:alice@pve:PVEVMAdmin:\n")
+                        with(AccessFixture.USERS + "acl:1:/:alice@pve:PVEVMAdmin:\n")
                                 .unread("backups")
                                 .source())
                 .failsAs(Severity.HIGH, "alice@pve can delete all guests")
@@ -199,7 +199,7 @@ final class DestructiveReachTest {
     void fixTakesReplacementPermissionsFromAccessList() {
         among(CI)
                 .under(list("[/pool/ci]", "[ { path: /pool/ci, subject: 'bob@pve!ci', role: PVEVMAdmin } ]"))
-                .mendedBy(steps -> assertThat(steps.changes())
+                .fixedBy(steps -> assertThat(steps.changes())
                         .extracting(change -> ((Change.Run) change).purpose())
                         .containsExactly(
                                 "add the ACL entry PVEVMAdmin on /pool/ci for bob@pve!ci",
@@ -210,9 +210,9 @@ final class DestructiveReachTest {
     void fixIsRefusedIfAccessListDoesNotNarrowPermissions() {
         among(CI)
                 .under(list("[/pool/ci]", "[ { path: /vms, subject: 'bob@pve!ci', role: PVEVMAdmin } ]"))
-                .refusesToMend(
+                .refusesToFix(
                         "even with only the permissions from the access list, bob@pve!ci can delete guests outside its scope (/pool/ci)");
-        among(CI).under(list("[/pool/ci]", "[]")).refusesToMend("the access list grants no permissions to bob@pve!ci");
+        among(CI).under(list("[/pool/ci]", "[]")).refusesToFix("the access list grants no permissions to bob@pve!ci");
     }
 
     @Test
@@ -220,7 +220,7 @@ final class DestructiveReachTest {
         among("token:root@pam!ci:0:1::\nacl:1:/:root@pam!ci:Administrator:\n")
                 .under(list("[/pool/ci]", "[]"))
                 .failsAs(Severity.CRITICAL, "root@pam!ci can delete all guests and their backups")
-                .refusesToMend("root@pam!ci can obtain all privileges");
+                .refusesToFix("root@pam!ci can obtain all privileges");
     }
 
     @Test

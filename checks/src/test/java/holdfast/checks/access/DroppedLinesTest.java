@@ -1,6 +1,6 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.amongPeople;
+import static holdfast.checks.access.AccessFixture.withUsers;
 
 import holdfast.check.Severity;
 import org.junit.jupiter.api.Test;
@@ -11,23 +11,23 @@ final class DroppedLinesTest {
     void ignoredLinesAreReportedByOnlyOneCheck() {
         String broken =
                 "# a comment\nacl:1:/vms:alice@pve:NoSuchRole:\nrole:Old:VM.Monitor:\nacl:1:/vms:bob@pve!none:PVEVMUser:\n";
-        amongPeople(new DroppedLines(), broken)
+        withUsers(new DroppedLines(), broken)
                 .failsAs(
                         Severity.LOW,
                         "Proxmox VE ignores these parts of user.cfg: line does not start with user, token, group, pool, role or acl, ACL entry on /vms: role 'NoSuchRole' does not exist")
                 .showing("user.cfg line 6");
-        amongPeople(new DroppedLines(), "role:Old:VM.Monitor:\nacl:1:/vms:bob@pve!none:PVEVMUser:\n")
+        withUsers(new DroppedLines(), "role:Old:VM.Monitor:\nacl:1:/vms:bob@pve!none:PVEVMUser:\n")
                 .passes();
     }
 
     @Test
     void fingerprintDependsOnIgnoredEntryButNotLineNumber() {
         String entry = "acl:1:/:alice@pve:Typo:\n";
-        SomeAccess.amongPeople(new DroppedLines(), entry)
+        AccessFixture.withUsers(new DroppedLines(), entry)
                 .fails("Typo")
                 .isTheSameAfter(
-                        SomeAccess.with(SomeAccess.PEOPLE + "\n" + entry).source())
-                .differsAfter(SomeAccess.with(SomeAccess.PEOPLE + entry.replace("Typo", "Other"))
+                        AccessFixture.with(AccessFixture.USERS + "\n" + entry).source())
+                .differsAfter(AccessFixture.with(AccessFixture.USERS + entry.replace("Typo", "Other"))
                         .source());
     }
 }

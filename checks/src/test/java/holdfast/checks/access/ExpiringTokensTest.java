@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.in;
-import static holdfast.checks.access.SomeAccess.ofCi;
+import static holdfast.checks.access.AccessFixture.in;
+import static holdfast.checks.access.AccessFixture.ofCi;
 
 import holdfast.check.Severity;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.amongPeople;
+import static holdfast.checks.access.AccessFixture.withUsers;
 
 import holdfast.check.Severity;
 import org.junit.jupiter.api.Test;
@@ -9,7 +9,7 @@ final class GuestGrantsTest {
 
     @Test
     void sameRoleOnSeveralGuestsSuggestsPool() {
-        amongPeople(
+        withUsers(
                         new GuestGrants(),
                         "acl:1:/vms/100:alice@pve:PVEVMUser:\nacl:1:/vms/101:alice@pve:PVEVMUser:\nacl:1:/vms/102:alice@pve:PVEVMUser:\n")
                 .failsAs(
@@ -24,13 +24,13 @@ final class GuestGrantsTest {
     void advicePreservesExistingPoolAccess() {
         String entries =
                 "acl:1:/vms/100:alice@pve:PVEVMUser:\nacl:1:/vms/101:alice@pve:PVEVMUser:\nacl:1:/vms/102:alice@pve:PVEVMUser:\n";
-        amongPeople(new GuestGrants(), "pool:web::100,101,102::\n" + entries)
+        withUsers(new GuestGrants(), "pool:web::100,101,102::\n" + entries)
                 .advising("pveum acl modify /pool/web --users 'alice@pve' --roles 'PVEVMUser' && ")
                 .notAdvising("pveum pool");
-        amongPeople(new GuestGrants(), "pool:web::100,101,102,103::\n" + entries)
+        withUsers(new GuestGrants(), "pool:web::100,101,102,103::\n" + entries)
                 .advising(
                         "pveum pool add web/POOL && pveum pool modify web/POOL --vms 100,101,102 --allow-move 1 && pveum acl modify /pool/web/POOL ");
-        amongPeople(new GuestGrants(), "pool:web::100::\npool:mail::101::\n" + entries)
+        withUsers(new GuestGrants(), "pool:web::100::\npool:mail::101::\n" + entries)
                 .advising("some of these guests are in mail, web, and a guest can be in only one pool")
                 .notAdvising("pveum");
     }
@@ -44,7 +44,7 @@ final class GuestGrantsTest {
         for (String above : new String[] {
             "pool:web::100,101,102::\nacl:1:/pool/web:@wardens:PVEVMAdmin:\n", "acl:1:/vms:@wardens:PVEVMAdmin:\n"
         }) {
-            amongPeople(new GuestGrants(), group + above + entries)
+            withUsers(new GuestGrants(), group + above + entries)
                     .advising("change the effective permissions on these guests")
                     .notAdvising("pveum");
         }
@@ -52,11 +52,11 @@ final class GuestGrantsTest {
 
     @Test
     void twoGuestsOrNoAccessEntriesPass() {
-        amongPeople(
+        withUsers(
                         new GuestGrants(),
                         "acl:1:/vms/100:alice@pve:PVEVMUser:\nacl:1:/vms/101:alice@pve:PVEVMUser:\nacl:1:/vms/102:alice@pve:PVEVMAdmin:\n")
                 .passes();
-        amongPeople(
+        withUsers(
                         new GuestGrants(),
                         "acl:1:/vms/100:bob@pve:NoAccess:\nacl:1:/vms/101:bob@pve:NoAccess:\nacl:1:/vms/102:bob@pve:NoAccess:\n")
                 .passes();

@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.alice;
-import static holdfast.checks.access.SomeAccess.wellKept;
+import static holdfast.checks.access.AccessFixture.alice;
+import static holdfast.checks.access.AccessFixture.compliant;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -31,9 +31,9 @@ final class IdleUsersTest {
 
     @Test
     void dataFromMemberWithoutQuorumMayBeStale() {
-        bench(new IdleUsers(), wellKept().member(1, 2, false).source())
-                .cannotTell("the data may be stale: pve1 has no quorum");
+        bench(new IdleUsers(), compliant().member(1, 2, false).source())
+                .isUnknown("the data may be stale: pve1 has no quorum");
         bench(new IdleUsers(), alice("").member(1, 2, false).source()).fails("alice@pve");
-        bench(new RealmEncryption(), wellKept().member(1, 2, false).source()).cannotTell("pve1 has no quorum");
+        bench(new RealmEncryption(), compliant().member(1, 2, false).source()).isUnknown("pve1 has no quorum");
     }
 }

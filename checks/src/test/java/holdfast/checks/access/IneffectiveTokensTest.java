@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.alice;
-import static holdfast.checks.access.SomeAccess.wellKept;
+import static holdfast.checks.access.AccessFixture.alice;
+import static holdfast.checks.access.AccessFixture.compliant;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -18,7 +18,7 @@ final class IneffectiveTokensTest {
 
     @Test
     void tokenGrantRequiresSamePrivilegesForUser() {
-        bench(new IneffectiveTokens(), wellKept().source())
+        bench(new IneffectiveTokens(), compliant().source())
                 .passes("no API token has an ACL entry that its user's permissions cancel out");
         with("acl:0:/vms/100:alice@pve!run:PVEVMUser:\n")
                 .failsAs(

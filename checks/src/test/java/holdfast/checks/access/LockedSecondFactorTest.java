@@ -1,9 +1,9 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.ADMINISTRATOR;
-import static holdfast.checks.access.SomeAccess.alice;
-import static holdfast.checks.access.SomeAccess.in;
-import static holdfast.checks.access.SomeAccess.wellKept;
+import static holdfast.checks.access.AccessFixture.ADMINISTRATOR;
+import static holdfast.checks.access.AccessFixture.alice;
+import static holdfast.checks.access.AccessFixture.compliant;
+import static holdfast.checks.access.AccessFixture.in;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Check;
@@ -17,9 +17,9 @@ final class LockedSecondFactorTest {
     void unreadablePasswordsOrFactorsAreUnknown() {
         bench(new SecondFactor(), alice(ADMINISTRATOR).unread("passwords").source())
                 .under("access: { without_second_factor: [root@pam] }")
-                .cannotTell("cannot determine whether alice@pve can log in with a password");
+                .isUnknown("cannot determine whether alice@pve can log in with a password");
         for (Check<?> check : List.of(new SecondFactor(), new SecondFactorRecovery(), new LockedSecondFactor())) {
-            bench(check, wellKept().unread("factors").source()).cannotTell("factors: cat: Input/output error");
+            bench(check, compliant().unread("factors").source()).isUnknown("factors: cat: Input/output error");
         }
     }
 

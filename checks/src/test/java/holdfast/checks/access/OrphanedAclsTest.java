@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.amongPeople;
-import static holdfast.checks.access.SomeAccess.with;
+import static holdfast.checks.access.AccessFixture.with;
+import static holdfast.checks.access.AccessFixture.withUsers;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -13,7 +13,7 @@ final class OrphanedAclsTest {
 
     @Test
     void entriesForNonexistentSubjectsAreReported() {
-        amongPeople(
+        withUsers(
                         new OrphanedAcls(),
                         "group:ops:alice@pve,ghost@pve::\nacl:1:/vms:gone@pve,@none:PVEVMUser:\nacl:1:/vms:bob@pve!none:PVEVMUser:\n")
                 .failsAs(
@@ -40,7 +40,7 @@ final class OrphanedAclsTest {
         "/mapping/pci/gpu, mapping pci gpu does not exist"
     })
     void entriesOnNonexistentObjectsAreReported(String path, String why) {
-        amongPeople(new OrphanedAcls(), "pool:prod::::\nacl:1:%s:alice@pve:PVEVMUser:\n".formatted(path))
+        withUsers(new OrphanedAcls(), "pool:prod::::\nacl:1:%s:alice@pve:PVEVMUser:\n".formatted(path))
                 .fails("PVEVMUser on %s for alice@pve".formatted(path))
                 .showing(why)
                 .advising("pveum acl delete '%s' --users 'alice@pve' --roles 'PVEVMUser'".formatted(path));
@@ -64,7 +64,7 @@ final class OrphanedAclsTest {
         "/mapping/usb/key"
     })
     void entriesOnExistingObjectsPass(String path) {
-        amongPeople(new OrphanedAcls(), "group:ops:::\npool:prod::::\nacl:1:%s:alice@pve:PVEVMUser:\n".formatted(path))
+        withUsers(new OrphanedAcls(), "group:ops:::\npool:prod::::\nacl:1:%s:alice@pve:PVEVMUser:\n".formatted(path))
                 .passes("1 ACL entry, none orphaned");
     }
 
@@ -72,13 +72,13 @@ final class OrphanedAclsTest {
     void entryOnUnreadableGuestOrStorageListIsUnknown() {
         String entry = "user:alice@pve:1:0::::::\nacl:1:/vms/999:alice@pve:PVEVMUser:\n";
         bench(new OrphanedAcls(), with(entry).unread("guests").source())
-                .cannotTell("the list of guests could not be read: guests: cat: Input/output error");
+                .isUnknown("the list of guests could not be read: guests: cat: Input/output error");
         bench(
                         new OrphanedAcls(),
                         with(entry.replace("vms/999", "storage/x1"))
                                 .unread("storages")
                                 .source())
-                .cannotTell("the list of storages could not be read");
+                .isUnknown("the list of storages could not be read");
         bench(new OrphanedAcls(), with("").unread("guests").source()).passesThoughUnread("0 ACL entries");
     }
 }

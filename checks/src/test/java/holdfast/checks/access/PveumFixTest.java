@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.in;
-import static holdfast.checks.access.SomeAccess.with;
+import static holdfast.checks.access.AccessFixture.in;
+import static holdfast.checks.access.AccessFixture.with;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,7 +39,7 @@ final class PveumFixTest {
 
     private static List<Change.Run> runs(CheckBench bench) {
         List<Change.Run> runs = new ArrayList<>();
-        bench.mendedBy(steps -> steps.changes().forEach(change -> {
+        bench.fixedBy(steps -> steps.changes().forEach(change -> {
             assertThat(change).isInstanceOf(Change.Run.class);
             runs.add((Change.Run) change);
         }));
@@ -60,12 +60,12 @@ final class PveumFixTest {
             shell.environment().put("PATH", directory + ":/usr/bin:/bin");
             shell.environment().put("LC_ALL", "C");
             Process process = shell.start();
-            String said;
+            String output;
             try (InputStream out = process.getInputStream()) {
-                said = new String(out.readAllBytes(), StandardCharsets.UTF_8);
+                output = new String(out.readAllBytes(), StandardCharsets.UTF_8);
             }
-            assertThat(process.waitFor()).as(said).isZero();
-            assertThat(said).isEmpty();
+            assertThat(process.waitFor()).as(output).isZero();
+            assertThat(output).isEmpty();
             return Files.readString(calls);
         } catch (IOException e) {
             throw new java.io.UncheckedIOException(e);
@@ -121,10 +121,10 @@ final class PveumFixTest {
     void tokenInUseIsNotRemoved() {
         bench(new ExpiredTokens(), with(EXPIRED).source())
                 .under("access: { lists: [ { tokens: [ { id: 'ci@pve!run', in_use: true } ] } ] }")
-                .refusesToMend("the access list marks ci@pve!run as in_use");
+                .refusesToFix("the access list marks ci@pve!run as in_use");
         bench(new ExpiredTokens(), with(EXPIRED).source().fails("proxmox.certificates", 1, "read error"))
                 .under("access: { lists: [ { cluster: other } ] }")
-                .refusesToMend("cannot determine which access list applies to this cluster: read error");
+                .refusesToFix("cannot determine which access list applies to this cluster: read error");
     }
 
     @Test
@@ -133,7 +133,7 @@ final class PveumFixTest {
         bench(new ExpiredTokens(), with(EXPIRED).source())
                 .under(list)
                 .revokingInUse()
-                .mendedBy(steps -> {
+                .fixedBy(steps -> {
                     assertThat(steps.changes()).hasSize(1);
                     assertThat(steps.notes())
                             .contains(
@@ -141,7 +141,7 @@ final class PveumFixTest {
                 });
         bench(new ExpiredTokens(), with(EXPIRED).source())
                 .revokingInUse()
-                .mendedBy(steps -> assertThat(steps.notes()).noneMatch(note -> note.contains("--revoke")));
+                .fixedBy(steps -> assertThat(steps.notes()).noneMatch(note -> note.contains("--revoke")));
     }
 
     // ------------------------------------------------------------------ expiry
@@ -164,7 +164,7 @@ final class PveumFixTest {
     void fixNeverExpiresTokenImmediately() {
         bench(new TokenExpiry(), with("token:root@pam!run:0:1::\n").source())
                 .under("access: { token_max_days: 0 }")
-                .refusesToMend("every token would expire immediately");
+                .refusesToFix("every token would expire immediately");
     }
 
     // ------------------------------------------------------------------ privilege separation
@@ -206,7 +206,7 @@ final class PveumFixTest {
                         "pveum [user] [token] [modify] [ci@pve] [run] [--privsep] [0] C",
                         "pveum [acl] [delete] [/vms/100] [--tokens] [ci@pve!run] [--roles] [PVEVMUser] C");
         assertThat(undone(runs, "user:ci@pve:1:0::::::\n")).isEmpty();
-        bench.mendedBy(
+        bench.fixedBy(
                 steps -> assertThat(steps.notes())
                         .containsExactly(
                                 "ci@pve!run keeps the permissions from the access list and loses privileges on 2 paths: /pool/prod (VM.Audit, VM.Backup, VM.Config.CDROM and 7 more); /storage (Datastore.AllocateSpace, Datastore.Audit)"));
@@ -222,7 +222,7 @@ final class PveumFixTest {
                         "pveum [acl] [modify] [/storage] [--tokens] [ci@pve!run] [--roles] [PVEDatastoreUser] [--propagate] [0] C",
                         "pveum [user] [token] [modify] [ci@pve] [run] [--privsep] [1] C");
         bench(new TokenPrivilegeSeparation(), with(OPEN).source())
-                .mendedBy(
+                .fixedBy(
                         steps -> assertThat(steps.notes())
                                 .containsExactly(
                                         "ci@pve!run keeps its current permissions through a copy of the ACL of ci@pve (2 entries); narrow them afterward"));
@@ -236,18 +236,18 @@ final class PveumFixTest {
                         new TokenPrivilegeSeparation(),
                         with(OPEN + "acl:1:/pool/prod/web:ci@pve!run:PVEAuditor:\n")
                                 .source())
-                .refusesToMend("ci@pve!run would lose privileges on /pool/prod/web");
+                .refusesToFix("ci@pve!run would lose privileges on /pool/prod/web");
         bench(
                         new TokenPrivilegeSeparation(),
                         with(OPEN + "acl:1:/pools/x:@builders:PVEAuditor:\n").source())
-                .refusesToMend("which pveum cannot copy because the path is not valid");
+                .refusesToFix("which pveum cannot copy because the path is not valid");
     }
 
     @Test
     void administratorTokenIsSeparatedOnlyWithAccessList() {
         String cfg = "token:root@pam!run:0:0::\n";
         bench(new TokenPrivilegeSeparation(), with(cfg).source())
-                .refusesToMend("copying the user's entries would make the token an administrator");
+                .refusesToFix("copying the user's entries would make the token an administrator");
         assertThat(calls(
                         runs(
                                 bench(new TokenPrivilegeSeparation(), with(cfg).source())
@@ -269,12 +269,12 @@ final class PveumFixTest {
     void incompleteAccessListRefusesPrivilegeSeparation(String list, String why) {
         bench(new TokenPrivilegeSeparation(), with(OPEN).source())
                 .under("access: { lists: [ %s ] }".formatted(list))
-                .refusesToMend(why);
+                .refusesToFix(why);
     }
 
     // ------------------------------------------------------------------ administrators
 
-    private static final String RULED = """
+    private static final String WITH_ADMINISTRATORS = """
             user:mallory@pve:1:0::::::
             user:ci@pve:1:0::::::
             token:ci@pve!run:0:1::
@@ -293,15 +293,15 @@ final class PveumFixTest {
 
     @Test
     void listedGrantsAreAddedBeforeAdministratorRoleIsRemoved() {
-        List<Change.Run> runs =
-                runs(bench(new Administrators(), with(RULED).source()).under(NARROW));
-        assertThat(calls(runs, RULED))
+        List<Change.Run> runs = runs(
+                bench(new Administrators(), with(WITH_ADMINISTRATORS).source()).under(NARROW));
+        assertThat(calls(runs, WITH_ADMINISTRATORS))
                 .containsExactly(
                         "pveum [acl] [modify] [/vms] [--users] [mallory@pve] [--roles] [PVEVMAdmin] C",
                         "pveum [acl] [modify] [/pool/prod] [--tokens] [ci@pve!run] [--roles] [PVEVMUser] C",
                         "pveum [acl] [delete] [/] [--users] [mallory@pve] [--roles] [Administrator] C",
                         "pveum [acl] [delete] [/] [--tokens] [ci@pve!run] [--roles] [Administrator] C");
-        assertThat(undone(runs, RULED).subList(0, 2))
+        assertThat(undone(runs, WITH_ADMINISTRATORS).subList(0, 2))
                 .containsExactly(
                         "pveum [acl] [modify] [/] [--tokens] [ci@pve!run] [--roles] [Administrator] C",
                         "pveum [acl] [modify] [/] [--users] [mallory@pve] [--roles] [Administrator] C");
@@ -323,16 +323,16 @@ final class PveumFixTest {
 
     @Test
     void fixIsRefusedWithoutReplacementPermissions() {
-        bench(new Administrators(), with(RULED).source())
-                .refusesToMend("no access list defines replacement permissions");
-        bench(new Administrators(), with(RULED).source())
+        bench(new Administrators(), with(WITH_ADMINISTRATORS).source())
+                .refusesToFix("no access list defines replacement permissions");
+        bench(new Administrators(), with(WITH_ADMINISTRATORS).source())
                 .under("access: { lists: [ { users: [ { id: mallory@pve } ] } ] }")
-                .refusesToMend(
+                .refusesToFix(
                         "the access list grants no permissions to mallory@pve; ci@pve!run is not in the access list");
-        bench(new Administrators(), with(RULED).source())
+        bench(new Administrators(), with(WITH_ADMINISTRATORS).source())
                 .under(NARROW.replace(
                         "/vms, subject: mallory@pve, role: PVEVMAdmin", "/, subject: mallory@pve, role: Administrator"))
-                .refusesToMend(
+                .refusesToFix(
                         "the access list grants Administrator on / to mallory@pve, which is not in access.administrators");
     }
 
@@ -341,21 +341,23 @@ final class PveumFixTest {
         // The user's own entry on / hides the group's entry, which would apply without it.
         bench(
                         new Administrators(),
-                        with(RULED
+                        with(WITH_ADMINISTRATORS
                                         + "user:anna@pve:1:0::::::\ngroup:ops:mallory@pve,anna@pve::\nacl:1:/:@ops:Administrator:\n")
                                 .source())
                 .under(NARROW.replace("access: {", "access: { administrators: [anna@pve],")
                         .replace(
                                 "acl: [",
                                 "groups: [ { name: ops } ], acl: [ { path: /vms, subject: '@ops', role: PVEVMUser },"))
-                .refusesToMend("approved administrator anna@pve would lose administrator privileges");
+                .refusesToFix("approved administrator anna@pve would lose administrator privileges");
     }
 
     @Test
     void lastUsableAdministratorIsNotRemoved() {
-        bench(new Administrators(), with(RULED + "user:root@pam:0:0::::::\n").source())
+        bench(
+                        new Administrators(),
+                        with(WITH_ADMINISTRATORS + "user:root@pam:0:0::::::\n").source())
                 .under(NARROW)
-                .refusesToMend("no administrator would be able to log in after the fix");
+                .refusesToFix("no administrator would be able to log in after the fix");
     }
 
     // ------------------------------------------------------------------ access list
@@ -394,7 +396,7 @@ final class PveumFixTest {
                         "pveum [role] [delete] [Look] C",
                         "pveum [role] [modify] [Restart] [--privs] [VM.Allocate,VM.Audit,VM.PowerMgmt] C")
                 .startsWith("pveum [acl] [modify] [/storage] [--users] [ci@pve] [--roles] [PVEDatastoreAdmin] C");
-        bench.mendedBy(
+        bench.fixedBy(
                 steps -> assertThat(steps.notes())
                         .contains(
                                 "PVEDatastoreAdmin on /storage for ci@pve will be removed: the access list does not grant it to ci@pve"));
@@ -412,7 +414,7 @@ final class PveumFixTest {
     void differencesRequiringManualDecisionAreRefused(String line, String why) {
         bench(new ApprovedList(), with(CHANGED + line + "\n").source())
                 .under(APPROVED)
-                .refusesToMend(why);
+                .refusesToFix(why);
     }
 
     @Test
@@ -426,7 +428,7 @@ final class PveumFixTest {
                         "pveum [user] [token] [modify] [ci@pve] [run] [--privsep] [1] C");
         bench(new ApprovedList(), with(cfg.replace("run:0:", "run:1893456000:")).source())
                 .under(list)
-                .refusesToMend(
+                .refusesToFix(
                         "token ci@pve!run requires a manual change: privilege separation, expires 2030-01-01 instead of");
     }
 
@@ -437,7 +439,7 @@ final class PveumFixTest {
                         with("user:ci@pve:1:0::::::\nacl:1:/vms:ci@pve:PVEVMUser:\n")
                                 .source())
                 .under("access: { lists: [ { users: [ { id: ci@pve } ] } ] }")
-                .refusesToMend(
+                .refusesToFix(
                         "PVEVMUser on /vms for ci@pve is not in the access list but cannot be removed: the access list has no ACL entries");
     }
 
@@ -449,7 +451,7 @@ final class PveumFixTest {
                                 .source())
                 .under(
                         "access: { administrators: [ci@pve], lists: [ { users: [ { id: ci@pve } ], acl: [ { path: /vms, subject: ci@pve, role: PVEVMUser } ] } ] }")
-                .refusesToMend("ci@pve is in access.administrators but would lose administrator privileges");
+                .refusesToFix("ci@pve is in access.administrators but would lose administrator privileges");
     }
 
     @Test
@@ -457,11 +459,11 @@ final class PveumFixTest {
         bench(new ApprovedList(), with("user:ci@pve:1:0::::::\n").source())
                 .under(
                         "access: { lists: [ { users: [ { id: ci@pve } ], roles: [ { name: pveOurs, privileges: [VM.Audit] } ] } ] }")
-                .refusesToMend("pveum cannot change role pveOurs: the name is reserved for built-in roles");
+                .refusesToFix("pveum cannot change role pveOurs: the name is reserved for built-in roles");
         bench(new ApprovedList(), with("user:ci@pve:1:0::::::\n").source())
                 .under(
                         "access: { lists: [ { users: [ { id: ci@pve } ], roles: [ { name: Old, privileges: [VM.Config] } ] } ] }")
-                .refusesToMend(
+                .refusesToFix(
                         "role Old in the access list has privileges that this Proxmox VE version does not support: VM.Config");
     }
 
@@ -540,7 +542,7 @@ final class PveumFixTest {
                         new UnknownPrivileges(),
                         with(cfg).member(1, 2).source(),
                         with(cfg).version("8.2.2").member(2, 2).source())
-                .refusesToMend("the members run different versions");
+                .refusesToFix("the members run different versions");
     }
 
     // ------------------------------------------------------------------ refusals and notes
@@ -549,13 +551,14 @@ final class PveumFixTest {
     @Test
     void refusedFixIsNotOfferedAsAdvice() {
         bench(new TokenPrivilegeSeparation(), with("token:root@pam!run:0:0::\n").source())
-                .refusesToMend("would make the token an administrator")
+                .refusesToFix("would make the token an administrator")
                 .advising("define the token's permissions in the access list")
                 .notAdvising("Administrator")
                 .notAdvising("--privsep");
         bench(
                         new TokenPrivilegeSeparation(),
-                        with(RULED + "token:mallory@pve!x1:0:0::\n").source())
+                        with(WITH_ADMINISTRATORS + "token:mallory@pve!x1:0:0::\n")
+                                .source())
                 .notAdvising("pveum acl modify")
                 .notAdvising("--privsep");
         bench(new ExpiredTokens(), with(EXPIRED).source())
@@ -568,7 +571,7 @@ final class PveumFixTest {
         bench(new TokenPrivilegeSeparation(), with(OPEN).source())
                 .advising(
                         "pveum acl modify '/pool/prod' --tokens 'ci@pve!run' --roles 'PVEVMUser' && pveum acl modify '/storage' --tokens 'ci@pve!run' --roles 'PVEDatastoreUser' --propagate 0 && { pveum user token modify 'ci@pve' 'run' --privsep 1 && pveum user token permissions 'ci@pve' 'run' --path '/pool/prod' --output-format json | grep -qF '\"VM.Audit\"' || { pveum user token modify 'ci@pve' 'run' --privsep 0; false; }; }");
-        bench(new Administrators(), with(RULED).source())
+        bench(new Administrators(), with(WITH_ADMINISTRATORS).source())
                 .under(NARROW)
                 .advising(
                         "--roles 'PVEVMUser' && pveum user permissions 'mallory@pve' --path '/' --output-format json | grep -qF");
@@ -576,9 +579,9 @@ final class PveumFixTest {
 
     @Test
     void planListsLostPrivilegesPerUser() {
-        bench(new Administrators(), with(RULED).source())
+        bench(new Administrators(), with(WITH_ADMINISTRATORS).source())
                 .under(NARROW)
-                .mendedBy(steps -> assertThat(steps.notes())
+                .fixedBy(steps -> assertThat(steps.notes())
                         .anySatisfy(note -> assertThat(note)
                                 .startsWith("mallory@pve loses ")
                                 .contains(
@@ -591,7 +594,7 @@ final class PveumFixTest {
                         APPROVED.replace(
                                 "users: [",
                                 "groups: [ { name: team, members: [eve@pve, fay@pve] } ], users: [ { id: eve@pve }, { id: fay@pve },"))
-                .mendedBy(
+                .fixedBy(
                         steps -> assertThat(steps.notes())
                                 .contains(
                                         "eve@pve, fay@pve lose Datastore.AllocateSpace, Datastore.Audit on /storage; Datastore.AllocateSpace, Datastore.Audit on /storage/local; Datastore.AllocateSpace, Datastore.Audit on /storage/local-zfs"));
@@ -622,11 +625,11 @@ final class PveumFixTest {
                         new TokenExpiry(),
                         with("user:%1$s:1:0::::::\ntoken:%1$s!run:0:1::\n".formatted(user))
                                 .source())
-                .refusesToMend("the name or comment contains characters that are unsafe in a command");
+                .refusesToFix("the name or comment contains characters that are unsafe in a command");
         bench(
                         new OrphanedAcls(),
                         with("acl:1:/vms:%s:PVEVMUser:\n".formatted(user)).source())
-                .refusesToMend("the name or comment contains characters that are unsafe in a command");
+                .refusesToFix("the name or comment contains characters that are unsafe in a command");
     }
 
     @Test
@@ -640,7 +643,7 @@ final class PveumFixTest {
     @Test
     void planWarnsAboutLinesThatProxmoxWillDrop() {
         bench(new TokenExpiry(), with("token:root@pam!run:0:1::\n# a comment\n").source())
-                .mendedBy(
+                .fixedBy(
                         steps -> assertThat(steps.notes())
                                 .contains(
                                         "Proxmox VE will rewrite user.cfg and drop 1 item that it cannot parse: see access.dropped-lines and access.unknown-privileges"));
@@ -653,7 +656,7 @@ final class PveumFixTest {
                         new TokenExpiry(),
                         with(cfg).member(1, 2).source(),
                         with(cfg + "user:new@pve:1:0::::::\n").member(2, 2).source())
-                .refusesToMend("the access files differ between cluster members");
+                .refusesToFix("the access files differ between cluster members");
     }
 
     @Test
@@ -662,29 +665,32 @@ final class PveumFixTest {
                         new RealmEncryption(),
                         with("").realms("ldap: corp\n\tserver1 ldap.example.org\n")
                                 .source())
-                .refusesToMend("all users of the realm would be locked out");
+                .refusesToFix("all users of the realm would be locked out");
     }
 
     // ------------------------------------------------------------------ token policy
 
-    private static final String FOREVER = "user:ci@pve:1:0::::::\ntoken:ci@pve!run:0:1::\n";
+    private static final String NEVER_EXPIRES = "user:ci@pve:1:0::::::\ntoken:ci@pve!run:0:1::\n";
 
     private static String notes(CheckBench bench) {
         List<String> notes = new ArrayList<>();
-        bench.mendedBy(steps -> notes.addAll(steps.notes()));
+        bench.fixedBy(steps -> notes.addAll(steps.notes()));
         return String.join("\n", notes);
     }
 
     @Test
     void planWarnsIfTokenPolicyPreventsUndo() {
-        assertThat(notes(bench(new TokenExpiry(), with(FOREVER).source()))).doesNotContain("token-policy");
+        assertThat(notes(bench(new TokenExpiry(), with(NEVER_EXPIRES).source())))
+                .doesNotContain("token-policy");
         assertThat(notes(bench(
                         new TokenExpiry(),
-                        with(FOREVER).tokenPolicy("disallow-expiry-extension=1").source())))
+                        with(NEVER_EXPIRES)
+                                .tokenPolicy("disallow-expiry-extension=1")
+                                .source())))
                 .contains("will refuse the undo or rollback for ci@pve!run", "(disallow-expiry-extension)");
         assertThat(notes(bench(
                         new TokenExpiry(),
-                        with(FOREVER).tokenPolicy("max-lifetime=soon").source())))
+                        with(NEVER_EXPIRES).tokenPolicy("max-lifetime=soon").source())))
                 .contains("could not be read");
         String separation = "require-privilege-separation=1";
         assertThat(notes(bench(
@@ -703,11 +709,13 @@ final class PveumFixTest {
     void expiryStaysWithinTokenPolicy() {
         Change.Run run = runs(bench(
                         new TokenExpiry(),
-                        with(FOREVER).tokenPolicy("max-lifetime=2592000").source()))
+                        with(NEVER_EXPIRES).tokenPolicy("max-lifetime=2592000").source()))
                 .getFirst();
         assertThat(run.command()).contains("--expire " + in(29));
-        bench(new TokenExpiry(), with(FOREVER).tokenPolicy("max-lifetime=3600").source())
-                .refusesToMend("would stop working within hours");
+        bench(
+                        new TokenExpiry(),
+                        with(NEVER_EXPIRES).tokenPolicy("max-lifetime=3600").source())
+                .refusesToFix("would stop working within hours");
     }
 
     @Test
@@ -716,7 +724,8 @@ final class PveumFixTest {
         Change.Run run = PveumFix.keptWhileSeparated(
                 PveumFix.addEntry(new UserConfig.Grant("/vms/100", token, "PVEVMUser", true, 0), Optional.empty()),
                 token);
-        assertThat(calls(run.undo(), FOREVER)).isEmpty();
-        assertThat(calls(run.undo(), FOREVER.replace("run:0:1", "run:0:0"))).contains("[acl] [delete] [/vms/100]");
+        assertThat(calls(run.undo(), NEVER_EXPIRES)).isEmpty();
+        assertThat(calls(run.undo(), NEVER_EXPIRES.replace("run:0:1", "run:0:0")))
+                .contains("[acl] [delete] [/vms/100]");
     }
 }

@@ -1,6 +1,6 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.alice;
+import static holdfast.checks.access.AccessFixture.alice;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;

@@ -1,8 +1,8 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.log;
-import static holdfast.checks.access.SomeAccess.use;
-import static holdfast.checks.access.SomeAccess.wellKept;
+import static holdfast.checks.access.AccessFixture.compliant;
+import static holdfast.checks.access.AccessFixture.log;
+import static holdfast.checks.access.AccessFixture.use;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -13,12 +13,12 @@ final class RootDailyUseTest {
 
     @Test
     void dailyRootUseIsReportedWithAddresses() {
-        bench(new RootDailyUse(), wellKept().log(log("root@pam")).source())
+        bench(new RootDailyUse(), compliant().log(log("root@pam")).source())
                 .failsAs(Severity.LOW, "the access log shows root@pam in use on 11 of 11 days, from 192.0.2.77")
                 .showing("2026-11-20: root@pam from 192.0.2.77");
         bench(
                         new RootDailyUse(),
-                        wellKept()
+                        compliant()
                                 .log(log("alice@pve")
                                         .replace(
                                                 "end\n",
@@ -30,10 +30,11 @@ final class RootDailyUseTest {
 
     @Test
     void unreachableMemberDoesNotHideDailyRootUse() {
-        FakeSource busy = wellKept().member(1, 2).log(log("root@pam")).source();
-        FakeSource silent = wellKept().member(2, 2).source().silent("access.log", "the command timed out after 20 s");
-        bench(new RootDailyUse(), busy, silent).fails("root@pam in use on 11 of 11 days");
-        bench(new RootDailyUse(), wellKept().member(1, 2).source(), silent)
-                .cannotTell("the access log of pve2 (the command timed out after 20 s) could not be read");
+        FakeSource busy = compliant().member(1, 2).log(log("root@pam")).source();
+        FakeSource unreachable =
+                compliant().member(2, 2).source().unavailable("access.log", "the command timed out after 20 s");
+        bench(new RootDailyUse(), busy, unreachable).fails("root@pam in use on 11 of 11 days");
+        bench(new RootDailyUse(), compliant().member(1, 2).source(), unreachable)
+                .isUnknown("the access log of pve2 (the command timed out after 20 s) could not be read");
     }
 }

@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.genuine;
-import static holdfast.checks.access.SomeAccess.with;
+import static holdfast.checks.access.AccessFixture.genuine;
+import static holdfast.checks.access.AccessFixture.with;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -23,6 +23,6 @@ final class RootTokensTest {
     void rootTokenWithPrivilegeSeparationIsMedium() {
         bench(new RootTokens(), with("token:root@pam!mon:0:1::\n").source())
                 .failsAs(Severity.MEDIUM, "root@pam!mon")
-                .refusesToMend("removing a root@pam token immediately breaks its clients");
+                .refusesToFix("removing a root@pam token immediately breaks its clients");
     }
 }

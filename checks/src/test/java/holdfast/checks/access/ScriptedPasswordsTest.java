@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.log;
-import static holdfast.checks.access.SomeAccess.wellKept;
+import static holdfast.checks.access.AccessFixture.compliant;
+import static holdfast.checks.access.AccessFixture.log;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -25,7 +25,7 @@ final class ScriptedPasswordsTest {
         }
         return bench(
                 new ScriptedPasswords(),
-                wellKept()
+                compliant()
                         .log(log("carol@pve").replace("end\n", lines + "end\n"))
                         .source());
     }

@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.ADMINISTRATOR;
-import static holdfast.checks.access.SomeAccess.alice;
+import static holdfast.checks.access.AccessFixture.ADMINISTRATOR;
+import static holdfast.checks.access.AccessFixture.alice;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -30,6 +30,6 @@ final class SecondFactorRecoveryTest {
                         alice(ADMINISTRATOR).factors(totp.formatted(0)).source())
                 .under("access: { without_second_factor: [root@pam] }")
                 .passes("2 administrators can restore each other's access");
-        bench(new SecondFactorRecovery(), SomeAccess.fresh().source()).skips("no administrator has a second factor");
+        bench(new SecondFactorRecovery(), AccessFixture.fresh().source()).skips("no administrator has a second factor");
     }
 }

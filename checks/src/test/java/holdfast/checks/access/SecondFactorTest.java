@@ -1,8 +1,8 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.ADMINISTRATOR;
-import static holdfast.checks.access.SomeAccess.alice;
-import static holdfast.checks.access.SomeAccess.with;
+import static holdfast.checks.access.AccessFixture.ADMINISTRATOR;
+import static holdfast.checks.access.AccessFixture.alice;
+import static holdfast.checks.access.AccessFixture.with;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -12,14 +12,14 @@ final class SecondFactorTest {
 
     @Test
     void freshNodeFailsBecauseRootHasNoSecondFactor() {
-        bench(new SecondFactor(), SomeAccess.fresh().source())
+        bench(new SecondFactor(), AccessFixture.fresh().source())
                 .failsAs(Severity.HIGH, "users without two-factor authentication: root@pam")
                 .showing("user root@pam (administrator): no second factor")
                 .advising("access: { without_second_factor: [root@pam] }");
-        bench(new SecondFactor(), SomeAccess.fresh().source())
+        bench(new SecondFactor(), AccessFixture.fresh().source())
                 .under("access: { without_second_factor: [root@pam] }")
                 .passes();
-        bench(new SecondFactor(), SomeAccess.fresh().source())
+        bench(new SecondFactor(), AccessFixture.fresh().source())
                 .under("access: { second_factor: nobody }")
                 .skips("the policy does not require two-factor authentication");
     }
@@ -53,7 +53,7 @@ final class SecondFactorTest {
 
     @Test
     void legacyKeysCountOnlyIfRealmEnforcesTfa() {
-        SomeAccess old = with("user:alice@pve:1:0:::::old:\n" + ADMINISTRATOR)
+        AccessFixture old = with("user:alice@pve:1:0:::::old:\n" + ADMINISTRATOR)
                 .factors("")
                 .passwords("alice\n");
         bench(new SecondFactor(), old.source())
@@ -88,12 +88,18 @@ final class SecondFactorTest {
         String cfg = "user:kim@pam:1:0::::::\nacl:1:/:kim@pam:Administrator:\n";
         String policy = "access: { without_second_factor: [root@pam] }";
         bench(new SecondFactor(), with(cfg).factors("").source()).under(policy).fails("kim@pam");
-        bench(new SecondFactor(), with(cfg).factors("").strangers("kim\n").source())
+        bench(
+                        new SecondFactor(),
+                        with(cfg).factors("").withoutLinuxAccount("kim\n").source())
                 .under(policy)
                 .passes();
         bench(
                         new SecondFactor(),
-                        with(cfg).factors("").strangers("kim\n").member(1, 2).source(),
+                        with(cfg)
+                                .factors("")
+                                .withoutLinuxAccount("kim\n")
+                                .member(1, 2)
+                                .source(),
                         with(cfg).factors("").member(2, 2).source())
                 .under(policy)
                 .fails("kim@pam");

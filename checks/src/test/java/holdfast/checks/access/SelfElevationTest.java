@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.amongPeople;
-import static holdfast.checks.access.SomeAccess.genuine;
+import static holdfast.checks.access.AccessFixture.genuine;
+import static holdfast.checks.access.AccessFixture.withUsers;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -11,7 +11,7 @@ final class SelfElevationTest {
 
     @Test
     void managerOfAllUsersCanBecomeRoot() {
-        amongPeople(new SelfElevation(), "acl:1:/access:alice@pve:PVEUserAdmin:\n")
+        withUsers(new SelfElevation(), "acl:1:/access:alice@pve:PVEUserAdmin:\n")
                 .failsAs(Severity.HIGH, "accounts that can escalate their privileges: alice@pve")
                 .showing(
                         "alice@pve: User.Modify on /access/groups through PVEUserAdmin on /access (user.cfg line 5): can create a token without privilege separation for any user, including root@pam")
@@ -27,25 +27,25 @@ final class SelfElevationTest {
 
     @Test
     void approvedAdministratorPasses() {
-        amongPeople(new SelfElevation(), "acl:1:/access:alice@pve:PVEUserAdmin:\n")
+        withUsers(new SelfElevation(), "acl:1:/access:alice@pve:PVEUserAdmin:\n")
                 .under("access: { administrators: [alice@pve] }")
                 .passes();
     }
 
     @Test
     void existingAdministratorIsNotReported() {
-        amongPeople(new SelfElevation(), "acl:1:/:alice@pve:Administrator:\n").passes();
+        withUsers(new SelfElevation(), "acl:1:/:alice@pve:Administrator:\n").passes();
     }
 
     @Test
     void helpdeskForOrdinaryUsersPasses() {
-        amongPeople(new SelfElevation(), "group:staff:bob@pve::\nacl:1:/access/groups/staff:alice@pve:PVEUserAdmin:\n")
+        withUsers(new SelfElevation(), "group:staff:bob@pve::\nacl:1:/access/groups/staff:alice@pve:PVEUserAdmin:\n")
                 .passes();
     }
 
     @Test
     void helpdeskForGroupWithAdministratorFails() {
-        amongPeople(
+        withUsers(
                         new SelfElevation(),
                         "group:staff:bob@pve::\nacl:1:/access/groups/staff:alice@pve:PVEUserAdmin:\nacl:1:/:bob@pve:Administrator:\n")
                 .fails("alice@pve")
@@ -56,21 +56,21 @@ final class SelfElevationTest {
     void helpdeskCanObtainMemberPermissionsThroughTokens() {
         String staff =
                 "user:dan@pve:0:0::::::\ngroup:staff:dan@pve::\nacl:1:/access/groups/staff:alice@pve:PVEUserAdmin:\nacl:1:/storage/local:dan@pve:PVEDatastoreUser:\n";
-        amongPeople(new SelfElevation(), staff)
+        withUsers(new SelfElevation(), staff)
                 .fails("accounts that can escalate their privileges: alice@pve")
                 .showing(
                         "can create a token without privilege separation for dan@pve, a group member who has Datastore.AllocateSpace on /storage/local");
-        amongPeople(new SelfElevation(), staff + "acl:1:/storage:alice@pve:PVEDatastoreAdmin:\n")
+        withUsers(new SelfElevation(), staff + "acl:1:/storage:alice@pve:PVEDatastoreAdmin:\n")
                 .passes();
-        amongPeople(new SelfElevation(), staff.replace("dan@pve::", "alice@pve::"))
+        withUsers(new SelfElevation(), staff.replace("dan@pve::", "alice@pve::"))
                 .passes();
     }
 
     @Test
     void groupPermissionsAreReachableByCreatingMember() {
         String team = "group:team:::\nacl:1:/access/groups/team:alice@pve:PVEUserAdmin:\nacl:1:/vms:@team:PVEVMUser:\n";
-        amongPeople(new SelfElevation(), team).passes();
-        amongPeople(new SelfElevation(), team + "acl:1:/access/realm/pve:alice@pve:PVEUserAdmin:\n")
+        withUsers(new SelfElevation(), team).passes();
+        withUsers(new SelfElevation(), team + "acl:1:/access/realm/pve:alice@pve:PVEUserAdmin:\n")
                 .fails("alice@pve")
                 .showing("can create a user in that group, which has VM.Audit on /vms");
     }
@@ -79,21 +79,20 @@ final class SelfElevationTest {
     void orphanedPermissionsAreReachableByCreatingUser() {
         String waiting =
                 "group:team:::\nacl:1:/access/groups/team:alice@pve:PVEUserAdmin:\nacl:1:/access/realm/pve:alice@pve:PVEUserAdmin:\nacl:1:/vms:gone@pve:PVEVMUser:\n";
-        amongPeople(new SelfElevation(), waiting)
+        withUsers(new SelfElevation(), waiting)
                 .fails("alice@pve")
                 .showing("can create the nonexistent user gone@pve, which would inherit VM.Audit on /vms");
-        amongPeople(new SelfElevation(), waiting.replace("gone@pve", "gone@corp"))
-                .passes();
+        withUsers(new SelfElevation(), waiting.replace("gone@pve", "gone@corp")).passes();
     }
 
     @Test
     void managerOfEmptyAdministratorGroupCanAddUser() {
         String empty = "group:ops:::\nacl:1:/:@ops:Administrator:\nacl:1:/access/groups/ops:alice@pve:PVEUserAdmin:\n";
-        amongPeople(new SelfElevation(), empty).passes();
-        amongPeople(new SelfElevation(), empty + "acl:1:/access/realm/pve:alice@pve:PVEUserAdmin:\n")
+        withUsers(new SelfElevation(), empty).passes();
+        withUsers(new SelfElevation(), empty + "acl:1:/access/realm/pve:alice@pve:PVEUserAdmin:\n")
                 .fails("alice@pve")
                 .showing("can create a user in that administrator group");
-        amongPeople(
+        withUsers(
                         new SelfElevation(),
                         empty + "group:staff:bob@pve::\nacl:1:/access/groups/staff:alice@pve:PVEUserAdmin:\n")
                 .showing("can add bob@pve to that administrator group");
@@ -101,7 +100,7 @@ final class SelfElevationTest {
 
     @Test
     void permissionsModifyAllowsEscalation() {
-        amongPeople(new SelfElevation(), "role:Grant:Permissions.Modify,VM.Audit:\nacl:1:/vms:alice@pve:Grant:\n")
+        withUsers(new SelfElevation(), "role:Grant:Permissions.Modify,VM.Audit:\nacl:1:/vms:alice@pve:Grant:\n")
                 .fails("alice@pve")
                 .showing(
                         "Permissions.Modify on /vms through Grant on /vms (user.cfg line 6): can grant itself any role on that path");
@@ -109,7 +108,7 @@ final class SelfElevationTest {
 
     @Test
     void escalationThroughPoolIsReportedOnce() {
-        amongPeople(
+        withUsers(
                         new SelfElevation(),
                         "role:Grant:Permissions.Modify:\npool:p1::100::\nacl:1:/pool/p1:alice@pve:Grant:\nacl:1:/vms/100:alice@pve:PVEVMUser:\n")
                 .fails("alice@pve")
@@ -120,13 +119,13 @@ final class SelfElevationTest {
 
     @Test
     void poolAdministratorHasNothingToEscalate() {
-        amongPeople(new SelfElevation(), "pool:t1::::\nacl:1:/pool/t1:alice@pve:Administrator:\n")
+        withUsers(new SelfElevation(), "pool:t1::::\nacl:1:/pool/t1:alice@pve:Administrator:\n")
                 .passes();
     }
 
     @Test
     void administratorOfAccessPathCanEscalate() {
-        amongPeople(new SelfElevation(), "acl:0:/access:alice@pve:Administrator:\n")
+        withUsers(new SelfElevation(), "acl:0:/access:alice@pve:Administrator:\n")
                 .fails("alice@pve")
                 .showing("can grant itself User.Modify on that path")
                 .showing("Sys.Modify on /access");
@@ -135,32 +134,32 @@ final class SelfElevationTest {
     @Test
     void realmAdministratorCanImpersonateRealmUsers() {
         String realm = "role:Realms:Realm.Allocate:\nacl:1:/access/realm:alice@pve:Realms:\n";
-        amongPeople(new SelfElevation(), realm).passes();
-        amongPeople(new SelfElevation(), realm + "acl:1:/:carol@corp:PVEAuditor:\n")
+        withUsers(new SelfElevation(), realm).passes();
+        withUsers(new SelfElevation(), realm + "acl:1:/:carol@corp:PVEAuditor:\n")
                 .fails("alice@pve")
                 .showing("can point a realm at another server and log in as carol@corp");
     }
 
     @Test
     void tokenCanEscalate() {
-        amongPeople(new SelfElevation(), "acl:1:/access:bob@pve,bob@pve!ci:PVEUserAdmin:\n")
+        withUsers(new SelfElevation(), "acl:1:/access:bob@pve,bob@pve!ci:PVEUserAdmin:\n")
                 .fails("bob@pve, bob@pve!ci");
     }
 
     @Test
     void poolAllocateDoesNotAllowEscalation() {
-        amongPeople(new SelfElevation(), "pool:t1::::\nacl:1:/pool/t1:alice@pve:PVEPoolAdmin,PVEVMAdmin:\n")
+        withUsers(new SelfElevation(), "pool:t1::::\nacl:1:/pool/t1:alice@pve:PVEPoolAdmin,PVEVMAdmin:\n")
                 .passes();
     }
 
     @Test
     void fingerprintDependsOnPathButNotLineNumber() {
         String entry = "role:Grant:Permissions.Modify:\nacl:1:/vms:alice@pve:Grant:\n";
-        SomeAccess.amongPeople(new SelfElevation(), entry)
+        AccessFixture.withUsers(new SelfElevation(), entry)
                 .fails("alice@pve")
                 .isTheSameAfter(
-                        SomeAccess.with(SomeAccess.PEOPLE + "\n" + entry).source())
-                .differsAfter(SomeAccess.with(SomeAccess.PEOPLE + entry.replace("/vms", "/storage"))
+                        AccessFixture.with(AccessFixture.USERS + "\n" + entry).source())
+                .differsAfter(AccessFixture.with(AccessFixture.USERS + entry.replace("/vms", "/storage"))
                         .source());
     }
 }

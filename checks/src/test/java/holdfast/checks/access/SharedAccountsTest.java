@@ -1,9 +1,9 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.log;
-import static holdfast.checks.access.SomeAccess.use;
-import static holdfast.checks.access.SomeAccess.wellKept;
-import static holdfast.checks.access.SomeAccess.with;
+import static holdfast.checks.access.AccessFixture.compliant;
+import static holdfast.checks.access.AccessFixture.log;
+import static holdfast.checks.access.AccessFixture.use;
+import static holdfast.checks.access.AccessFixture.with;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -49,14 +49,14 @@ final class SharedAccountsTest {
         }
         bench(
                         new SharedAccounts(),
-                        wellKept()
+                        compliant()
                                 .log(log("bob@pve").replace("end\n", uses + "end\n"))
                                 .source())
                 .fails("accounts that may be shared by several people: carol@pve")
                 .showing("5 addresses on 2026-11-20: 198.51.100.1, 198.51.100.2");
         bench(
                         new SharedAccounts(),
-                        wellKept()
+                        compliant()
                                 .log(log("bob@pve")
                                         .replace("end\n", uses.toString().replace("100.5", "100.4") + "end\n"))
                                 .source())

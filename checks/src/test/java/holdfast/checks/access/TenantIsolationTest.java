@@ -1,6 +1,6 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.with;
+import static holdfast.checks.access.AccessFixture.with;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -24,7 +24,7 @@ final class TenantIsolationTest {
             acl:1:/sdn/zones/red:@red:PVESDNUser:
             """;
 
-    private static SomeAccess red(String lines) {
+    private static AccessFixture red(String lines) {
         return with(RED + lines).guests(100, 101, 102).storages("local\nnfs-red\nnfs-pool\n");
     }
 
@@ -86,7 +86,7 @@ final class TenantIsolationTest {
     void unreadableGuestListIsUnknownButHidesNoFailure() {
         bench(new TenantIsolation(), red("").unread("guests").source())
                 .under(TENANTS)
-                .cannotTell("the list of guests could not be read");
+                .isUnknown("the list of guests could not be read");
         bench(
                         new TenantIsolation(),
                         red("acl:1:/vms:ann@pve:PVEVMUser:\n").unread("guests").source())

@@ -1,8 +1,8 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.in;
-import static holdfast.checks.access.SomeAccess.ofCi;
-import static holdfast.checks.access.SomeAccess.with;
+import static holdfast.checks.access.AccessFixture.in;
+import static holdfast.checks.access.AccessFixture.ofCi;
+import static holdfast.checks.access.AccessFixture.with;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -59,11 +59,12 @@ final class TokenExpiryTest {
         String token = "token:ci@pve!run:%d:1::\n";
         ofCi(new TokenExpiry(), token.formatted(in(400)))
                 .fails("ci@pve!run")
-                .isTheSameAfter(
-                        SomeAccess.with("\n" + users + token.formatted(in(400))).source())
-                .differsAfter(SomeAccess.with(users + token.formatted(in(401))).source())
+                .isTheSameAfter(AccessFixture.with("\n" + users + token.formatted(in(400)))
+                        .source())
                 .differsAfter(
-                        SomeAccess.with(users + token.replace("run", "other").formatted(in(400)))
+                        AccessFixture.with(users + token.formatted(in(401))).source())
+                .differsAfter(
+                        AccessFixture.with(users + token.replace("run", "other").formatted(in(400)))
                                 .source());
     }
 }

@@ -1,6 +1,6 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.ofCi;
+import static holdfast.checks.access.AccessFixture.ofCi;
 
 import holdfast.check.Severity;
 import org.junit.jupiter.api.Test;

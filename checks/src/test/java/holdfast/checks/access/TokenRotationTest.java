@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.ofCi;
-import static holdfast.checks.access.SomeAccess.with;
+import static holdfast.checks.access.AccessFixture.ofCi;
+import static holdfast.checks.access.AccessFixture.with;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -50,7 +50,7 @@ final class TokenRotationTest {
                                 .source()
                                 .fails("proxmox.certificates", 45, "/etc/pve is not mounted"))
                 .under("access: { lists: [ { cluster: other } ] }")
-                .cannotTell("cannot determine which access list applies to this cluster: /etc/pve is not mounted");
+                .isUnknown("cannot determine which access list applies to this cluster: /etc/pve is not mounted");
         bench(
                         new TokenRotation(),
                         with("user:ci@pve:1:0::::::\ntoken:ci@pve!run:0:1::\n")

@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.wellKept;
-import static holdfast.checks.access.SomeAccess.with;
+import static holdfast.checks.access.AccessFixture.compliant;
+import static holdfast.checks.access.AccessFixture.with;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -27,7 +27,7 @@ final class TokenSecretsTest {
 
     @Test
     void unreadableSecretsAreUnknown() {
-        bench(new TokenSecrets(), wellKept().unread("secrets").source())
-                .cannotTell("the token IDs in token.cfg could not be read: secrets: cat: Input/output error");
+        bench(new TokenSecrets(), compliant().unread("secrets").source())
+                .isUnknown("the token IDs in token.cfg could not be read: secrets: cat: Input/output error");
     }
 }

@@ -1,13 +1,13 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.log;
-import static holdfast.checks.access.SomeAccess.use;
-import static holdfast.checks.access.SomeAccess.wellKept;
+import static holdfast.checks.access.AccessFixture.compliant;
+import static holdfast.checks.access.AccessFixture.log;
+import static holdfast.checks.access.AccessFixture.use;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
-import holdfast.memory.Memory;
-import holdfast.memory.Memory.Days;
+import holdfast.memory.ApiUsageHistory;
+import holdfast.memory.ApiUsageHistory.DateRange;
 import holdfast.testkit.FakeSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -22,13 +22,13 @@ final class TokenSourcesTest {
     private static final LocalDate TODAY = LocalDate.ofInstant(FakeSource.NOW, ZoneOffset.UTC);
 
     /** Returns a node with these recent uses of the token, each an address and a day in November. */
-    private static SomeAccess used(String... uses) {
+    private static AccessFixture used(String... uses) {
         StringBuilder lines = new StringBuilder();
         for (String one : uses) {
             String[] part = one.split(" ", -1);
             lines.append(use(TOKEN, part[0], Integer.parseInt(part[1])));
         }
-        return wellKept().log(log().replace("end\n", lines + "end\n"));
+        return compliant().log(log().replace("end\n", lines + "end\n"));
     }
 
     private static String from(String networks) {
@@ -36,18 +36,18 @@ final class TokenSourcesTest {
     }
 
     /** Returns a history of this many days: addresses, and how many days ago each was first used. */
-    private static Memory known(int days, Map<String, Integer> addresses) {
-        TreeMap<String, Days> uses = new TreeMap<>();
-        addresses.forEach((address, ago) -> uses.put(address, new Days(TODAY.minusDays(ago), TODAY)));
-        return new Memory(
-                Optional.of(new Days(TODAY.minusDays(days), TODAY)),
+    private static ApiUsageHistory known(int days, Map<String, Integer> addresses) {
+        TreeMap<String, DateRange> uses = new TreeMap<>();
+        addresses.forEach((address, ago) -> uses.put(address, new DateRange(TODAY.minusDays(ago), TODAY)));
+        return new ApiUsageHistory(
+                Optional.of(new DateRange(TODAY.minusDays(days), TODAY)),
                 new TreeMap<>(),
                 new TreeMap<>(Map.of(TOKEN, uses)));
     }
 
     @Test
     void useFromUnlistedAddressIsReportedImmediately() {
-        SomeAccess some = used("192.0.2.7 19", "203.0.113.9 20", "203.0.113.9 21");
+        AccessFixture some = used("192.0.2.7 19", "203.0.113.9 20", "203.0.113.9 21");
         bench(new TokenSources(), some.source())
                 .under(from("192.0.2.0/24, '2001:db8::/32'"))
                 .failsAs(Severity.HIGH, "API tokens used from unexpected addresses: alice@pve!backup")
@@ -67,14 +67,14 @@ final class TokenSourcesTest {
         bench(
                         new TokenSources(),
                         used("203.0.113.9 20")
-                                .remembering(known(60, Map.of("192.0.2.7", 60)))
+                                .withHistory(known(60, Map.of("192.0.2.7", 60)))
                                 .source())
                 .failsAs(Severity.MEDIUM, TOKEN)
                 .showing("used from 203.0.113.9 since 2026-11-20, but previously only from 192.0.2.7");
         bench(
                         new TokenSources(),
                         used("192.0.2.7 20")
-                                .remembering(known(60, Map.of("192.0.2.7", 60)))
+                                .withHistory(known(60, Map.of("192.0.2.7", 60)))
                                 .source())
                 .passes();
     }
@@ -84,13 +84,13 @@ final class TokenSourcesTest {
         bench(
                         new TokenSources(),
                         used("203.0.113.9 20")
-                                .remembering(known(60, Map.of("192.0.2.7", 60, "192.0.2.8", 20)))
+                                .withHistory(known(60, Map.of("192.0.2.7", 60, "192.0.2.8", 20)))
                                 .source())
                 .passes();
         bench(
                         new TokenSources(),
                         used("2001:db8:1:2::9 20")
-                                .remembering(known(60, Map.of("2001:db8:1:2::7", 60)))
+                                .withHistory(known(60, Map.of("2001:db8:1:2::7", 60)))
                                 .source())
                 .passes();
     }
@@ -118,15 +118,15 @@ final class TokenSourcesTest {
     void requestsForwardedByMembersAreIgnored() {
         FakeSource one =
                 used("192.0.2.12 20", "127.0.0.1 20", "::1 20").member(1, 2).source();
-        FakeSource two = wellKept().member(2, 2).source();
+        FakeSource two = compliant().member(2, 2).source();
         bench(new TokenSources(), one, two).under(from("198.51.100.0/24")).passesThoughUnread("");
     }
 
     @Test
     void unreadableMemberLogDoesNotHideUnexpectedAddress() {
         FakeSource one = used("203.0.113.9 20").member(1, 2).source();
-        FakeSource two = wellKept().member(2, 2).source().silent("access.log", "the command timed out");
+        FakeSource two = compliant().member(2, 2).source().unavailable("access.log", "the command timed out");
         bench(new TokenSources(), one, two).under(from("192.0.2.0/24")).fails(TOKEN);
-        bench(new TokenSources(), one, two).under(from("203.0.113.0/24")).cannotTell("the command timed out");
+        bench(new TokenSources(), one, two).under(from("203.0.113.0/24")).isUnknown("the command timed out");
     }
 }

@@ -1,6 +1,6 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.wellKept;
+import static holdfast.checks.access.AccessFixture.compliant;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Check;
@@ -24,12 +24,12 @@ final class TokensTest {
     @ParameterizedTest
     @FieldSource("CHECKS")
     void compliantClusterPasses(Check<?> check) {
-        bench(check, wellKept().source()).passes().neverPassesUnread();
+        bench(check, compliant().source()).passes().neverPassesUnread();
     }
 
     @ParameterizedTest
     @FieldSource("CHECKS")
     void freshNodePasses(Check<?> check) {
-        bench(check, SomeAccess.fresh().source()).passes();
+        bench(check, AccessFixture.fresh().source()).passes();
     }
 }

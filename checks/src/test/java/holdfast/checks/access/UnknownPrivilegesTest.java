@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.amongPeople;
-import static holdfast.checks.access.SomeAccess.with;
+import static holdfast.checks.access.AccessFixture.with;
+import static holdfast.checks.access.AccessFixture.withUsers;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -11,7 +11,7 @@ final class UnknownPrivilegesTest {
 
     @Test
     void privilegeRemovedInThisVersionIsReported() {
-        amongPeople(new UnknownPrivileges(), "role:Console:VM.Console,VM.Monitor:\nacl:1:/vms:alice@pve:Console:\n")
+        withUsers(new UnknownPrivileges(), "role:Console:VM.Console,VM.Monitor:\nacl:1:/vms:alice@pve:Console:\n")
                 .failsAs(
                         Severity.MEDIUM,
                         "roles with privileges that this Proxmox VE version does not support: Console (VM.Monitor)")

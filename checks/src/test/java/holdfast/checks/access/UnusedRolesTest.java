@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.amongPeople;
-import static holdfast.checks.access.SomeAccess.with;
+import static holdfast.checks.access.AccessFixture.with;
+import static holdfast.checks.access.AccessFixture.withUsers;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Check;
@@ -13,10 +13,10 @@ final class UnusedRolesTest {
 
     @Test
     void unassignedRoleIsReported() {
-        amongPeople(new UnusedRoles(), "role:Idle:VM.Audit:\n")
+        withUsers(new UnusedRoles(), "role:Idle:VM.Audit:\n")
                 .failsAs(Severity.LOW, "custom roles that no ACL entry uses: Idle")
                 .advising("pveum role delete 'Idle'");
-        amongPeople(new UnusedRoles(), "role:Idle:VM.Audit:\n")
+        withUsers(new UnusedRoles(), "role:Idle:VM.Audit:\n")
                 .under("access: { lists: [ { roles: [ { name: Idle, privileges: [VM.Audit] } ] } ] }")
                 .passes();
     }
@@ -29,7 +29,7 @@ final class UnusedRolesTest {
         }
         for (Check<?> check : List.of(new SelfElevation(), new IneffectiveNoAccess(), new IdleUsers())) {
             bench(check, with(users.toString()).source())
-                    .cannotTell("user.cfg is too large to evaluate: 5001 users and tokens, 5014 paths");
+                    .isUnknown("user.cfg is too large to evaluate: 5001 users and tokens, 5014 paths");
         }
         bench(new UnusedRoles(), with(users.toString()).source()).passesThoughUnread("");
     }

@@ -1,8 +1,8 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.POLICY;
-import static holdfast.checks.access.SomeAccess.log;
-import static holdfast.checks.access.SomeAccess.wellKept;
+import static holdfast.checks.access.AccessFixture.POLICY;
+import static holdfast.checks.access.AccessFixture.compliant;
+import static holdfast.checks.access.AccessFixture.log;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -12,7 +12,7 @@ final class UnusedTokensTest {
 
     @Test
     void unusedTokenOfActiveUserIsReported() {
-        bench(new UnusedTokens(), wellKept().log(log("alice@pve")).source())
+        bench(new UnusedTokens(), compliant().log(log("alice@pve")).source())
                 .under(POLICY)
                 .failsAs(Severity.LOW, "accounts with no recorded use in the last 5 days: alice@pve!backup")
                 .showing("token alice@pve!backup: not used since records began on 2026-11-12")
@@ -22,7 +22,7 @@ final class UnusedTokensTest {
 
     @Test
     void unusableTokenIsNotReported() {
-        bench(new UnusedTokens(), wellKept().users("""
+        bench(new UnusedTokens(), compliant().users("""
                                         user:off@pve:0:0::::::
                                         token:off@pve!ci:0:1::
                                         user:on@pve:1:0::::::
@@ -35,7 +35,7 @@ final class UnusedTokensTest {
 
     @Test
     void shortHistoryIsReportedAsCollectingData() {
-        bench(new UnusedTokens(), wellKept().log(log("alice@pve")).source())
+        bench(new UnusedTokens(), compliant().log(log("alice@pve")).source())
                 .skips("collecting data, day 10 of 90: no use of alice@pve!backup");
     }
 }

@@ -1,13 +1,13 @@
 package holdfast.checks.access;
 
-import static holdfast.checks.access.SomeAccess.alice;
+import static holdfast.checks.access.AccessFixture.alice;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
-import holdfast.testkit.Answers;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Pem;
+import holdfast.testkit.SectionOutput;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,12 +21,12 @@ final class WebauthnTest {
                 new Webauthn(),
                 alice("")
                         .webauthn(setting)
-                        .certificates(Answers.section("local", "nodes/pve1")
-                                + Answers.section("acme", "", 1)
-                                + Answers.section("pve-ssl.pem", pem)
-                                + Answers.absent("pveproxy-ssl.pem")
-                                + Answers.absent("pve-root-ca.pem")
-                                + Answers.section("pveproxy-ssl.key", "", 1))
+                        .certificates(SectionOutput.section("local", "nodes/pve1")
+                                + SectionOutput.section("acme", "", 1)
+                                + SectionOutput.section("pve-ssl.pem", pem)
+                                + SectionOutput.absent("pveproxy-ssl.pem")
+                                + SectionOutput.absent("pve-root-ca.pem")
+                                + SectionOutput.section("pveproxy-ssl.key", "", 1))
                         .source());
     }
 

@@ -1,8 +1,8 @@
 package holdfast.checks.backup;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.finished;
-import static holdfast.testkit.Answers.section;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.testkit.FakeSource;
 import java.time.Duration;
@@ -83,8 +83,8 @@ final class BackupNode {
                 }
                 """;
         return new FakeSource()
-                .answers("cluster.corosync-conf", section("corosync.conf", conf) + section("nodename", "pve" + id))
-                .answers("cluster.members", """
+                .outputs("cluster.corosync-conf", section("corosync.conf", conf) + section("nodename", "pve" + id))
+                .outputs("cluster.members", """
                         {
                         "nodename": "pve%d",
                         "version": 3,
@@ -95,7 +95,7 @@ final class BackupNode {
                           }
                         }
                         """.formatted(id))
-                .answers(
+                .outputs(
                         "cluster.files",
                         section("corosync.conf", conf)
                                 + section("vmlist", "{\n\"version\": 1,\n\"ids\": {\n" + guests + "}\n}\n")
@@ -103,7 +103,7 @@ final class BackupNode {
                                 + section("agents", "")
                                 + absent("authority")
                                 + finished())
-                .answers(
+                .outputs(
                         "backup.stored",
                         section(
                                         "backups",

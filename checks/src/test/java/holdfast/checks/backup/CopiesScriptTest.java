@@ -23,7 +23,7 @@ final class CopiesScriptTest {
         String output = new ScriptNode(root)
                 .moving("var")
                 .file("/etc/crontab", "0 3 * * * root " + command + "\n")
-                .run(Copies.PROBE.commands().findFirst().orElseThrow())
+                .run(ConfigBackups.PROBE.commands().findFirst().orElseThrow())
                 .stdout();
 
         assertThat(output.contains("perhaps")).as(output).isEqualTo(listed);

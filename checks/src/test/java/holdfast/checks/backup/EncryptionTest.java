@@ -62,7 +62,7 @@ final class EncryptionTest {
         on(new BackupNode(1)
                         .row("storage", "pbs", "pbs", "away", "2001:db8::5", KEY, "1")
                         .row("silent", "pbs", "connection refused"))
-                .cannotTell("cannot determine whether the backups on pbs are encrypted: connection refused");
+                .isUnknown("cannot determine whether the backups on pbs are encrypted: connection refused");
     }
 
     @Test
@@ -81,6 +81,6 @@ final class EncryptionTest {
 
     @Test
     void serverThatDoesNotResolveMayBeOffSite() {
-        on(new BackupNode(1).server("pbs", "pbs.example.com", "-")).cannotTell("does not resolve");
+        on(new BackupNode(1).server("pbs", "pbs.example.com", "-")).isUnknown("does not resolve");
     }
 }

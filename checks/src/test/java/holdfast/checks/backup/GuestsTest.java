@@ -79,11 +79,11 @@ final class GuestsTest {
 
     @Test
     void unreachableStorageIsUnknownUnlessAnotherHasBackup() {
-        BackupNode silent = pbs(1).row("silent", "pbs", "the storage did not respond");
-        on(silent)
-                .cannotTell(
+        BackupNode unreachable = pbs(1).row("silent", "pbs", "the storage did not respond");
+        on(unreachable)
+                .isUnknown(
                         "cannot determine whether vm:100, ct:101 have a recent backup: storage pbs on pve1: the storage did not respond");
-        on(silent.server("nas", "192.0.2.60", "-").backup("nas", 100, 1).backup("nas", 101, 1))
+        on(unreachable.server("nas", "192.0.2.60", "-").backup("nas", 100, 1).backup("nas", 101, 1))
                 .passesThoughUnread("all 2 guests");
     }
 
@@ -119,7 +119,7 @@ final class GuestsTest {
                         .row("unplaced", "x", "virtiofs")
                         .backup("x", 100, 1)
                         .backup("x", 101, 1))
-                .cannotTell("virtiofs, which may be local or remote");
+                .isUnknown("virtiofs, which may be local or remote");
         on(covered().folder("x").row("unplaced", "x", "virtiofs").backup("x", 100, 1))
                 .passes();
     }

@@ -1,6 +1,6 @@
 package holdfast.checks.backup;
 
-import static holdfast.testkit.Answers.section;
+import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
@@ -11,7 +11,7 @@ final class PmxcfsLogTest {
     private static CheckBench holding(String files) {
         return CheckBench.bench(
                 new PmxcfsLog(),
-                new FakeSource().answers("backup.pmxcfs-log", section("open", files) + section("finished", "")));
+                new FakeSource().outputs("backup.pmxcfs-log", section("open", files) + section("finished", "")));
     }
 
     @Test
@@ -24,11 +24,11 @@ final class PmxcfsLogTest {
         holding("config.db\nconfig.db-shm (deleted)\nconfig.db-wal (deleted)")
                 .fails("config.db-shm, config.db-wal")
                 .advising("systemctl restart pve-cluster")
-                .refusesToMend("manual step");
+                .refusesToFix("manual step");
     }
 
     @Test
     void processWithoutLogIsUnknown() {
-        holding("").cannotTell("no write-ahead log");
+        holding("").isUnknown("no write-ahead log");
     }
 }

@@ -1,7 +1,7 @@
 package holdfast.checks.backup;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.section;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.testkit.CheckBench;
@@ -12,7 +12,7 @@ final class ScriptTest {
 
     private static CheckBench node(String script) {
         return CheckBench.bench(
-                new Script(), new FakeSource().answers("backup.script", script + section("finished", "")));
+                new Script(), new FakeSource().outputs("backup.script", script + section("finished", "")));
     }
 
     @Test
@@ -25,8 +25,8 @@ final class ScriptTest {
     void withdrawnScriptIsReplacedWithItsOwnSettings() {
         node(section("script", "withdrawn=yes\nto=/mnt/nas/pve\nkeep=3\nrecipients="))
                 .fails("damages pmxcfs")
-                .mendedBy(steps -> assertThat(steps.written().getFirst().model())
-                        .isInstanceOfSatisfying(DailyCopy.Script.class, script -> {
+                .fixedBy(steps -> assertThat(steps.written().getFirst().model())
+                        .isInstanceOfSatisfying(DailyBackup.Script.class, script -> {
                             assertThat(script.target().text()).isEqualTo("/mnt/nas/pve");
                             assertThat(script.keep()).isEqualTo(3);
                         }));
@@ -35,6 +35,6 @@ final class ScriptTest {
     @Test
     void invalidSettingsAreNotWrittenBack() {
         node(section("script", "withdrawn=yes\nto=/mnt/$(reboot)\nkeep=3\nrecipients="))
-                .refusesToMend("not recognized");
+                .refusesToFix("not recognized");
     }
 }

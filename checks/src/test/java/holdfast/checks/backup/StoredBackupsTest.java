@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.checks.backup.StoredBackups.Backup;
 import holdfast.checks.backup.StoredBackups.Storage;
+import holdfast.probe.CacheMode;
 import holdfast.probe.Output;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
-import holdfast.probe.Recall;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,9 +130,9 @@ final class StoredBackupsTest {
                         new Storage("pbs", "pbs", true, "192.0.2.50", "4a:5b:6c:7d:8e:9f:a0:b1", false));
         assertThat(stored.backups())
                 .containsExactly(new Backup("pbs", 100, Instant.ofEpochSecond(1_790_000_100), true));
-        assertThat(stored.silent()).containsOnlyKeys("nas");
-        assertThat(stored.silent().get("nas")).contains("not online");
-        assertThat(stored.made()).containsEntry(100, Instant.ofEpochSecond(1_790_000_000));
+        assertThat(stored.unreachable()).containsOnlyKeys("nas");
+        assertThat(stored.unreachable().get("nas")).contains("not online");
+        assertThat(stored.created()).containsEntry(100, Instant.ofEpochSecond(1_790_000_000));
         assertThat(Files.readString(root.resolve("asked")))
                 .contains("get /nodes/pve1/storage/pbs/content --content backup --output-format json");
         assertThat(Files.readString(root.resolve("out"))).doesNotContain("secret");
@@ -150,8 +150,8 @@ final class StoredBackupsTest {
                 "IP address HW type Flags HW address Mask Device\n192.0.2.77 0x1 0x2 bc:24:11:00:00:77 * vmbr0\n");
         assertThat(read().storages())
                 .hasSize(3)
-                .allSatisfy(
-                        storage -> assertThat(storage.away()).as(storage.name()).isFalse());
+                .allSatisfy(storage ->
+                        assertThat(storage.isRemote()).as(storage.name()).isFalse());
     }
 
     @Test
@@ -159,7 +159,7 @@ final class StoredBackupsTest {
         write(
                 "var/log/pve/tasks/index",
                 "UPID:pve1:000F4A5C:0CBCF2F2:6AB13B80:vzcreate:102:root@pam: 6AB13B90 OK\nUPID:pve1:000F4A5D:0CBCF2F2:6AB13B80:vzcreate:103:root@pam: 6AB13B90 no space\n");
-        assertThat(read().made())
+        assertThat(read().created())
                 .containsEntry(102, Instant.ofEpochSecond(0x6AB13B80L))
                 .doesNotContainKey(103);
     }
@@ -167,7 +167,7 @@ final class StoredBackupsTest {
     @Test
     void hangingStorageTimesOut() throws Exception {
         write("etc/pve/storage.cfg", "nfs: slow\n\tserver 192.0.2.60\n\texport /srv\n\tcontent backup\n");
-        assertThat(read().silent()).containsEntry("slow", "the storage did not respond");
+        assertThat(read().unreachable()).containsEntry("slow", "the storage did not respond");
     }
 
     @Test
@@ -229,10 +229,10 @@ final class StoredBackupsTest {
                 """.formatted(root));
         StoredBackups stored = read();
         assertThat(stored.storages())
-                .filteredOn(Storage::away)
+                .filteredOn(Storage::isRemote)
                 .extracting(Storage::name)
                 .containsExactly("linked");
-        assertThat(stored.unplaced()).containsOnlyKeys("odd");
+        assertThat(stored.unknownLocation()).containsOnlyKeys("odd");
     }
 
     @ParameterizedTest
@@ -258,7 +258,7 @@ final class StoredBackupsTest {
         write("etc/pve/storage.cfg", "dir: disk\n\tpath %s\n\tcontent backup\n".formatted(root));
         write("dump/vzdump-qemu-100-2026_01_01-00_00_00.vma.zst", "archive");
         String before = "inputs=" + run("").stdout().lines().toList().get(1);
-        assertThat(run(before).exit()).isEqualTo(Recall.Daily.UNCHANGED);
+        assertThat(run(before).exit()).isEqualTo(CacheMode.Daily.UNCHANGED);
         write("dump/vzdump-qemu-100-2026_01_01-00_00_00.vma.zst", "");
         assertThat(run(before).exit()).isZero();
     }

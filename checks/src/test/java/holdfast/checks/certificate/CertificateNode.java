@@ -1,9 +1,9 @@
 package holdfast.checks.certificate;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.section;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.section;
 
-import holdfast.testkit.ApiAnswer;
+import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Pem;
 import java.time.Duration;
@@ -20,7 +20,7 @@ final class CertificateNode {
     private boolean acme;
     private String nodeSection = section("pve-ssl.pem", node);
     private String served = node;
-    private String listeners = ApiAnswer.PVEPROXY;
+    private String listeners = ApiEndpointOutput.PVEPROXY;
     private boolean issuerMissing;
     private String timer = section("timer", timer("loaded", "active", "enabled"));
     private String order = "";
@@ -130,7 +130,7 @@ final class CertificateNode {
     }
 
     /** Sets the ss(8) output for the API port. */
-    CertificateNode heldBy(String line) {
+    CertificateNode listener(String line) {
         listeners = line;
         return this;
     }
@@ -143,9 +143,9 @@ final class CertificateNode {
     }
 
     FakeSource source() {
-        ApiAnswer api = new ApiAnswer().listeners(listeners).serves(served);
+        ApiEndpointOutput api = new ApiEndpointOutput().listeners(listeners).serves(served);
         return new FakeSource()
-                .answers(
+                .outputs(
                         "proxmox.certificates",
                         section("local", local)
                                 + section("acme", "", acme ? 0 : 1)
@@ -162,7 +162,7 @@ final class CertificateNode {
                                 + section("hosts", hosts)
                                 + section("resolv.conf", resolver)
                                 + section("pveproxy-ssl.key", "", customKey ? 0 : 1))
-                .answers(
+                .outputs(
                         "proxmox.api-endpoint",
                         issuerMissing ? api.issuerMissing().text() : api.text());
     }

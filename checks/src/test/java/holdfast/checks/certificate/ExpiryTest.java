@@ -64,7 +64,7 @@ final class ExpiryTest {
         on(node().node(Pem.node(in(13)))).passes("the next certificate to expire is pve-ssl.pem, in 13 days");
         on(node().node(Pem.node(in(12))))
                 .failsAs(Severity.LOW, "pveupdate should have renewed it with 14 days left")
-                .mendedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
+                .fixedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
         on(node().custom(Pem.node(in(29))).ordersFromAcme()).passes();
         on(node().custom(Pem.node(in(28))).ordersFromAcme())
                 .failsAs(Severity.LOW, "pveupdate should have renewed it with 30 days left");
@@ -142,7 +142,7 @@ final class ExpiryTest {
                                         "proxmox.certificates",
                                         45,
                                         "/etc/pve is not mounted: pve-cluster is not running"))
-                .cannotTell("/etc/pve is not mounted");
+                .isUnknown("/etc/pve is not mounted");
     }
 
     // ------------------------------------------------------------------ fix
@@ -163,7 +163,7 @@ final class ExpiryTest {
 
     @Test
     void fixRenewsNodeCertificateAndReloadsWithoutRestart() {
-        on(node().node(Pem.node(in(-3)))).mendedBy(steps -> {
+        on(node().node(Pem.node(in(-3)))).fixedBy(steps -> {
             assertThat(steps.changes()).containsExactly(UPDATECERTS, ApiEndpoint.RELOAD);
             assertThat(steps.risk()).isEqualTo(FixRisk.SAFE);
         });
@@ -175,55 +175,55 @@ final class ExpiryTest {
     @Test
     void warningIsFixable() {
         on(node().node(Pem.node(in(10))))
-                .mendedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
+                .fixedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
     }
 
     @Test
     void missingOrInvalidNodeCertificateIsRegenerated() {
-        on(node().withoutNode()).mendedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
-        on(node().node(GARBAGE)).mendedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
+        on(node().withoutNode()).fixedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
+        on(node().node(GARBAGE)).fixedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
     }
 
     @Test
     void manuallyInstalledNodeCertificateIsNotReplaced() {
         on(node().node(Pem.certificate("CN=pve1", "CN=Corporate CA", in(3))))
-                .refusesToMend("pve-ssl.pem was installed manually: its issuer is CN=Corporate CA, not the cluster CA");
+                .refusesToFix("pve-ssl.pem was installed manually: its issuer is CN=Corporate CA, not the cluster CA");
     }
 
     @Test
     void fixIsRefusedIfCaExpiresSoon() {
-        on(node().authority(Pem.authority(in(5)))).refusesToMend("cannot be renewed and must be replaced manually");
+        on(node().authority(Pem.authority(in(5)))).refusesToFix("cannot be renewed and must be replaced manually");
         on(node().node(Pem.node(in(1))).authority(Pem.authority(in(5))))
-                .refusesToMend("cannot be renewed and must be replaced manually");
+                .refusesToFix("cannot be renewed and must be replaced manually");
         on(node().node(Pem.node(in(1))).authority(Pem.authority(in(14))))
                 .under("certificates: { warn_days: 10, fail_days: 5 }")
-                .refusesToMend("the cluster CA expires in 14 days");
+                .refusesToFix("the cluster CA expires in 14 days");
         on(node().node(Pem.node(in(1))).authority(Pem.authority(in(15))))
                 .under("certificates: { warn_days: 10, fail_days: 5 }")
-                .mendedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
+                .fixedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
     }
 
     @Test
     void acmeCertificateIsRenewed() {
         on(node().custom(Pem.node(in(3))).ordersFromAcme())
-                .mendedBy(steps -> assertThat(steps.changes()).containsExactly(ORDER, ApiEndpoint.RELOAD));
+                .fixedBy(steps -> assertThat(steps.changes()).containsExactly(ORDER, ApiEndpoint.RELOAD));
     }
 
     @Test
     void bothCertificatesAreRenewedWithOneReload() {
         on(node().node(Pem.node(in(3))).custom(Pem.node(in(3))).ordersFromAcme())
-                .mendedBy(steps -> assertThat(steps.changes()).containsExactly(UPDATECERTS, ORDER, ApiEndpoint.RELOAD));
+                .fixedBy(steps -> assertThat(steps.changes()).containsExactly(UPDATECERTS, ORDER, ApiEndpoint.RELOAD));
     }
 
     @Test
     void uploadedCertificateIsNotReplaced() {
-        on(node().custom(Pem.node(in(3)))).refusesToMend("pveproxy-ssl.pem was uploaded manually");
-        on(node().node(Pem.node(in(3))).custom(Pem.node(in(3)))).refusesToMend("was uploaded manually");
+        on(node().custom(Pem.node(in(3)))).refusesToFix("pveproxy-ssl.pem was uploaded manually");
+        on(node().node(Pem.node(in(3))).custom(Pem.node(in(3)))).refusesToFix("was uploaded manually");
     }
 
     @Test
     void unreadableAcmeCertificateIsNotRenewed() {
-        on(node().custom(GARBAGE).ordersFromAcme()).refusesToMend("ACME renewal requires a readable certificate");
+        on(node().custom(GARBAGE).ordersFromAcme()).refusesToFix("ACME renewal requires a readable certificate");
     }
 
     @ParameterizedTest
@@ -231,6 +231,6 @@ final class ExpiryTest {
             strings = {"", "nodes/", "nodes/../priv", "nodes/pve1;reboot", "/etc/passwd", "nodes/pve1\nnodes/pve2"})
     void fixIsRefusedWithoutValidNodeName(String target) {
         on(node().node(Pem.node(in(3))).local(target))
-                .refusesToMend("the node's name under /etc/pve/nodes could not be read");
+                .refusesToFix("the node's name under /etc/pve/nodes could not be read");
     }
 }

@@ -55,7 +55,7 @@ final class NamesTest {
                 .fails("the certificate on port 8006 is not valid for 192.0.2.11")
                 .showing("node names: pve1, pve1.example.com, 192.0.2.11")
                 .advising("pvecm updatecerts --force")
-                .mendedBy(steps -> assertThat(steps.changes()).hasSize(2).contains(ApiEndpoint.RELOAD));
+                .fixedBy(steps -> assertThat(steps.changes()).hasSize(2).contains(ApiEndpoint.RELOAD));
     }
 
     @Test
@@ -100,20 +100,20 @@ final class NamesTest {
                 .passes();
         on(node).under("certificates: { names: [pve.example.com] }")
                 .fails("is not valid for pve.example.com")
-                .refusesToMend("can contain only the node's name, domain and address");
+                .refusesToFix("can contain only the node's name, domain and address");
         on(own("192.0.2.11 pve1"))
                 .under("certificates: { names: [pve1.example.com] }")
                 .fails("is not valid for pve1.example.com")
-                .mendedBy(steps -> assertThat(steps.changes()).contains(ApiEndpoint.RELOAD));
+                .fixedBy(steps -> assertThat(steps.changes()).contains(ApiEndpoint.RELOAD));
     }
 
     @Test
     void fixIsRefusedIfServedCertificateDiffers() {
         on(own("192.0.2.11 pve1 pve1.example.com").serves(Pem.node(in(20))))
                 .fails("is not valid for pve1")
-                .refusesToMend("the served certificate differs from pve-ssl.pem");
-        on(own("pve").heldBy("LISTEN 0 511 0.0.0.0:8006 0.0.0.0:* users:((\"nginx\",pid=77,fd=6))"))
-                .refusesToMend("port 8006 is in use by nginx");
+                .refusesToFix("the served certificate differs from pve-ssl.pem");
+        on(own("pve").listener("LISTEN 0 511 0.0.0.0:8006 0.0.0.0:* users:((\"nginx\",pid=77,fd=6))"))
+                .refusesToFix("port 8006 is in use by nginx");
     }
 
     // ------------------------------------------------------------------ external CA
@@ -140,10 +140,10 @@ final class NamesTest {
         on(custom("pve1.example.com"))
                 .under("certificates: { names: [pve1.example.com, pve.example.com] }")
                 .failsAs(Severity.MEDIUM, "is not valid for pve.example.com")
-                .refusesToMend("must be ordered manually");
+                .refusesToFix("must be ordered manually");
         on(custom("pve1.example.com").ordersFromAcme())
                 .under("certificates: { names: [pve.example.com] }")
-                .refusesToMend("the certificate covers the node's ACME domains");
+                .refusesToFix("the certificate covers the node's ACME domains");
     }
 
     @Test
@@ -153,7 +153,7 @@ final class NamesTest {
                         Severity.LOW,
                         "its issuer C=US,O=Let's Encrypt,CN=R11 does not chain to a root CA that this node trusts, so an intermediate certificate may be missing")
                 .advising("pvenode cert set FULLCHAIN.pem KEY.pem")
-                .refusesToMend("only the issuing CA can provide");
+                .refusesToFix("only the issuing CA can provide");
         on(custom("pve1.example.com").issuerMissing())
                 .under("certificates: { names: [pve.example.com] }")
                 .fails(
@@ -184,12 +184,12 @@ final class NamesTest {
         on(own("192.0.2.11 pve1").local(""))
                 .under("certificates: { names: [pve.example.com] }")
                 .fails("is not valid for pve.example.com");
-        on(own("192.0.2.11 pve1").local("")).cannotTell("could not determine the node name");
-        on(own("192.0.2.11 pve1").authority("")).cannotTell("whether the cluster CA issued the certificate");
+        on(own("192.0.2.11 pve1").local("")).isUnknown("could not determine the node name");
+        on(own("192.0.2.11 pve1").authority("")).isUnknown("whether the cluster CA issued the certificate");
     }
 
     @Test
     void noServedCertificateIsUnknown() {
-        on(own("pve1").serves("")).cannotTell("see pveproxy.listening");
+        on(own("pve1").serves("")).isUnknown("see pveproxy.listening");
     }
 }

@@ -47,7 +47,7 @@ final class RenewalTest {
                         Severity.MEDIUM,
                         "pve-daily-update.timer is inactive and disabled, so nothing renews the certificate, which has 40 days left")
                 .advising("systemctl enable --now pve-daily-update.timer")
-                .mendedBy(
+                .fixedBy(
                         steps -> assertThat(steps.changes())
                                 .singleElement()
                                 .isInstanceOfSatisfying(
@@ -60,7 +60,7 @@ final class RenewalTest {
         on(node().renewedBy("masked", "inactive", "masked"))
                 .fails("is inactive and masked")
                 .advising("systemctl unmask pve-daily-update.timer");
-        on(node().renewedBy("not-found", "inactive", "")).refusesToMend("pve-manager");
+        on(node().renewedBy("not-found", "inactive", "")).refusesToFix("pve-manager");
     }
 
     @Test
@@ -69,7 +69,7 @@ final class RenewalTest {
                 .fails(
                         "the certificate has 40 days left, and the last ACME order failed: validating challenge 'https://acme.example/1' failed")
                 .advising("pvenode task log 'UPID:pve1:00000A1B:0000C3D4:6A000000:acmerenew::root@pam:'")
-                .refusesToMend("must be found first");
+                .refusesToFix("must be found first");
     }
 
     @Test
@@ -88,12 +88,12 @@ final class RenewalTest {
     void firstOrderIsNotPlacedAutomatically() {
         on(new CertificateNode().ordersFromAcme())
                 .failsAs(Severity.LOW, "never received a certificate")
-                .refusesToMend("the first order");
+                .refusesToFix("the first order");
     }
 
     @Test
     void unavailableSystemdIsUnknown() {
-        on(node().withoutSystemd()).cannotTell("not been booted with systemd");
+        on(node().withoutSystemd()).isUnknown("not been booted with systemd");
     }
 
     @Test

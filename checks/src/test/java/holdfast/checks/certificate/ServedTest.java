@@ -5,7 +5,7 @@ import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.proxmox.ApiEndpoint;
-import holdfast.testkit.ApiAnswer;
+import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Pem;
@@ -51,9 +51,9 @@ final class ServedTest {
     @Test
     void otherProcessOnPortIsReported() {
         on(node().serves(Pem.node(in(20)))
-                        .heldBy("LISTEN 0 511 0.0.0.0:8006 0.0.0.0:* users:((\"nginx\",pid=77,fd=6))"))
+                        .listener("LISTEN 0 511 0.0.0.0:8006 0.0.0.0:* users:((\"nginx\",pid=77,fd=6))"))
                 .fails("port 8006 serves the certificate of nginx, which listens there instead of pveproxy")
-                .refusesToMend("reloading pveproxy would have no effect");
+                .refusesToFix("reloading pveproxy would have no effect");
     }
 
     @Test
@@ -84,12 +84,12 @@ final class ServedTest {
         bench(
                         new Served(),
                         node().source()
-                                .answers(
+                                .outputs(
                                         "proxmox.api-endpoint",
-                                        new ApiAnswer()
+                                        new ApiEndpointOutput()
                                                 .tls("CONNECTED(00000003)")
                                                 .text()))
-                .cannotTell("port 8006 serves no certificate: see pveproxy.listening");
+                .isUnknown("port 8006 serves no certificate: see pveproxy.listening");
     }
 
     @Test
@@ -98,23 +98,23 @@ final class ServedTest {
                         new Served(),
                         new FakeSource()
                                 .fails("proxmox.certificates", 45, "/etc/pve is not mounted")
-                                .answers("proxmox.api-endpoint", new ApiAnswer().text()))
-                .cannotTell("/etc/pve is not mounted");
+                                .outputs("proxmox.api-endpoint", new ApiEndpointOutput().text()))
+                .isUnknown("/etc/pve is not mounted");
     }
 
     @Test
     void staleCertificateIsFixedByReload() {
         on(node().serves(Pem.node(in(20))))
-                .mendedBy(steps -> assertThat(steps.changes()).containsExactly(ApiEndpoint.RELOAD));
+                .fixedBy(steps -> assertThat(steps.changes()).containsExactly(ApiEndpoint.RELOAD));
     }
 
     @Test
     void unusableCertificateIsNotReloaded() {
-        on(node().withoutNode()).refusesToMend("take the API down");
+        on(node().withoutNode()).refusesToFix("take the API down");
     }
 
     @Test
     void untrustedCertificateIsNotFixable() {
-        on(node()).under("certificates: { require_trusted: true }").refusesToMend("that holdfast does not have");
+        on(node()).under("certificates: { require_trusted: true }").refusesToFix("that holdfast does not have");
     }
 }

@@ -1,12 +1,12 @@
 package holdfast.checks.cluster;
 
-import static holdfast.checks.cluster.SomeMember.hung;
-import static holdfast.checks.cluster.SomeMember.in;
-import static holdfast.checks.cluster.SomeMember.stopped;
+import static holdfast.checks.cluster.MemberFixture.hung;
+import static holdfast.checks.cluster.MemberFixture.in;
+import static holdfast.checks.cluster.MemberFixture.stopped;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
-import holdfast.testkit.Answers;
+import holdfast.testkit.SectionOutput;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ConfigTest {
 
-    private static final SomeMember SOUND = in("quorate");
+    private static final MemberFixture HEALTHY = in("quorate");
 
     private static String newer(String text) {
         return text.replace("config_version: 3", "config_version: 4")
@@ -25,7 +25,11 @@ final class ConfigTest {
 
     @Test
     void sameVersionEverywherePasses() {
-        bench(new Config(), SOUND.source(), SOUND.as(2).source(), SOUND.as(3).source())
+        bench(
+                        new Config(),
+                        HEALTHY.source(),
+                        HEALTHY.as(2).source(),
+                        HEALTHY.as(3).source())
                 .passes("version 3 is loaded and in both files on every member that was checked")
                 .neverPassesUnread();
     }
@@ -47,7 +51,7 @@ final class ConfigTest {
 
     @Test
     void trailingNewlineIsIgnored() {
-        bench(new Config(), SOUND.shared(text -> text + "\n").source()).passes();
+        bench(new Config(), HEALTHY.shared(text -> text + "\n").source()).passes();
     }
 
     // ------------------------------------------------------------------ fail
@@ -56,23 +60,25 @@ final class ConfigTest {
     void memberRunningOlderVersionIsReported() {
         bench(
                         new Config(),
-                        SOUND.configured(ConfigTest::newer, ConfigTest::newer).source(),
-                        SOUND.as(2)
+                        HEALTHY.configured(ConfigTest::newer, ConfigTest::newer).source(),
+                        HEALTHY.as(2)
                                 .configured(ConfigTest::newer, ConfigTest::newer)
                                 .source(),
-                        SOUND.as(3).source())
+                        HEALTHY.as(3).source())
                 .failsAs(
                         Severity.HIGH,
                         "members are running different corosync configuration versions: pve3 with 3; pve1, pve2 with 4")
                 .showing("pve3: running 3, /etc/corosync 3, /etc/pve 3")
-                .refusesToMend("holdfast cannot determine which configuration is correct");
+                .refusesToFix("holdfast cannot determine which configuration is correct");
     }
 
     @Test
     void unloadedNewVersionIsReported() {
         bench(
                         new Config(),
-                        SOUND.local(ConfigTest::newer).shared(ConfigTest::newer).source())
+                        HEALTHY.local(ConfigTest::newer)
+                                .shared(ConfigTest::newer)
+                                .source())
                 .fails(
                         "pve1: corosync is running configuration version 3, but /etc/corosync/corosync.conf is version 4");
     }
@@ -81,8 +87,8 @@ final class ConfigTest {
     void staleLocalFileIsReported() {
         bench(
                         new Config(),
-                        SOUND.shared(ConfigTest::newer).source(),
-                        SOUND.as(2).source())
+                        HEALTHY.shared(ConfigTest::newer).source(),
+                        HEALTHY.as(2).source())
                 .fails("pve1: /etc/corosync/corosync.conf (version 3) differs from /etc/pve/corosync.conf (version 4)");
     }
 
@@ -90,7 +96,7 @@ final class ConfigTest {
     void differentFilesWithSameVersionAreReported() {
         bench(
                         new Config(),
-                        SOUND.shared(text -> text.replace("192.0.2.13", "192.0.2.33"))
+                        HEALTHY.shared(text -> text.replace("192.0.2.13", "192.0.2.33"))
                                 .source())
                 .fails("pve1: /etc/corosync/corosync.conf (version 3) differs from /etc/pve/corosync.conf (version 3)");
     }
@@ -99,7 +105,7 @@ final class ConfigTest {
     void editWithoutVersionIncrementIsReported() {
         bench(
                         new Config(),
-                        SOUND.local(text -> text.replaceFirst("quorum_votes: 1", "quorum_votes: 5"))
+                        HEALTHY.local(text -> text.replaceFirst("quorum_votes: 1", "quorum_votes: 5"))
                                 .shared(text -> text.replaceFirst("quorum_votes: 1", "quorum_votes: 5"))
                                 .source())
                 .fails(
@@ -110,12 +116,12 @@ final class ConfigTest {
     void membersWithDifferentFilesAreReported() {
         bench(
                         new Config(),
-                        SOUND.source(),
-                        SOUND.as(2)
+                        HEALTHY.source(),
+                        HEALTHY.as(2)
                                 .local(text -> text + "# mine\n")
                                 .shared(text -> text + "# mine\n")
                                 .source(),
-                        SOUND.as(3).source())
+                        HEALTHY.as(3).source())
                 .fails("/etc/corosync/corosync.conf differs between members: pve1, pve3 vs. pve2");
     }
 
@@ -123,40 +129,44 @@ final class ConfigTest {
     void missingFileIsReported() {
         bench(
                         new Config(),
-                        SOUND.source()
-                                .answers("cluster.corosync-conf", "#: corosync.conf\n#= 44\n#: nodename\npve1\n#= 0\n"))
+                        HEALTHY.source()
+                                .outputs("cluster.corosync-conf", "#: corosync.conf\n#= 44\n#: nodename\npve1\n#= 0\n"))
                 .fails(
                         "pve1: corosync is running configuration version 3, but /etc/corosync/corosync.conf does not exist");
         bench(
                         new Config(),
-                        SOUND.source().answers("cluster.files", Answers.absent("corosync.conf") + Answers.finished()))
+                        HEALTHY.source()
+                                .outputs(
+                                        "cluster.files",
+                                        SectionOutput.absent("corosync.conf") + SectionOutput.finished()))
                 .fails("pve1: /etc/pve/corosync.conf does not exist");
     }
 
     @Test
     void unreachableMemberDoesNotHideDifference() {
-        bench(new Config(), SOUND.shared(ConfigTest::newer).source(), stopped()).fails("(version 3) differs from");
+        bench(new Config(), HEALTHY.shared(ConfigTest::newer).source(), stopped())
+                .fails("(version 3) differs from");
     }
 
     // ------------------------------------------------------------------ unknown
 
     @Test
     void stoppedCorosyncIsUnknown() {
-        bench(new Config(), SOUND.source(), SOUND.as(2).source(), stopped())
-                .cannotTell(
+        bench(new Config(), HEALTHY.source(), HEALTHY.as(2).source(), stopped())
+                .isUnknown(
                         "the running corosync configuration on pve3 is unknown (map: Failed to initialize the cmap API");
     }
 
     @Test
     void hungPmxcfsMakesSharedFileUnknown() {
-        bench(new Config(), SOUND.source(), hung(SOUND.as(2).source()))
-                .cannotTell("/etc/pve/corosync.conf on pve2 could not be read (the command timed out after 6 s)");
+        bench(new Config(), HEALTHY.source(), hung(HEALTHY.as(2).source()))
+                .isUnknown("/etc/pve/corosync.conf on pve2 could not be read (the command timed out after 6 s)");
     }
 
     @Test
     void invalidSharedFileIsUnknown() {
-        bench(new Config(), SOUND.shared(text -> "totem {\n").source())
-                .cannotTell("/etc/pve/corosync.conf: corosync.conf ends inside the section totem");
+        bench(new Config(), HEALTHY.shared(text -> "totem {\n").source())
+                .isUnknown("/etc/pve/corosync.conf: corosync.conf ends inside the section totem");
     }
 
     /** Removed with pvecm delnode but never shut down, the node still runs with a configuration that lists it. */

@@ -1,8 +1,8 @@
 package holdfast.checks.cluster;
 
-import static holdfast.checks.cluster.SomeMember.hung;
-import static holdfast.checks.cluster.SomeMember.in;
-import static holdfast.checks.cluster.SomeMember.stopped;
+import static holdfast.checks.cluster.MemberFixture.hung;
+import static holdfast.checks.cluster.MemberFixture.in;
+import static holdfast.checks.cluster.MemberFixture.stopped;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class EncryptionTest {
 
-    private static final SomeMember SOUND = in("quorate");
+    private static final MemberFixture HEALTHY = in("quorate");
 
     private static UnaryOperator<String> secauth(String map) {
         return text -> text.replace("totem.secauth (str) = on\n", map);
@@ -25,9 +25,9 @@ final class EncryptionTest {
     void secauthPasses() {
         bench(
                         new Encryption(),
-                        SOUND.source(),
-                        SOUND.as(2).source(),
-                        SOUND.as(3).source())
+                        HEALTHY.source(),
+                        HEALTHY.as(2).source(),
+                        HEALTHY.as(3).source())
                 .passes(
                         "corosync traffic is encrypted on every member that was checked: transport knet, cipher aes256, hash sha256")
                 .neverPassesUnread();
@@ -37,14 +37,14 @@ final class EncryptionTest {
     void cipherAndHashPass() {
         bench(
                         new Encryption(),
-                        SOUND.map(secauth("totem.crypto_cipher (str) = aes128\ntotem.crypto_hash (str) = sha512\n"))
+                        HEALTHY.map(secauth("totem.crypto_cipher (str) = aes128\ntotem.crypto_hash (str) = sha512\n"))
                                 .source())
                 .passes("cipher aes128, hash sha512");
     }
 
     @Test
     void hungPmxcfsDoesNotAffectResult() {
-        bench(new Encryption(), hung(SOUND.source())).passes();
+        bench(new Encryption(), hung(HEALTHY.source())).passes();
     }
 
     // ------------------------------------------------------------------ fail
@@ -60,17 +60,17 @@ final class EncryptionTest {
     void unencryptedTrafficFails(String what, String map) {
         bench(
                         new Encryption(),
-                        SOUND.source(),
-                        SOUND.as(2).map(secauth(map.replace("\\n", "\n"))).source())
+                        HEALTHY.source(),
+                        HEALTHY.as(2).map(secauth(map.replace("\\n", "\n"))).source())
                 .failsAs(Severity.HIGH, "corosync on pve2 does not encrypt cluster traffic")
-                .refusesToMend("cannot communicate");
+                .refusesToFix("cannot communicate");
     }
 
     @Test
     void unloadedEncryptionSettingFails() {
         bench(
                         new Encryption(),
-                        SOUND.map(secauth("totem.secauth (str) = off\n")).source())
+                        HEALTHY.map(secauth("totem.secauth (str) = off\n")).source())
                 .fails("corosync.conf enables encryption, but has not been loaded")
                 .showing(
                         "pve1: running with transport knet, cipher none, hash none; /etc/corosync/corosync.conf: encrypted");
@@ -80,28 +80,31 @@ final class EncryptionTest {
     void runningConfigurationTakesPrecedenceOverFile() {
         bench(
                         new Encryption(),
-                        SOUND.local(text -> text.replace("secauth: on", "secauth: off"))
+                        HEALTHY.local(text -> text.replace("secauth: on", "secauth: off"))
                                 .source())
                 .passes("encrypted on every member");
     }
 
     @Test
     void unreachableMemberDoesNotHideUnencryptedMember() {
-        bench(new Encryption(), SOUND.map(secauth("")).source(), stopped()).fails("corosync on pve1 does not encrypt");
+        bench(new Encryption(), HEALTHY.map(secauth("")).source(), stopped())
+                .fails("corosync on pve1 does not encrypt");
     }
 
     // ------------------------------------------------------------------ unknown
 
     @Test
     void stoppedCorosyncIsUnknown() {
-        bench(new Encryption(), SOUND.source(), stopped())
-                .cannotTell(
+        bench(new Encryption(), HEALTHY.source(), stopped())
+                .isUnknown(
                         "the running corosync configuration could not be read on pve2 (map: Failed to initialize the cmap API");
     }
 
     @Test
     void mapWithoutNodeListIsUnknown() {
-        bench(new Encryption(), SOUND.map(text -> "totem.secauth (str) = on\n").source())
-                .cannotTell("corosync-cmapctl returned no node list");
+        bench(
+                        new Encryption(),
+                        HEALTHY.map(text -> "totem.secauth (str) = on\n").source())
+                .isUnknown("corosync-cmapctl returned no node list");
     }
 }

@@ -1,8 +1,8 @@
 package holdfast.checks.cluster;
 
-import static holdfast.checks.cluster.SomeMember.hung;
-import static holdfast.checks.cluster.SomeMember.in;
-import static holdfast.checks.cluster.SomeMember.stopped;
+import static holdfast.checks.cluster.MemberFixture.hung;
+import static holdfast.checks.cluster.MemberFixture.in;
+import static holdfast.checks.cluster.MemberFixture.stopped;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -61,7 +61,7 @@ final class LinksTest {
                         Severity.HIGH,
                         "corosync links are down between online members: link 1 between pve1 and pve3, link 1 between pve2 and pve3")
                 .showing("pve1: link 1, 198.51.100.11: pve2 connected, pve3 disconnected")
-                .refusesToMend("cannot repair the network from a node");
+                .refusesToFix("cannot repair the network from a node");
     }
 
     @Test
@@ -72,10 +72,10 @@ final class LinksTest {
     /** The member sees only itself, so none of its links leads to a member that it considers online. */
     @Test
     void isolatedMemberFails() {
-        SomeMember cutOff = in("not-quorate");
+        MemberFixture cutOff = in("not-quorate");
         bench(new Links(), cutOff.source())
                 .failsAs(Severity.HIGH, "pve1 reaches no other member over any corosync link")
-                .refusesToMend("cannot repair the network from a node");
+                .refusesToFix("cannot repair the network from a node");
         bench(new Links(), cutOff.source(), in("one-member-down").as(2).source())
                 .fails("pve1 reaches no other member");
     }
@@ -85,7 +85,7 @@ final class LinksTest {
         bench(new Links(), in("quorate").source(), in("quorate").as(2).source())
                 .under("cluster: { min_links: 2 }")
                 .failsAs(Severity.HIGH, "the policy requires 2 links per member: pve1 has 1 link, pve2 has 1 link")
-                .refusesToMend("a wrong corosync.conf stops all members at once");
+                .refusesToFix("a wrong corosync.conf stops all members at once");
         bench(new Links(), in("two-links").source())
                 .under("cluster: { min_links: 3 }")
                 .fails("the policy requires 3 links per member: pve1 has 2 links");
@@ -102,14 +102,14 @@ final class LinksTest {
                                 .as(2)
                                 .links(text -> "Could not initialize corosync configuration API\n")
                                 .source())
-                .cannotTell(
+                .isUnknown(
                         "the links of pve2 could not be read (corosync-cfgtool output does not start with the local node ID)");
     }
 
     @Test
     void stoppedCorosyncIsUnknown() {
-        bench(new Links(), in("one-member-down").source(), stopped()).cannotTell("pve2 could not be queried");
-        bench(new Links(), stopped()).cannotTell("no member reported its quorum state");
+        bench(new Links(), in("one-member-down").source(), stopped()).isUnknown("pve2 could not be queried");
+        bench(new Links(), stopped()).isUnknown("no member reported its quorum state");
     }
 
     @Test
@@ -119,7 +119,7 @@ final class LinksTest {
                         in("quorate")
                                 .links(text -> text.replaceFirst("\t\tnodeid: +3:.*\n", ""))
                                 .source())
-                .cannotTell("pve1 does not report the state of all its links to pve3");
+                .isUnknown("pve1 does not report the state of all its links to pve3");
     }
 
     @Test
@@ -131,6 +131,6 @@ final class LinksTest {
                                         text ->
                                                 "Local node ID 1, transport udpu\nLINK ID 0 udpu\n\taddr\t= 192.0.2.11\n\tstatus\t= OK\n")
                                 .source())
-                .cannotTell("corosync-cfgtool lists no links");
+                .isUnknown("corosync-cfgtool lists no links");
     }
 }

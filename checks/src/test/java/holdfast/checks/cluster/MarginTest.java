@@ -1,8 +1,8 @@
 package holdfast.checks.cluster;
 
-import static holdfast.checks.cluster.SomeMember.hung;
-import static holdfast.checks.cluster.SomeMember.in;
-import static holdfast.checks.cluster.SomeMember.stopped;
+import static holdfast.checks.cluster.MemberFixture.hung;
+import static holdfast.checks.cluster.MemberFixture.in;
+import static holdfast.checks.cluster.MemberFixture.stopped;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class MarginTest {
 
     /** A two-node cluster as Proxmox VE creates it, without two_node. */
-    private static final SomeMember TWO = in("two-node")
+    private static final MemberFixture TWO = in("two-node")
             .count(text -> text.replace("Quorum:           1", "Quorum:           2")
                     .replace("2Node Quorate WaitForAll", "Quorate"))
             .configured(
@@ -19,7 +19,7 @@ final class MarginTest {
                     text -> text.replaceFirst("quorum.two_node .*\n", ""));
 
     /** pve1 has three votes. */
-    private static final SomeMember HEAVY = in("quorate")
+    private static final MemberFixture HEAVY = in("quorate")
             .count(text -> text.replace("         1          1 pve1", "         1          3 pve1")
                     .replace("votes:   3", "votes:   5")
                     .replace("expected: 3", "expected: 5")
@@ -75,8 +75,8 @@ final class MarginTest {
                         Severity.MEDIUM,
                         "the cluster is quorate but has 0 spare votes, and the policy requires 1: 2 of 2 votes, 2 needed")
                 .advising("pvecm qdevice setup")
-                .refusesToMend("holdfast does not force quorum")
-                .refusesToMend("another member or a QDevice is needed to gain 1 more spare vote");
+                .refusesToFix("holdfast does not force quorum")
+                .refusesToFix("another member or a QDevice is needed to gain 1 more spare vote");
     }
 
     @Test
@@ -112,7 +112,7 @@ final class MarginTest {
                 .failsAs(
                         Severity.MEDIUM,
                         "5 of 5 votes, 3 needed, but the cluster would lose quorum if pve1 (3 votes) alone failed: 2 of 5 votes would remain, 3 are needed")
-                .refusesToMend("the number of votes for each member is an administrator's decision");
+                .refusesToFix("the number of votes for each member is an administrator's decision");
     }
 
     /** 4 members and an lms device with 3 votes; two members down: 2 + 3 of 7, and 4 are needed. */
@@ -142,14 +142,14 @@ final class MarginTest {
 
     @Test
     void unreachableMemberMakesResultUnknown() {
-        bench(new Margin(), in("quorate").source(), stopped()).cannotTell("pve2 could not be queried");
-        bench(new Margin(), stopped()).cannotTell("no member reported its quorum state");
+        bench(new Margin(), in("quorate").source(), stopped()).isUnknown("pve2 could not be queried");
+        bench(new Margin(), stopped()).isUnknown("no member reported its quorum state");
     }
 
     @Test
     void unreadableRunningConfigurationIsUnknown() {
-        bench(new Margin(), in("quorate").source().silent("cluster.corosync", "the probe returned no result"))
-                .cannotTell(
+        bench(new Margin(), in("quorate").source().unavailable("cluster.corosync", "the probe returned no result"))
+                .isUnknown(
                         "the running corosync configuration could not be read on pve1 (the probe returned no result)");
     }
 }

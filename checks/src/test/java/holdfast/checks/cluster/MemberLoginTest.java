@@ -1,8 +1,8 @@
 package holdfast.checks.cluster;
 
-import static holdfast.testkit.Answers.finished;
-import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.check.Severity;
@@ -28,7 +28,7 @@ final class MemberLoginTest {
 
     private static FakeSource member(String name, Map<String, String> others, int rootKey, int hostKey, int linked) {
         return new FakeSource()
-                .answers(
+                .outputs(
                         "cluster.member-logins",
                         section("name", name)
                                 + others.entrySet().stream()
@@ -60,7 +60,7 @@ final class MemberLoginTest {
                 .failsAs(Severity.HIGH, "2 members cannot log in to pve3: Host key verification failed.")
                 .showing("pve1 to pve3")
                 .advising("on pve3: pvecm updatecerts")
-                .mendedBy(steps -> assertThat(steps.member()).contains("pve3"));
+                .fixedBy(steps -> assertThat(steps.member()).contains("pve3"));
     }
 
     /** "pvecm updatecerts" would replace the file, and keys that exist only there could be lost in a rollback. */
@@ -68,7 +68,7 @@ final class MemberLoginTest {
     void unlinkedAuthorizedKeysRequireManualFix() {
         bench(new MemberLogin(), member("pve1", Map.of("pve2", DENIED)), member("pve2", Map.of("pve1", ""), 0, 0, 1))
                 .fails("root on pve1 cannot log in to pve2")
-                .refusesToMend("/root/.ssh/authorized_keys on pve2 is a local file");
+                .refusesToFix("/root/.ssh/authorized_keys on pve2 is a local file");
     }
 
     @Test
@@ -79,21 +79,21 @@ final class MemberLoginTest {
                         member("pve2", Map.of("pve1", "", "pve3", "")),
                         member("pve3", Map.of("pve1", "", "pve2", "")))
                 .fails("root on pve1 cannot log in to 2 members: root@192.0.2.13: Permission denied")
-                .mendedBy(steps -> assertThat(steps.member()).contains("pve1"));
+                .fixedBy(steps -> assertThat(steps.member()).contains("pve1"));
     }
 
     @Test
     void fixIsRefusedIfKeysAreNotTheOnlyCause() {
         bench(new MemberLogin(), member("pve1", Map.of("pve2", DENIED)), member("pve2", Map.of("pve1", "")))
                 .fails("root on pve1 cannot log in to pve2")
-                .refusesToMend("the logins fail for another reason")
+                .refusesToFix("the logins fail for another reason")
                 .advising("see sshd.root-login");
         bench(
                         new MemberLogin(),
                         member("pve1", Map.of("pve2", DENIED, "pve3", CHANGED)),
                         member("pve2", Map.of("pve1", "")),
                         member("pve3", Map.of("pve1", ""), 0, 1))
-                .refusesToMend("the logins fail for more than one reason")
+                .refusesToFix("the logins fail for more than one reason")
                 .advising("on pve3: pvecm updatecerts");
     }
 
@@ -102,8 +102,8 @@ final class MemberLoginTest {
         bench(
                         new MemberLogin(),
                         member("pve1", Map.of("pve2", "")),
-                        new FakeSource().silent("cluster.member-logins", "the command timed out"))
-                .cannotTell("pve2: the command timed out");
+                        new FakeSource().unavailable("cluster.member-logins", "the command timed out"))
+                .isUnknown("pve2: the command timed out");
     }
 
     @Test
@@ -113,7 +113,7 @@ final class MemberLoginTest {
 
     private static FakeSource pve3(String logins) {
         return new FakeSource()
-                .answers(
+                .outputs(
                         "cluster.member-logins",
                         section("name", "pve3")
                                 + logins
@@ -143,7 +143,7 @@ final class MemberLoginTest {
     @Test
     void timeoutIsUnknown() {
         bench(new MemberLogin(), pve3(section("login pve1", "", 124)))
-                .cannotTell("the login from pve3 to pve1 timed out");
+                .isUnknown("the login from pve3 to pve1 timed out");
     }
 
     @Test

@@ -1,8 +1,8 @@
 package holdfast.checks.cluster;
 
-import static holdfast.checks.cluster.SomeMember.hung;
-import static holdfast.checks.cluster.SomeMember.in;
-import static holdfast.checks.cluster.SomeMember.stopped;
+import static holdfast.checks.cluster.MemberFixture.hung;
+import static holdfast.checks.cluster.MemberFixture.in;
+import static holdfast.checks.cluster.MemberFixture.stopped;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
@@ -75,8 +75,8 @@ final class PartitionTest {
                         "members disagree on the cluster membership: pve1, pve2 see pve1, pve2 (ring 1.11); pve3 sees pve3 (ring 3.")
                 .showing("pve3: not quorate, 1 of 3 votes, 2 needed, ring 3.")
                 .advising("do not run 'pvecm expected'")
-                .refusesToMend("holdfast does not force quorum")
-                .refusesToMend("the corosync links between pve1, pve2, pve3 must be restored");
+                .refusesToFix("holdfast does not force quorum")
+                .refusesToFix("the corosync links between pve1, pve2, pve3 must be restored");
     }
 
     @Test
@@ -114,26 +114,26 @@ final class PartitionTest {
     @Test
     void stoppedCorosyncIsUnknown() {
         bench(new Partition(), twoOfThree(1), twoOfThree(2), stopped())
-                .cannotTell("pve3 could not be queried (corosync is not responding: Cannot initialize CMAP service)");
+                .isUnknown("pve3 could not be queried (corosync is not responding: Cannot initialize CMAP service)");
     }
 
     @Test
     void oneOfThreeViewsIsUnknown() {
-        bench(new Partition(), quorate(1), stopped(), stopped()).cannotTell("pve2 could not be queried");
+        bench(new Partition(), quorate(1), stopped(), stopped()).isUnknown("pve2 could not be queried");
     }
 
     @Test
     void noReadableMemberIsUnknown() {
         bench(new Partition(), stopped())
-                .cannotTell("no member reported its quorum state: pve1: corosync is not responding");
+                .isUnknown("no member reported its quorum state: pve1: corosync is not responding");
     }
 
     @Test
     void invisibleMemberMayBeSeparatePartition() {
         bench(new Partition(), twoOfThree(1), twoOfThree(2))
-                .cannotTell(
+                .isUnknown(
                         "pve3 is not visible to the other members and could not be queried: either down or in a separate partition");
-        bench(new Partition(), cutOff()).cannotTell("pve1, pve2 are not visible to the other members");
+        bench(new Partition(), cutOff()).isUnknown("pve1, pve2 are not visible to the other members");
     }
 
     @Test
@@ -141,8 +141,8 @@ final class PartitionTest {
         bench(
                         new Partition(),
                         quorate(1)
-                                .answers("cluster.corosync-conf", "#: corosync.conf\n#= 44\n#: nodename\npve1\n#= 0\n"))
-                .cannotTell("the list of members could not be read from any corosync.conf");
+                                .outputs("cluster.corosync-conf", "#: corosync.conf\n#= 44\n#: nodename\npve1\n#= 0\n"))
+                .isUnknown("the list of members could not be read from any corosync.conf");
     }
 
     @Test

@@ -1,8 +1,8 @@
 package holdfast.checks.cluster;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.check.Severity;
 import holdfast.probe.Output;
@@ -32,8 +32,8 @@ final class QuorumTest {
     private static FakeSource member(int exit, String count, String members, String conf) {
         return new FakeSource()
                 .gives("cluster.quorum", new Output(exit, count, ""))
-                .answers("cluster.members", members)
-                .answers("cluster.corosync-conf", section("corosync.conf", conf) + section("nodename", "cnode1"));
+                .outputs("cluster.members", members)
+                .outputs("cluster.corosync-conf", section("corosync.conf", conf) + section("nodename", "cnode1"));
     }
 
     private static FakeSource quorate() {
@@ -95,7 +95,7 @@ final class QuorumTest {
     void fragileQuorumPasses() {
         for (String state :
                 List.of("one-member-down", "expected-lowered", "two-node", "device-ffsplit-qnetd-stopped")) {
-            bench(new Quorum(), SomeMember.in(state).source()).passes("quorate, ");
+            bench(new Quorum(), MemberFixture.in(state).source()).passes("quorate, ");
         }
         bench(new Quorum(), quorate(), withCount(COUNT.replace("1.d", "1.e"))).passes();
     }
@@ -122,7 +122,7 @@ final class QuorumTest {
                         Severity.CRITICAL,
                         "the cluster has no quorum: 1 of 3 votes are present and 2 are needed; /etc/pve is read-only")
                 .advising("do not run 'pvecm expected'")
-                .refusesToMend("'pvecm expected': the cluster needs 1 more vote, which cnode2, cnode3 can provide");
+                .refusesToFix("'pvecm expected': the cluster needs 1 more vote, which cnode2, cnode3 can provide");
     }
 
     @Test
@@ -153,7 +153,7 @@ final class QuorumTest {
 
     @Test
     void enoughVotesFailWhileWaitForAllIsPending() {
-        bench(new Quorum(), SomeMember.in("wait-for-all-waiting").source())
+        bench(new Quorum(), MemberFixture.in("wait-for-all-waiting").source())
                 .fails(
                         "2 of 3 votes are present and 2 are needed, and wait_for_all requires every member to have joined once");
     }
@@ -162,7 +162,7 @@ final class QuorumTest {
     void pmxcfsWithoutQuorumFails() {
         bench(new Quorum(), member(0, COUNT, Transcripts.read("corosync-stopped/members.stdout"), conf(3, "")))
                 .fails("corosync is quorate, but pmxcfs on pve1 is not")
-                .refusesToMend("pmxcfs on pve1 has not registered them");
+                .refusesToFix("pmxcfs on pve1 has not registered them");
     }
 
     // ------------------------------------------------------------------ unknown
@@ -170,7 +170,7 @@ final class QuorumTest {
     private static FakeSource corosyncStopped() {
         return quorate()
                 .fails("cluster.quorum", 1, Transcripts.read("corosync-stopped/quorumtool.stderr"))
-                .answers("cluster.members", Transcripts.read("corosync-stopped/members.stdout"));
+                .outputs("cluster.members", Transcripts.read("corosync-stopped/members.stdout"));
     }
 
     /** The node responded, and its own pmxcfs reports no quorum. */
@@ -180,27 +180,27 @@ final class QuorumTest {
                 .failsAs(
                         Severity.CRITICAL,
                         "corosync is stopped on pve1: quorum is lost there and /etc/pve is read-only")
-                .refusesToMend("corosync must be running on pve1");
+                .refusesToFix("corosync must be running on pve1");
         bench(new Quorum(), quorate(), corosyncStopped(), corosyncStopped()).fails("corosync is stopped on pve2, pve3");
     }
 
     @Test
     void unresponsiveCorosyncIsNotTreatedAsStopped() {
-        FakeSource mute = quorate()
+        FakeSource unresponsive = quorate()
                 .fails("cluster.quorum", 1, "Cannot initialize QUORUM service")
-                .answers("cluster.members", Transcripts.read("corosync-stopped/members.stdout"));
-        bench(new Quorum(), quorate(), quorate(), mute)
-                .cannotTell(
+                .outputs("cluster.members", Transcripts.read("corosync-stopped/members.stdout"));
+        bench(new Quorum(), quorate(), quorate(), unresponsive)
+                .isUnknown(
                         "no fault was found on the other members, but pve3 could not be queried (corosync is not responding");
-        FakeSource hung = corosyncStopped().silent("cluster.members", "the command timed out after 6 s");
+        FakeSource hung = corosyncStopped().unavailable("cluster.members", "the command timed out after 6 s");
         bench(new Quorum(), quorate(), quorate(), hung)
-                .cannotTell(
+                .isUnknown(
                         "no fault was found on the other members, but pve3 could not be queried (corosync is not responding: Cannot");
     }
 
     @Test
     void unreachableMembersDoNotHideLostQuorum() {
-        bench(new Quorum(), corosyncStopped(), SomeMember.in("not-quorate").source())
+        bench(new Quorum(), corosyncStopped(), MemberFixture.in("not-quorate").source())
                 .fails("the cluster has no quorum: 1 of 3 votes are present");
     }
 
@@ -209,26 +209,26 @@ final class QuorumTest {
         bench(
                         new Quorum(),
                         quorate().fails("cluster.members", 1, Transcripts.read("pmxcfs-stopped/cat-members.stderr")))
-                .cannotTell(
+                .isUnknown(
                         "corosync is quorate, but pmxcfs on pve1 could not be queried: cluster.members: cat: /etc/pve/.members: No such file or directory");
     }
 
     @Test
     void hungPmxcfsIsUnknown() {
-        bench(new Quorum(), quorate().silent("cluster.members", "the command timed out after 6 s"))
-                .cannotTell("pmxcfs on pve1 could not be queried: the command timed out after 6 s");
+        bench(new Quorum(), quorate().unavailable("cluster.members", "the command timed out after 6 s"))
+                .isUnknown("pmxcfs on pve1 could not be queried: the command timed out after 6 s");
     }
 
     @Test
     void exitStatusContradictingOutputIsUnknown() {
         bench(new Quorum(), member(2, COUNT, MEMBERS, conf(3, "")))
-                .cannotTell("corosync-quorumtool reported Quorate: Yes but exited with status 2");
+                .isUnknown("corosync-quorumtool reported Quorate: Yes but exited with status 2");
     }
 
     @Test
     void invalidConfigurationIsUnknown() {
         bench(new Quorum(), member(0, COUNT, MEMBERS, "totem {\n  version: 2\n"))
-                .cannotTell("corosync.conf ends inside the section totem");
+                .isUnknown("corosync.conf ends inside the section totem");
     }
 
     @Test
@@ -236,7 +236,7 @@ final class QuorumTest {
         bench(
                         new Quorum(),
                         quorate()
-                                .answers(
+                                .outputs(
                                         "cluster.corosync-conf",
                                         absent("corosync.conf") + section("nodename", "cnode1")))
                 .passes();

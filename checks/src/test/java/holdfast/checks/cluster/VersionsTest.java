@@ -1,7 +1,7 @@
 package holdfast.checks.cluster;
 
-import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.check.Severity;
 import holdfast.testkit.FakeSource;
@@ -11,7 +11,7 @@ final class VersionsTest {
 
     private static FakeSource with(String manager, String qemu) {
         return new FakeSource()
-                .answers(
+                .outputs(
                         "node.facts",
                         section("hostname", "pve1")
                                 + section("kernel", "6.8.12-11-pve")
@@ -42,13 +42,13 @@ final class VersionsTest {
         bench(
                         new Versions(),
                         with("8.4.21", "9.2.0-7"),
-                        new FakeSource().silent("node.facts", "the probe returned no result"))
-                .cannotTell("pve2: the probe returned no result");
+                        new FakeSource().unavailable("node.facts", "the probe returned no result"))
+                .isUnknown("pve2: the probe returned no result");
         bench(
                         new Versions(),
                         with("8.4.21", "9.2.0-7"),
                         with("9.0.3", "10.0.2-4"),
-                        new FakeSource().silent("node.facts", "the probe returned no result"))
+                        new FakeSource().unavailable("node.facts", "the probe returned no result"))
                 .fails("cannot live-migrate to pve1")
                 .isTheSameAfter(with("8.4.22", "9.2.1-1"), with("9.0.3", "10.0.2-4"))
                 .differsAfter(with("9.0.3", "10.0.2-4"), with("8.4.21", "9.2.0-7"));

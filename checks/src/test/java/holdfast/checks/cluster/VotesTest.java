@@ -1,12 +1,12 @@
 package holdfast.checks.cluster;
 
-import static holdfast.checks.cluster.SomeMember.hung;
-import static holdfast.checks.cluster.SomeMember.in;
-import static holdfast.checks.cluster.SomeMember.stopped;
+import static holdfast.checks.cluster.MemberFixture.hung;
+import static holdfast.checks.cluster.MemberFixture.in;
+import static holdfast.checks.cluster.MemberFixture.stopped;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.check.Severity;
-import holdfast.testkit.Answers;
+import holdfast.testkit.SectionOutput;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,8 +55,8 @@ final class VotesTest {
                         in("one-member-down").as(2).source())
                 .failsAs(Severity.HIGH, "only 2 of 3 votes are present: pve3 is missing")
                 .advising("pvecm delnode NAME")
-                .refusesToMend("holdfast does not force quorum with 'pvecm expected'")
-                .refusesToMend("1 of the votes must be restored: pve3 is missing");
+                .refusesToFix("holdfast does not force quorum with 'pvecm expected'")
+                .refusesToFix("1 of the votes must be restored: pve3 is missing");
     }
 
     @Test
@@ -133,7 +133,7 @@ final class VotesTest {
                         Severity.CRITICAL,
                         "corosync on pve1 expects 1 vote, but 3 are configured: 'pvecm expected' was used")
                 .advising("pvecm expected 3")
-                .refusesToMend(
+                .refusesToFix(
                         "3 votes are configured, and the expected votes can be raised again only when all are present");
     }
 
@@ -173,13 +173,13 @@ final class VotesTest {
     @Test
     void stoppedCorosyncIsUnknown() {
         bench(new Votes(), in("quorate").source(), stopped())
-                .cannotTell("pve2 could not be queried (corosync is not responding: Cannot initialize CMAP service)");
-        bench(new Votes(), stopped()).cannotTell("no member reported its quorum state");
+                .isUnknown("pve2 could not be queried (corosync is not responding: Cannot initialize CMAP service)");
+        bench(new Votes(), stopped()).isUnknown("no member reported its quorum state");
     }
 
     @Test
     void oneOfThreeViewsIsUnknown() {
-        bench(new Votes(), in("quorate").source(), stopped(), stopped()).cannotTell("pve2 could not be queried");
+        bench(new Votes(), in("quorate").source(), stopped(), stopped()).isUnknown("pve2 could not be queried");
     }
 
     @Test
@@ -188,14 +188,14 @@ final class VotesTest {
                         new Votes(),
                         in("quorate")
                                 .source()
-                                .answers(
+                                .outputs(
                                         "cluster.corosync",
-                                        Answers.section(
+                                        SectionOutput.section(
                                                         "map",
                                                         "Failed to initialize the cmap API. Error CS_ERR_LIBRARY\n",
                                                         1)
-                                                + Answers.finished()))
-                .cannotTell(
+                                                + SectionOutput.finished()))
+                .isUnknown(
                         "the running corosync configuration could not be read on pve1 (map: Failed to initialize the cmap API");
     }
 }

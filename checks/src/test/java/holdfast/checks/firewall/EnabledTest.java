@@ -1,8 +1,8 @@
 package holdfast.checks.firewall;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.change.Change;
@@ -66,10 +66,10 @@ final class EnabledTest {
 
     private String corosync = absent("corosync.conf");
     private String members = "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n";
-    private String around = around("198.51.100.7 50122 10.1.0.11 22", SSHD);
+    private String context = context("198.51.100.7 50122 10.1.0.11 22", SSHD);
 
     /** Returns the data that a fix needs: the SSH connection, the listening sockets and the routes. */
-    private static String around(String connection, String sockets) {
+    private static String context(String connection, String sockets) {
         return section("connection", connection)
                 + section("sockets", sockets + "tcp LISTEN 0 4096 *:8006 *:* users:((\"pveproxy\",pid=9,fd=6))\n")
                 + section("routes", ROUTES)
@@ -102,31 +102,31 @@ final class EnabledTest {
         return bench(
                 new Enabled(),
                 new FakeSource()
-                        .answers("cluster.corosync-conf", corosync + section("nodename", "pve1"))
-                        .answers("cluster.members", members)
-                        .answers(
+                        .outputs("cluster.corosync-conf", corosync + section("nodename", "pve1"))
+                        .outputs("cluster.members", members)
+                        .outputs(
                                 "firewall.state",
                                 cluster
                                         + host
                                         + section("now", Long.toString(NOW))
                                         + backEnd
                                         + nft
-                                        + around
+                                        + context
                                         + section("finished", ""))
-                        .answers(
+                        .outputs(
                                 "proxmox.services",
                                 section("uptime", "1000.00")
                                         + section(
                                                 "units",
                                                 "Id=pve-firewall.service\nActiveState=%s\nUnitFileState=%s\n\nId=proxmox-firewall.service\nActiveState=%s\nUnitFileState=enabled"
                                                         .formatted(pveFirewall, unitFile, proxmoxFirewall)))
-                        .answers(
+                        .outputs(
                                 "firewall.rules",
                                 ipv4
                                         + ipv6
                                         + nftRules
                                         + section("addresses", addresses)
-                                        + around
+                                        + context
                                         + section("finished", "")));
     }
 
@@ -189,7 +189,7 @@ final class EnabledTest {
     @Test
     void unrecognizedLastRuleIsUnknown() {
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -j ELSEWHERE"));
-        node().cannotTell("the last rule of PVEFW-HOST-IN is not recognized");
+        node().isUnknown("the last rule of PVEFW-HOST-IN is not recognized");
     }
 
     @Test
@@ -297,7 +297,7 @@ final class EnabledTest {
     void ruleBeforeHookOpeningManagementPortsFails(String rules) {
         ipv4 = table("iptables", rules + "\n" + RULES);
         node().fails("a rule before the Proxmox VE chains accepts traffic from any address (IPv4)")
-                .refusesToMend("a third-party rule");
+                .refusesToFix("a third-party rule");
     }
 
     @ParameterizedTest
@@ -327,7 +327,7 @@ final class EnabledTest {
     void acceptAllRuleFailsRegardlessOfInputPolicy(String rules) {
         ipv4 = table("iptables", rules + "\n" + RULES);
         node().fails("a firewall rule allows any address to reach every port (IPv4)")
-                .refusesToMend("which clients need it");
+                .refusesToFix("which clients need it");
     }
 
     @Test
@@ -345,10 +345,10 @@ final class EnabledTest {
     @Test
     void unreadableRulesAreUnknown() {
         ipv4 = section("iptables", "iptables-legacy-save: Permission denied", 1);
-        node().cannotTell("the IPv4 rules could not be read: iptables: iptables-legacy-save: Permission denied");
+        node().isUnknown("the IPv4 rules could not be read: iptables: iptables-legacy-save: Permission denied");
         ipv4 = table("iptables", RULES);
         ipv6 = section("ip6tables", "ip6tables-legacy-save is not installed", 127);
-        node().cannotTell("the IPv6 rules could not be read");
+        node().isUnknown("the IPv6 rules could not be read");
     }
 
     @ParameterizedTest
@@ -367,7 +367,7 @@ final class EnabledTest {
             })
     void unrecognizedRuleThatCouldAcceptEverythingIsUnknown(String rule) {
         ipv4 = table("iptables", rule + "\n" + RULES);
-        node().cannotTell("unrecognized input: " + rule);
+        node().isUnknown("unrecognized input: " + rule);
     }
 
     // ------------------------------------------------------------------ nftables
@@ -393,9 +393,9 @@ final class EnabledTest {
         host("nftables: 1");
         loadNftables();
         nftRules = section("nft", "too many firewall rules to analyze", 1);
-        node().cannotTell("the nftables rules could not be read");
+        node().isUnknown("the nftables rules could not be read");
         nftRules = "";
-        node().cannotTell("the nftables rules could not be read");
+        node().isUnknown("the nftables rules could not be read");
     }
 
     @Test
@@ -408,7 +408,7 @@ final class EnabledTest {
         loadNftables(jump, "cluster-in {'accept': null}");
         node().fails("the input policy is ACCEPT");
         loadNftables("cluster-in {'drop': null}");
-        node().cannotTell("the last rule of cluster-in is not recognized");
+        node().isUnknown("the last rule of cluster-in is not recognized");
     }
 
     @Test
@@ -456,9 +456,9 @@ final class EnabledTest {
     void unreadableNftablesTableIsUnknown() {
         host("nftables: 1");
         nft = section("nft", "Error: Operation not permitted (you must be root)", 1);
-        node().cannotTell("the nftables rules could not be read");
+        node().isUnknown("the nftables rules could not be read");
         nft = "";
-        node().cannotTell("nft is not installed");
+        node().isUnknown("nft is not installed");
     }
 
     // ------------------------------------------------------------------ input policy
@@ -489,16 +489,16 @@ final class EnabledTest {
         bench(
                         new Enabled(),
                         new FakeSource()
-                                .answers("cluster.corosync-conf", corosync + section("nodename", "pve1"))
-                                .answers("cluster.members", members)
+                                .outputs("cluster.corosync-conf", corosync + section("nodename", "pve1"))
+                                .outputs("cluster.members", members)
                                 .fails("firewall.state", 45, "/etc/pve is not mounted: pve-cluster is not running"))
-                .cannotTell("/etc/pve is not mounted");
+                .isUnknown("/etc/pve is not mounted");
     }
 
     @Test
     void unreadableFileIsNotTreatedAsMissing() {
         cluster = section("cluster.fw", "cat: /etc/pve/firewall/cluster.fw: Transport endpoint is not connected", 1);
-        node().cannotTell("Transport endpoint is not connected");
+        node().isUnknown("Transport endpoint is not connected");
     }
 
     // ------------------------------------------------------------------ fix: steps
@@ -540,7 +540,7 @@ final class EnabledTest {
         return text.orElseThrow();
     }
 
-    private static List<String> inWords(Remedy.Steps steps) {
+    private static List<String> descriptions(Remedy.Steps steps) {
         return steps.changes().stream()
                 .filter(change -> !(change instanceof Change.Rescue))
                 .map(change -> switch (change) {
@@ -561,7 +561,7 @@ final class EnabledTest {
     void rollbackWithoutQuorumStopsServiceAndRemovesRules() {
         off();
         node().fails("the firewall is disabled")
-                .mendedBy(steps -> assertThat(steps.changes())
+                .fixedBy(steps -> assertThat(steps.changes())
                         .filteredOn(Change.Rescue.class::isInstance)
                         .singleElement()
                         .satisfies(change -> assertThat(((Change.Rescue) change).command())
@@ -572,8 +572,8 @@ final class EnabledTest {
     @Test
     void controllerIsAllowedBeforeFirewallIsEnabled() {
         off();
-        node().fails("the firewall is disabled").mendedBy(steps -> {
-            assertThat(inWords(steps))
+        node().fails("the firewall is disabled").fixedBy(steps -> {
+            assertThat(descriptions(steps))
                     .containsExactly(
                             "cluster.fw: add 198.51.100.7 (holdfast controller) to the IP set 'management'",
                             "live cluster.fw: set enable: 1 in cluster.fw",
@@ -594,15 +594,15 @@ final class EnabledTest {
     void adminNetworkCoversController() {
         off();
         node().under(ADMINS)
-                .mendedBy(steps -> assertThat(inWords(steps))
+                .fixedBy(steps -> assertThat(descriptions(steps))
                         .startsWith("cluster.fw: add 198.51.100.0/24 (admin network) to the IP set 'management'"));
     }
 
     @Test
     void controllerInLocalNetworkNeedsNoEntry() {
         off();
-        around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
-        node().mendedBy(steps -> assertThat(inWords(steps))
+        context = context("10.1.0.77 50122 10.1.0.11 22", SSHD);
+        node().fixedBy(steps -> assertThat(descriptions(steps))
                 .containsExactly(
                         "live cluster.fw: set enable: 1 in cluster.fw",
                         "validate the firewall configuration files",
@@ -612,16 +612,16 @@ final class EnabledTest {
     @Test
     void localRunNeedsNoEntry() {
         off();
-        around = around("", SSHD);
-        node().mendedBy(steps -> assertThat(inWords(steps)).hasSize(3));
+        context = context("", SSHD);
+        node().fixedBy(steps -> assertThat(descriptions(steps)).hasSize(3));
     }
 
     @Test
     void localNetworkAliasIsRespected() {
         off();
         cluster = section("cluster.fw", "[ALIASES]\nlocal_network 10.1.0.11\n");
-        around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
-        node().mendedBy(steps -> assertThat(inWords(steps))
+        context = context("10.1.0.77 50122 10.1.0.11 22", SSHD);
+        node().fixedBy(steps -> assertThat(descriptions(steps))
                 .startsWith("cluster.fw: add 10.1.0.77 (holdfast controller) to the IP set 'management'"));
     }
 
@@ -629,7 +629,7 @@ final class EnabledTest {
     void setThatCoversAdminNetworkIsUnchanged() {
         off();
         cluster = section("cluster.fw", "[OPTIONS]\nenable: 0\n[IPSET management]\n198.51.100.0/22\n");
-        node().under(ADMINS).mendedBy(steps -> assertThat(inWords(steps)).hasSize(3));
+        node().under(ADMINS).fixedBy(steps -> assertThat(descriptions(steps)).hasSize(3));
     }
 
     @Test
@@ -637,7 +637,7 @@ final class EnabledTest {
         off();
         cluster = section("cluster.fw", "[OPTIONS]\nenable: 0\n[IPSET management]\n198.51.100.0/25\n");
         node().under(ADMINS)
-                .mendedBy(steps -> assertThat(inWords(steps))
+                .fixedBy(steps -> assertThat(descriptions(steps))
                         .startsWith("cluster.fw: add 198.51.100.0/24 (admin network) to the IP set 'management'"));
     }
 
@@ -647,8 +647,8 @@ final class EnabledTest {
         cluster = section(
                 "cluster.fw",
                 "[RULES]\n\nGROUP ops\n\n[group ops]\n\nIN SSH(ACCEPT)\nIN ACCEPT -p tcp -dport 8006 -source 198.51.100.0/24\n");
-        node().under(ADMINS).mendedBy(steps -> {
-            assertThat(inWords(steps)).hasSize(3);
+        node().under(ADMINS).fixedBy(steps -> {
+            assertThat(descriptions(steps)).hasSize(3);
             assertThat(edited(steps, CLUSTER_FILE, "[RULES]\n\nGROUP ops\n"))
                     .isEqualTo("[OPTIONS]\n\nenable: 1\n\n[RULES]\n\nGROUP ops\n");
         });
@@ -659,14 +659,14 @@ final class EnabledTest {
         off();
         cluster = section(
                 "cluster.fw", "[ALIASES]\nops 198.51.100.0/24\n[RULES]\nIN ACCEPT -source ops -p tcp -dport 22,8006\n");
-        node().mendedBy(steps -> assertThat(inWords(steps)).hasSize(3));
+        node().fixedBy(steps -> assertThat(descriptions(steps)).hasSize(3));
     }
 
     @Test
     void ipv6ControllerIsAllowed() {
         off();
-        around = around("2001:db8::7 50122 2001:db8::11 22", SSHD);
-        node().mendedBy(steps -> assertThat(inWords(steps))
+        context = context("2001:db8::7 50122 2001:db8::11 22", SSHD);
+        node().fixedBy(steps -> assertThat(descriptions(steps))
                 .startsWith("cluster.fw: add 2001:db8::7 (holdfast controller) to the IP set 'management'"));
     }
 
@@ -674,10 +674,10 @@ final class EnabledTest {
     void membersInOtherNetworksAreAllowed() {
         off();
         members = THREE_MEMBERS;
-        around = around("10.1.0.77 50122 10.1.0.11 22", SSHD)
+        context = context("10.1.0.77 50122 10.1.0.11 22", SSHD)
                 .replace(section("networks", ""), section("networks", "migration: type=secure,network=192.0.2.0/28\n"));
-        node().mendedBy(
-                        steps -> assertThat(inWords(steps))
+        node().fixedBy(
+                        steps -> assertThat(descriptions(steps))
                                 .startsWith(
                                         "cluster.fw: add 192.0.2.0/28 (migration or replication network), 10.2.0.13 (member pve3) to the IP set 'management'"));
     }
@@ -689,9 +689,9 @@ final class EnabledTest {
         corosync = section(
                 "corosync.conf",
                 "nodelist {\n node {\n name: pve1\n ring0_addr: pve1-ring\n }\n node {\n name: pve2\n ring0_addr: 10.3.0.12\n }\n}\n");
-        around = around("10.1.0.77 50122 10.1.0.11 22", SSHD)
+        context = context("10.1.0.77 50122 10.1.0.11 22", SSHD)
                 .replace(section("names", ""), section("names", "pve1-ring 10.3.0.11\n"));
-        node().mendedBy(steps -> assertThat(inWords(steps).get(0))
+        node().fixedBy(steps -> assertThat(descriptions(steps).get(0))
                 .contains("10.3.0.11 (member pve1)")
                 .contains("10.3.0.12 (member pve2)"));
     }
@@ -701,7 +701,7 @@ final class EnabledTest {
         off();
         cluster = absent("cluster.fw");
         node().under(ADMINS)
-                .mendedBy(
+                .fixedBy(
                         steps -> assertThat(edited(steps, CLUSTER_FILE, ""))
                                 .isEqualTo(
                                         "[OPTIONS]\n\nenable: 1\n\n[IPSET management]\n\n198.51.100.0/24 # holdfast: admin network\n"));
@@ -712,7 +712,7 @@ final class EnabledTest {
         off();
         cluster("enable: yes\npolicy_in: DENY");
         node().under(ADMINS)
-                .mendedBy(steps -> assertThat(inWords(steps))
+                .fixedBy(steps -> assertThat(descriptions(steps))
                         .containsExactly(
                                 "cluster.fw: add 198.51.100.0/24 (admin network) to the IP set 'management'",
                                 "cluster.fw: set enable: 0 in cluster.fw",
@@ -726,7 +726,7 @@ final class EnabledTest {
     void runningTrialIsMadePermanent() {
         cluster("enable: " + (NOW - 20));
         node().under(ADMINS)
-                .mendedBy(steps -> assertThat(inWords(steps))
+                .fixedBy(steps -> assertThat(descriptions(steps))
                         .containsExactly(
                                 "live cluster.fw: add 198.51.100.0/24 (admin network) to the IP set 'management'",
                                 "live cluster.fw: set enable: 1 in cluster.fw",
@@ -739,15 +739,16 @@ final class EnabledTest {
         off();
         cluster("enable: " + (NOW - 100));
         node().under(ADMINS)
-                .mendedBy(steps -> assertThat(inWords(steps)).contains("live cluster.fw: set enable: 1 in cluster.fw"));
+                .fixedBy(steps ->
+                        assertThat(descriptions(steps)).contains("live cluster.fw: set enable: 1 in cluster.fw"));
     }
 
     @Test
     void firewallDisabledOnNodeIsEnabledInHostFw() {
-        around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
+        context = context("10.1.0.77 50122 10.1.0.11 22", SSHD);
         host("enable: 0");
-        node().mendedBy(steps -> {
-            assertThat(inWords(steps))
+        node().fixedBy(steps -> {
+            assertThat(descriptions(steps))
                     .containsExactly(
                             "live host.fw: set enable: 1 in host.fw",
                             "validate the firewall configuration files",
@@ -766,7 +767,7 @@ final class EnabledTest {
         off();
         host("enable: 0");
         node().under(ADMINS)
-                .mendedBy(steps -> assertThat(inWords(steps))
+                .fixedBy(steps -> assertThat(descriptions(steps))
                         .containsSubsequence(
                                 "live host.fw: set enable: 1 in host.fw",
                                 "live cluster.fw: set enable: 1 in cluster.fw"));
@@ -777,7 +778,7 @@ final class EnabledTest {
         cluster("enable: 1\npolicy_in: ACCEPT");
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -j ACCEPT"));
         node().under(ADMINS)
-                .mendedBy(steps -> assertThat(inWords(steps))
+                .fixedBy(steps -> assertThat(descriptions(steps))
                         .containsExactly(
                                 "live cluster.fw: add 198.51.100.0/24 (admin network) to the IP set 'management'",
                                 "live cluster.fw: set policy_in: DROP in cluster.fw",
@@ -789,18 +790,18 @@ final class EnabledTest {
     void stoppedServiceIsStarted() {
         pveFirewall = "inactive";
         unitFile = "disabled";
-        around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
-        node().mendedBy(steps -> {
-            assertThat(inWords(steps))
+        context = context("10.1.0.77 50122 10.1.0.11 22", SSHD);
+        node().fixedBy(steps -> {
+            assertThat(descriptions(steps))
                     .containsExactly("run systemctl enable --now pve-firewall / systemctl disable --now pve-firewall");
             assertThat(steps.risk()).isEqualTo(FixRisk.GUARDED);
         });
         unitFile = "enabled";
-        node().mendedBy(steps -> assertThat(inWords(steps))
+        node().fixedBy(steps -> assertThat(descriptions(steps))
                 .containsExactly("run systemctl enable --now pve-firewall / systemctl stop pve-firewall"));
         unitFile = "masked";
-        node().mendedBy(
-                        steps -> assertThat(inWords(steps))
+        node().fixedBy(
+                        steps -> assertThat(descriptions(steps))
                                 .containsExactly(
                                         "run systemctl unmask pve-firewall && systemctl enable --now pve-firewall / systemctl disable --now pve-firewall; systemctl mask pve-firewall"));
     }
@@ -808,7 +809,7 @@ final class EnabledTest {
     @Test
     void stoppedServiceIsStartedAfterControllerIsAllowed() {
         pveFirewall = "inactive";
-        node().mendedBy(steps -> assertThat(inWords(steps))
+        node().fixedBy(steps -> assertThat(descriptions(steps))
                 .containsExactly(
                         "live cluster.fw: add 198.51.100.7 (holdfast controller) to the IP set 'management'",
                         "validate the firewall configuration files",
@@ -819,17 +820,17 @@ final class EnabledTest {
     @Test
     void serviceWithoutLoadedRulesIsRestarted() {
         ipv4 = table("iptables", "");
-        around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
-        node().mendedBy(steps ->
-                assertThat(inWords(steps)).singleElement().asString().contains("reload-or-restart pve-firewall"));
+        context = context("10.1.0.77 50122 10.1.0.11 22", SSHD);
+        node().fixedBy(steps ->
+                assertThat(descriptions(steps)).singleElement().asString().contains("reload-or-restart pve-firewall"));
     }
 
     @Test
     void nftablesFixAddsLocalNetwork() {
         off();
         host("nftables: 1");
-        node().mendedBy(
-                        steps -> assertThat(inWords(steps))
+        node().fixedBy(
+                        steps -> assertThat(descriptions(steps))
                                 .startsWith(
                                         "cluster.fw: add 10.1.0.0/24 (local network), 198.51.100.7 (holdfast controller) to the IP set 'management'"));
     }
@@ -839,7 +840,7 @@ final class EnabledTest {
         off();
         cluster = section(
                 "cluster.fw", "[RULES]\nIN ACCEPT -p tcp -dport 2049\nIN Jetdirect(ACCEPT) -source 10.9.0.0/16\n");
-        around = around("", SSHD + """
+        context = context("", SSHD + """
                         tcp LISTEN 0 128 [::]:3300 [::]:* users:(("ceph-mon",pid=1,fd=2))
                         tcp LISTEN 0 128 10.1.0.11%vmbr0:8007 0.0.0.0:* users:(("proxmox-backup-",pid=1,fd=2))
                         tcp LISTEN 0 128 127.0.0.1:85 0.0.0.0:* users:(("pvedaemon",pid=1,fd=2))
@@ -849,7 +850,7 @@ final class EnabledTest {
                         udp UNCONN 0 0 0.0.0.0:161 0.0.0.0:*
                         udp UNCONN 0 0 0.0.0.0:40123 0.0.0.0:* users:(("chronyd",pid=1,fd=2))
                         """);
-        node().mendedBy(
+        node().fixedBy(
                         steps -> assertThat(steps.notes())
                                 .anyMatch(
                                         note -> note.contains(
@@ -860,14 +861,14 @@ final class EnabledTest {
     void planWarnsAboutOutputPolicyAndGuestFirewalls() {
         off();
         cluster("enable: 0\npolicy_out: drop");
-        node().mendedBy(steps -> assertThat(steps.notes())
+        node().fixedBy(steps -> assertThat(steps.notes())
                 .anyMatch(note -> note.contains("policy_out: DROP"))
                 .anyMatch(note -> note.contains("guests that have their own firewall")));
     }
 
     @Test
     void unrecognizedConnectionDoesNotAffectResult() {
-        around = around("somewhere else entirely really", SSHD);
+        context = context("somewhere else entirely really", SSHD);
         node().passes();
     }
 
@@ -877,7 +878,7 @@ final class EnabledTest {
     void fixIsRefusedIfRuleBlocksController() {
         off();
         cluster = section("cluster.fw", "[OPTIONS]\nenable: 0\n[RULES]\nIN SSH(DROP) -source 198.51.0.0/16\n");
-        node().refusesToMend(
+        node().refusesToFix(
                         "line 4 of cluster.fw (IN SSH(DROP) -source 198.51.0.0/16) blocks 198.51.100.7 (holdfast controller) from port 22");
     }
 
@@ -885,32 +886,32 @@ final class EnabledTest {
     void fixIsRefusedIfRuleMayBlockPartOfAdminNetwork() {
         off();
         host = section("host.fw", "[RULES]\nIN REJECT -i vmbr0 -source 198.51.100.128/25\n");
-        node().under(ADMINS).refusesToMend("line 2 of host.fw");
+        node().under(ADMINS).refusesToFix("line 2 of host.fw");
     }
 
     @Test
     void addressExcludedFromSetIsNotAddedAgain() {
         off();
         cluster = section("cluster.fw", "[IPSET management]\n!198.51.100.7\n");
-        node().refusesToMend("line 2 of cluster.fw (!198.51.100.7 in the IP set 'management') blocks 198.51.100.7");
+        node().refusesToFix("line 2 of cluster.fw (!198.51.100.7 in the IP set 'management') blocks 198.51.100.7");
     }
 
     @Test
     void customSshPortGetsItsOwnRule() {
         off();
-        around = around("198.51.100.7 50122 10.1.0.11 2222", SSHD.replace(":22 ", ":2222 "));
-        node().mendedBy(steps -> assertThat(edited(steps, CLUSTER_FILE, ""))
+        context = context("198.51.100.7 50122 10.1.0.11 2222", SSHD.replace(":22 ", ":2222 "));
+        node().fixedBy(steps -> assertThat(edited(steps, CLUSTER_FILE, ""))
                 .contains("IN ACCEPT -source 198.51.100.7 -p tcp -dport 2222 # holdfast: SSH port\n"));
         cluster = section("cluster.fw", "[RULES]\nIN ACCEPT -p tcp -dport 2222\n");
-        node().mendedBy(steps -> assertThat(inWords(steps))
+        node().fixedBy(steps -> assertThat(descriptions(steps))
                 .startsWith("cluster.fw: add 198.51.100.7 (holdfast controller) to the IP set 'management'"));
     }
 
     @Test
     void portOfCurrentConnectionStaysOpen() {
         off();
-        around = around("198.51.100.7 50122 10.1.0.11 2222", SSHD);
-        node().mendedBy(steps ->
+        context = context("198.51.100.7 50122 10.1.0.11 2222", SSHD);
+        node().fixedBy(steps ->
                 assertThat(edited(steps, CLUSTER_FILE, "")).contains("-source 198.51.100.7 -p tcp -dport 2222"));
     }
 
@@ -923,9 +924,9 @@ final class EnabledTest {
     @Test
     void secondSshPortStaysOpenForAdminNetworks() {
         off();
-        around = around("198.51.100.7 50122 10.1.0.11 22", SSHD + SSHD.replace(":22 ", ":4185 "));
+        context = context("198.51.100.7 50122 10.1.0.11 22", SSHD + SSHD.replace(":22 ", ":4185 "));
         node().under(ADMINS)
-                .mendedBy(steps -> assertThat(edited(steps, CLUSTER_FILE, "")).endsWith("""
+                .fixedBy(steps -> assertThat(edited(steps, CLUSTER_FILE, "")).endsWith("""
                         [RULES]
 
                         IN ACCEPT -source 198.51.100.0/24 -p tcp -dport 4185 # holdfast: SSH port
@@ -936,11 +937,11 @@ final class EnabledTest {
     @Test
     void cephNetworksGetRuleBeforeFirewallIsEnabled() {
         off();
-        around += section("storage", "10.1.0.11/24\n10.30.0.0/24") + traffic("6800 10.30.0.12", "");
+        context += section("storage", "10.1.0.11/24\n10.30.0.0/24") + traffic("6800 10.30.0.12", "");
         String rules = "[RULES]\nIN Ceph(ACCEPT) -source 10.30.0.0/16\n\n[group web]\nIN HTTP(ACCEPT)\n";
         cluster = section("cluster.fw", rules);
-        node().mendedBy(steps -> {
-            assertThat(inWords(steps))
+        node().fixedBy(steps -> {
+            assertThat(descriptions(steps))
                     .containsSubsequence(
                             "cluster.fw: add to [RULES]: IN Ceph(ACCEPT) -source 10.1.0.0/24",
                             "live cluster.fw: set enable: 1 in cluster.fw");
@@ -951,62 +952,62 @@ final class EnabledTest {
             assertThat(edited(steps, CLUSTER_FILE, once)).isEqualTo(once);
         });
         cluster = section("cluster.fw", "[RULES]\nIN DROP -p tcp -dport 6000:7000\n");
-        node().refusesToMend("line 2 of cluster.fw (IN DROP -p tcp -dport 6000:7000) blocks 10.1.0.0/24 from Ceph");
+        node().refusesToFix("line 2 of cluster.fw (IN DROP -p tcp -dport 6000:7000) blocks 10.1.0.0/24 from Ceph");
     }
 
     @Test
     void serviceWithClientNeedsRule() {
         off();
-        around = around("", SSHD + "tcp LISTEN 0 64 *:9100 *:* users:((\"node_exporter\",pid=1,fd=2))\n")
+        context = context("", SSHD + "tcp LISTEN 0 64 *:9100 *:* users:((\"node_exporter\",pid=1,fd=2))\n")
                 + traffic("22 203.0.113.9\n9100 10.9.0.5", "");
-        node().refusesToMend("10.9.0.5 is connected to tcp 9100 (node_exporter)")
+        node().refusesToFix("10.9.0.5 is connected to tcp 9100 (node_exporter)")
                 .advising("IN ACCEPT -source 10.9.0.5 -p tcp -dport 9100");
         cluster = section("cluster.fw", "[RULES]\nIN ACCEPT -source 10.9.0.0/16 -p tcp -dport 9100\n");
-        node().mendedBy(steps -> assertThat(steps.notes())
+        node().fixedBy(steps -> assertThat(steps.notes())
                 .anyMatch(note -> note.contains("will be blocked") && note.endsWith(": 203.0.113.9")));
     }
 
     @Test
     void tunnelWithoutRuleIsRefused() {
         off();
-        around = around("", SSHD + "udp UNCONN 0 0 0.0.0.0:4789 0.0.0.0:*\n");
+        context = context("", SSHD + "udp UNCONN 0 0 0.0.0.0:4789 0.0.0.0:*\n");
         cluster = section("cluster.fw", "[RULES]\nIN ACCEPT -source 203.0.113.5\n");
-        node().refusesToMend("VXLAN listens on UDP port 4789");
+        node().refusesToFix("VXLAN listens on UDP port 4789");
         cluster = section("cluster.fw", "[RULES]\nIN ACCEPT -source 10.1.0.0/24 -p udp -dport 4789\n");
-        node().mendedBy(steps -> assertThat(steps.changes()).isNotEmpty());
+        node().fixedBy(steps -> assertThat(steps.changes()).isNotEmpty());
     }
 
     @Test
     void routingProtocolsAndDnsForNatGuestsNeedRules() {
         off();
-        String plain = around;
-        around = plain + traffic("", "ospf vrrp");
-        node().refusesToMend("a daemon uses OSPF");
+        String plain = context;
+        context = plain + traffic("", "ospf vrrp");
+        node().refusesToFix("a daemon uses OSPF");
         cluster = section("cluster.fw", "[RULES]\nIN OSPF(ACCEPT)\n");
-        node().refusesToMend("a daemon uses VRRP").advising("-p 112");
+        node().refusesToFix("a daemon uses VRRP").advising("-p 112");
         cluster = section("cluster.fw", "[RULES]\nIN OSPF(ACCEPT)\nIN ACCEPT -source 10.1.0.0/24 -p 112\n");
-        node().mendedBy(steps -> assertThat(steps.changes()).isNotEmpty());
-        around = around("", SSHD + "udp UNCONN 0 0 10.10.10.1:53 0.0.0.0:*\n") + traffic("", "nat zone");
-        node().refusesToMend("DNS listens on UDP port 53");
+        node().fixedBy(steps -> assertThat(steps.changes()).isNotEmpty());
+        context = context("", SSHD + "udp UNCONN 0 0 10.10.10.1:53 0.0.0.0:*\n") + traffic("", "nat zone");
+        node().refusesToFix("DNS listens on UDP port 53");
     }
 
     @Test
     void fixIsRefusedIfConnectionsCannotBeListed() {
         off();
-        around += section("clients", "Cannot open netlink socket", 1);
-        node().refusesToMend("could not be listed");
+        context += section("clients", "Cannot open netlink socket", 1);
+        node().refusesToFix("could not be listed");
     }
 
     @Test
     void natGuestsNeedConntrackZone() {
         off();
-        String plain = around;
-        around = plain + traffic("", "fwbr nat");
-        node().refusesToMend("guests behind NAT").advising("-i fwbr+ -j CT --zone 1");
-        around = plain + traffic("", "nat");
-        node().mendedBy(steps -> assertThat(steps.notes()).anyMatch(note -> note.contains("-j CT --zone 1")));
-        around = plain + traffic("", "fwbr nat zone");
-        node().mendedBy(steps -> assertThat(steps.changes().getFirst())
+        String plain = context;
+        context = plain + traffic("", "fwbr nat");
+        node().refusesToFix("guests behind NAT").advising("-i fwbr+ -j CT --zone 1");
+        context = plain + traffic("", "nat");
+        node().fixedBy(steps -> assertThat(steps.notes()).anyMatch(note -> note.contains("-j CT --zone 1")));
+        context = plain + traffic("", "fwbr nat zone");
+        node().fixedBy(steps -> assertThat(steps.changes().getFirst())
                 .isInstanceOfSatisfying(
                         Change.SideEffect.class,
                         effect -> assertThat(effect.undo()).contains("bridge/bridge-nf-call-iptables=0")));
@@ -1015,19 +1016,19 @@ final class EnabledTest {
     @Test
     void fixIsRefusedWithoutListeningSshServer() {
         off();
-        around = around("", "");
-        node().refusesToMend("no listening SSH server was found");
+        context = context("", "");
+        node().refusesToFix("no listening SSH server was found");
     }
 
     @Test
     void planWarnsAboutInsecureMigrationWithNftables() {
         off();
         host("nftables: 1");
-        around = around.replace(section("networks", ""), section("networks", "migration: insecure\n"));
-        node().mendedBy(steps ->
+        context = context.replace(section("networks", ""), section("networks", "migration: insecure\n"));
+        node().fixedBy(steps ->
                 assertThat(steps.notes()).anyMatch(note -> note.startsWith("insecure migration is configured")));
-        around = around.replace("migration: insecure", "migration: type=secure");
-        node().mendedBy(steps ->
+        context = context.replace("migration: insecure", "migration: type=secure");
+        node().fixedBy(steps ->
                 assertThat(steps.notes()).noneMatch(note -> note.startsWith("insecure migration is configured")));
     }
 
@@ -1035,23 +1036,23 @@ final class EnabledTest {
     void adminNetworkOfAllAddressesIsRefused() {
         off();
         node().under("firewall: { admin_networks: [0.0.0.0/0] }")
-                .refusesToMend("an IP set cannot contain 0.0.0.0/0 (admin network)");
+                .refusesToFix("an IP set cannot contain 0.0.0.0/0 (admin network)");
     }
 
     @Test
     void fixIsRefusedIfRuleBypassesFirewall() {
         ipv4 = table("iptables", "-A INPUT -p tcp -j ACCEPT\n" + RULES);
-        node().refusesToMend("-A INPUT -p tcp -j ACCEPT");
+        node().refusesToFix("-A INPUT -p tcp -j ACCEPT");
         off();
         ipv4 = table("iptables", "-A INPUT -j ACCEPT\n");
-        node().refusesToMend("-A INPUT -j ACCEPT");
+        node().refusesToFix("-A INPUT -j ACCEPT");
     }
 
     @Test
     void fixIsRefusedIfMemberAddressIsUnknown() {
         off();
         members = THREE_MEMBERS.replace(", \"ip\": \"10.2.0.13\"", "");
-        node().refusesToMend("the address of cluster member pve3 is unknown");
+        node().refusesToFix("the address of cluster member pve3 is unknown");
     }
 
     @Test
@@ -1059,14 +1060,14 @@ final class EnabledTest {
         off();
         members = "{ broken";
         corosync = section("corosync.conf", "nodelist {\n node {\n name: pve1\n ring0_addr: 10.1.0.11\n }\n}\n");
-        node().refusesToMend("the addresses of the cluster members are unknown");
+        node().refusesToFix("the addresses of the cluster members are unknown");
     }
 
     @Test
     void fixIsRefusedIfSocketsCannotBeListed() {
         off();
-        around = around.replaceFirst("(?s)#: sockets.*?#= 0", "#: sockets\nss: command not found\n#= 127");
-        node().refusesToMend(
+        context = context.replaceFirst("(?s)#: sockets.*?#= 0", "#: sockets\nss: command not found\n#= 127");
+        node().refusesToFix(
                         "the addresses that must keep access could not be determined: sockets: ss: command not found");
     }
 
@@ -1074,22 +1075,22 @@ final class EnabledTest {
     void fileWithInvalidSectionHeadersIsNotEdited() {
         off();
         cluster = section("cluster.fw", "[OPTIONS]\r\nenable: 0\r\n[RULES]\r\nIN SSH(ACCEPT)\r\n");
-        node().refusesToMend("line 1 of cluster.fw, '[OPTIONS]\\x0d', looks like a section header");
+        node().refusesToFix("line 1 of cluster.fw, '[OPTIONS]\\x0d', looks like a section header");
     }
 
     @Test
     void fixIsRefusedIfServiceDoesNotExist() {
         pveFirewall = "inactive";
         unitFile = "";
-        around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
-        node().refusesToMend("the service pve-firewall does not exist");
+        context = context("10.1.0.77 50122 10.1.0.11 22", SSHD);
+        node().refusesToFix("the service pve-firewall does not exist");
     }
 
     @Test
     void fixIsRefusedIfKernelRulesDifferFromFiles() {
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -j ACCEPT"));
-        around = around("10.1.0.77 50122 10.1.0.11 22", SSHD);
-        node().refusesToMend("the kernel's rules differ");
+        context = context("10.1.0.77 50122 10.1.0.11 22", SSHD);
+        node().refusesToFix("the kernel's rules differ");
     }
 
     // ------------------------------------------------------------------ fix: validation
@@ -1111,7 +1112,7 @@ final class EnabledTest {
         assertThat(program.toFile().setExecutable(true)).isTrue();
         off();
         List<String> commands = new ArrayList<>();
-        node().mendedBy(steps -> steps.changes().forEach(change -> {
+        node().fixedBy(steps -> steps.changes().forEach(change -> {
             if (change instanceof Change.Validate validate) {
                 commands.add(validate.command());
             }

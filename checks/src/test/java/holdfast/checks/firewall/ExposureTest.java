@@ -1,8 +1,8 @@
 package holdfast.checks.firewall;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.change.Change;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ExposureTest {
 
     /** The recorded rules, without the two that this check would report. */
-    private static final String GENUINE = Transcripts.read("firewall-on/iptables-save.stdout")
+    private static final String RECORDED = Transcripts.read("firewall-on/iptables-save.stdout")
             .replaceAll("(?m)^-A PVEFW-HOST-IN -p tcp -m tcp --dport (22|8006) -j RETURN\n", "");
 
     private static final String SETS = """
@@ -32,7 +32,7 @@ final class ExposureTest {
             udp   UNCONN 0 0 0.0.0.0:5405 0.0.0.0:* users:(("corosync",pid=7,fd=20))
             """;
 
-    private static final String WAYS =
+    private static final String IP_ROUTES =
             "default via 172.29.77.1 dev vmbr0 proto kernel onlink\n172.29.77.0/24 dev vmbr0 proto kernel scope link src 172.29.77.11\n";
 
     /** 172.29.77.0/24 in host byte order; Proxmox VE determines the local network from this route. */
@@ -40,16 +40,16 @@ final class ExposureTest {
             "Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask\nvmbr0\t004D1DAC\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0\n";
 
     private String clusterFw = "[OPTIONS]\nenable: 1\n\n[RULES]\n\n";
-    private String rules = GENUINE;
+    private String rules = RECORDED;
     private String sets = SETS;
     private String sockets = SOCKETS;
     private String proxies = absent("proxies");
     private String links = "2: vmbr0    inet 172.29.77.11/24 scope global vmbr0\n";
-    private String ways = WAYS;
+    private String ipRoutes = IP_ROUTES;
     private String members = "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n";
 
     private CheckBench node() {
-        String around = section("connection", "172.29.77.1 50122 172.29.77.11 22")
+        String context = section("connection", "172.29.77.1 50122 172.29.77.11 22")
                 + section("self", "172.29.77.11 STREAM pve1")
                 + section("networks", "")
                 + section("storage", "10.20.0.0/24, 10.20.1.0/24")
@@ -59,21 +59,21 @@ final class ExposureTest {
         return bench(
                 new Exposure(),
                 new FakeSource()
-                        .answers("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
-                        .answers("cluster.members", members)
-                        .answers(
+                        .outputs("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
+                        .outputs("cluster.members", members)
+                        .outputs(
                                 "proxmox.services",
                                 section("uptime", "1000.00")
                                         + section(
                                                 "units",
                                                 "Id=pve-firewall.service\nActiveState=active\nUnitFileState=enabled\n\nId=proxmox-firewall.service\nActiveState=active\nUnitFileState=enabled"))
-                        .answers(
+                        .outputs(
                                 "firewall.state",
                                 section("cluster.fw", clusterFw)
                                         + absent("host.fw")
                                         + section("now", "1795400000")
-                                        + around)
-                        .answers(
+                                        + context)
+                        .outputs(
                                 "firewall.rules",
                                 section("iptables", rules)
                                         + section("sets", sets)
@@ -81,7 +81,7 @@ final class ExposureTest {
                                         + section("sockets", sockets)
                                         + section("addresses", links)
                                         + section("routes", ROUTES)
-                                        + section("ways", ways)
+                                        + section("ways", ipRoutes)
                                         + section("ways6", "")
                                         + absent("routes6")
                                         + section("finished", "")));
@@ -89,8 +89,8 @@ final class ExposureTest {
 
     /** Adds a host rule at the position where Proxmox VE inserts the rules of cluster.fw. */
     private void hostRule(String rule) {
-        rules = GENUINE.replaceFirst("(?m)^-A PVEFW-HOST-IN -j PVEFW-Drop$", "-A PVEFW-HOST-IN " + rule + "\n$0");
-        assertThat(rules).isNotEqualTo(GENUINE);
+        rules = RECORDED.replaceFirst("(?m)^-A PVEFW-HOST-IN -j PVEFW-Drop$", "-A PVEFW-HOST-IN " + rule + "\n$0");
+        assertThat(rules).isNotEqualTo(RECORDED);
     }
 
     @Test
@@ -116,7 +116,7 @@ final class ExposureTest {
                 .fails(
                         "any address can reach tcp 8006 (pveproxy) (allowed by -A PVEFW-HOST-IN -p tcp -m tcp --dport 8006 -j RETURN)")
                 .showing("tcp 22 over IPv4: 172.29.77.0/24")
-                .mendedBy(steps -> assertThat(steps.changes())
+                .fixedBy(steps -> assertThat(steps.changes())
                         .filteredOn(Change.EditFile.class::isInstance)
                         .last()
                         .satisfies(change -> assertThat(
@@ -164,7 +164,7 @@ final class ExposureTest {
     @Test
     void unrecognizedRuleIsUnknown() {
         hostRule("-p tcp -m tcp --dport 22 -m geoip --source-country DE -j RETURN");
-        node().cannotTell(
+        node().isUnknown(
                         "cannot determine whether any address can reach tcp 22 (sshd): it depends on -A PVEFW-HOST-IN -p tcp -m tcp --dport 22 -m geoip");
     }
 
@@ -198,7 +198,7 @@ final class ExposureTest {
         hostRule("-p tcp -m tcp --dport 443 -j RETURN");
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
                 .fails("any address can reach tcp 443 (nginx)")
-                .refusesToMend("the IP set 'management' does not cover port 443");
+                .refusesToFix("the IP set 'management' does not cover port 443");
         node().under("firewall: { public_ports: [443] }").passes();
     }
 
@@ -207,7 +207,7 @@ final class ExposureTest {
         rules = "*filter\n:INPUT ACCEPT [0:0]\n";
         clusterFw = "";
         node().fails("any address can reach tcp 22 (sshd), tcp 8006 (pveproxy)")
-                .refusesToMend("firewall.enabled must pass first: the firewall is disabled");
+                .refusesToFix("firewall.enabled must pass first: the firewall is disabled");
         node().under("firewall: { enabled: false }").passes("the policy does not require the firewall");
     }
 
@@ -217,14 +217,14 @@ final class ExposureTest {
         clusterFw += "IN ACCEPT -p tcp -dport 20:9000\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
                 .fails("any address can reach")
-                .refusesToMend("opens more ports than the IP set 'management' does");
+                .refusesToFix("opens more ports than the IP set 'management' does");
     }
 
     @Test
     void routesLimitSourcesOfInterface() {
         hostRule("-i vmbr9 -j ACCEPT");
         links += "3: vmbr9    inet 10.9.0.1/24 scope global vmbr9\n";
-        ways += "10.9.0.0/24 dev vmbr9 proto kernel scope link src 10.9.0.1\n";
+        ipRoutes += "10.9.0.0/24 dev vmbr9 proto kernel scope link src 10.9.0.1\n";
         node().passes();
         node().under("firewall: { admin_networks: [203.0.113.0/24] }").fails("10.9.0.0/24 can reach");
     }
@@ -232,11 +232,11 @@ final class ExposureTest {
     /** Tailscale peers are in a separate routing table, and its rules drop spoofed peer addresses. */
     @Test
     void routesInOtherTablesAreEvaluated() {
-        rules = GENUINE.replaceFirst(
+        rules = RECORDED.replaceFirst(
                 "(?m)^-A INPUT -j PVEFW-INPUT$",
                 "-A INPUT -s 100.64.0.0/10 ! -i tailscale0 -j DROP\n-A INPUT -i tailscale0 -j ACCEPT\n$0");
         links += "3: tailscale0    inet 100.101.1.1/32 scope global tailscale0\n";
-        ways += "100.64.0.0/10 dev tailscale0 table 52\n";
+        ipRoutes += "100.64.0.0/10 dev tailscale0 table 52\n";
         node().passes();
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
                 .fails("100.64.0.0/10 can reach")
@@ -254,7 +254,7 @@ final class ExposureTest {
     void sshMacroWithoutSourceIsDisabledAndThenCompiled() {
         hostRule("-p tcp -m tcp --dport 22 -j RETURN");
         clusterFw += "IN SSH(ACCEPT)\n";
-        node().under("firewall: { admin_networks: [203.0.113.0/24] }").mendedBy(steps -> {
+        node().under("firewall: { admin_networks: [203.0.113.0/24] }").fixedBy(steps -> {
             assertThat(String.join("\n", steps.advice()))
                     .containsSubsequence("disable in cluster.fw: IN SSH(ACCEPT)", "pve-firewall compile");
             assertThat(steps.advice().getFirst()).doesNotContain("pve-firewall compile");
@@ -282,10 +282,10 @@ final class ExposureTest {
     void largeAllowlistIsEvaluatedByItsSize() {
         sets = SETS + "create geo hash:net family inet hashsize 4096 maxelem 900000\nlarge geo 0.03\n";
         hostRule("-p tcp -m tcp --dport 22 -m set --match-set geo src -j RETURN");
-        node().cannotTell("it depends on -A PVEFW-HOST-IN -p tcp -m tcp --dport 22 -m set --match-set geo src");
+        node().isUnknown("it depends on -A PVEFW-HOST-IN -p tcp -m tcp --dport 22 -m set --match-set geo src");
         sets = sets.replace("0.03", "5.8e-06");
         node().passes();
-        node().under("firewall: { admin_networks: [203.0.113.0/24] }").cannotTell("--match-set geo src");
+        node().under("firewall: { admin_networks: [203.0.113.0/24] }").isUnknown("--match-set geo src");
     }
 
     @Test
@@ -312,7 +312,7 @@ final class ExposureTest {
         nat(redirect);
         node().under("firewall: { admin_networks: [203.0.113.0/24], public_ports: [443] }")
                 .fails("any address can reach tcp 8006 (pveproxy) through port 443 (allowed by " + redirect + ")")
-                .refusesToMend("a NAT rule redirects port 443 to this service");
+                .refusesToFix("a NAT rule redirects port 443 to this service");
     }
 
     @Test
@@ -377,7 +377,7 @@ final class ExposureTest {
         proxies = section("proxies", line + "\nDENY_FROM=all\n");
         node().passes();
         hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
-        node().cannotTell("it depends on the service's access list, /etc/default/pveproxy");
+        node().isUnknown("it depends on the service's access list, /etc/default/pveproxy");
     }
 
     @Test
@@ -396,17 +396,17 @@ final class ExposureTest {
     @Test
     void unrecognizedSocketOrRouteIsUnknown() {
         sockets = SOCKETS + "mptcp LISTEN 0 128 *:9000 *:*\n";
-        node().cannotTell("unrecognized input: ss: mptcp");
+        node().isUnknown("unrecognized input: ss: mptcp");
         sockets = SOCKETS;
-        ways += "default nhid 12 proto bgp\n";
-        node().cannotTell("unrecognized input: ip route: default nhid 12");
+        ipRoutes += "default nhid 12 proto bgp\n";
+        node().isUnknown("unrecognized input: ip route: default nhid 12");
     }
 
     @Test
     void fixThatWouldLockOutAdministratorsIsRefused() {
         hostRule("-p tcp -m tcp --dport 8006 -j RETURN");
         clusterFw += "IN ACCEPT -p tcp -dport 8006\n";
-        node().fails("any address can reach").refusesToMend("firewall.admin_networks");
+        node().fails("any address can reach").refusesToFix("firewall.admin_networks");
     }
 
     @Test
@@ -415,7 +415,7 @@ final class ExposureTest {
         clusterFw += "IN ACCEPT -i vmbr0 -p tcp -dport 8006\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
                 .fails("can reach")
-                .refusesToMend("a specific interface or address");
+                .refusesToFix("a specific interface or address");
     }
 
     @Test

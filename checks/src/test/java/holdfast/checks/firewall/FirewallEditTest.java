@@ -29,7 +29,7 @@ final class FirewallEditTest {
         return ON.apply(Optional.of(text));
     }
 
-    private static AddManagement let(String... networks) {
+    private static AddManagement allow(String... networks) {
         return new AddManagement(Stream.of(networks)
                 .map(network -> new Entry(Cidr.parse(network).orElseThrow(), "admin network"))
                 .toList());
@@ -156,7 +156,7 @@ final class FirewallEditTest {
 
     @Test
     void setIsCreatedAboveRules() throws EditException {
-        assertThat(let("10.1.0.0/16", "2001:db8::/48")
+        assertThat(allow("10.1.0.0/16", "2001:db8::/48")
                         .apply(Optional.of("[OPTIONS]\n\nenable: 0\n\n# who may\n[RULES]\n\nIN SSH(ACCEPT)\n")))
                 .isEqualTo("""
                         [OPTIONS]
@@ -177,15 +177,15 @@ final class FirewallEditTest {
 
     @Test
     void setIsAppendedIfFileHasNoRules() throws EditException {
-        assertThat(let("10.1.0.5").apply(Optional.empty()))
+        assertThat(allow("10.1.0.5").apply(Optional.empty()))
                 .isEqualTo("[IPSET management]\n\n10.1.0.5 # holdfast: admin network\n");
-        assertThat(let("10.1.0.5").apply(Optional.of("[OPTIONS]\nenable: 0")))
+        assertThat(allow("10.1.0.5").apply(Optional.of("[OPTIONS]\nenable: 0")))
                 .isEqualTo("[OPTIONS]\nenable: 0\n\n[IPSET management]\n\n10.1.0.5 # holdfast: admin network\n");
     }
 
     @Test
     void existingSetIsExtended() throws EditException {
-        assertThat(let("10.1.0.0/16", "192.0.2.7")
+        assertThat(allow("10.1.0.0/16", "192.0.2.7")
                         .apply(Optional.of("[ipset MANAGEMENT] # ours\n10.1.0.0/16 # office\n\n[RULES]\n")))
                 .isEqualTo(
                         "[ipset MANAGEMENT] # ours\n10.1.0.0/16 # office\n192.0.2.7 # holdfast: admin network\n\n[RULES]\n");
@@ -202,20 +202,20 @@ final class FirewallEditTest {
                 "[IPSET management]\n!10.0.0.0/8\n10.1.0.0/16\n"
             })
     void coveredNetworkIsNotAddedAgain(String text) throws EditException {
-        assertThat(let("10.1.0.0/16", "10.1.2.3").apply(Optional.of(text))).isEqualTo(text);
+        assertThat(allow("10.1.0.0/16", "10.1.2.3").apply(Optional.of(text))).isEqualTo(text);
     }
 
     @Test
     void entryThatProxmoxIgnoresCoversNothing() throws EditException {
         for (String entry : List.of("0.0.0.0/0", "office", "10.1.0.0/40", "guest/office")) {
-            assertThat(let("10.1.0.0/16").apply(Optional.of("[IPSET management]\n" + entry + "\n")))
+            assertThat(allow("10.1.0.0/16").apply(Optional.of("[IPSET management]\n" + entry + "\n")))
                     .contains("10.1.0.0/16 # holdfast");
         }
     }
 
     @Test
     void lastOfDuplicateSetsWins() throws EditException {
-        assertThat(let("10.1.0.0/16")
+        assertThat(allow("10.1.0.0/16")
                         .apply(Optional.of("[IPSET management]\n10.0.0.0/8\n[IPSET management]\n192.0.2.1\n")))
                 .isEqualTo(
                         "[IPSET management]\n10.0.0.0/8\n[IPSET management]\n192.0.2.1\n10.1.0.0/16 # holdfast: admin network\n");
@@ -223,13 +223,13 @@ final class FirewallEditTest {
 
     @Test
     void excludedAddressIsNotAdded() {
-        assertThatThrownBy(() -> let("10.1.0.0/16").apply(Optional.of("[IPSET management]\n10.0.0.0/8\n!10.1.2.3\n")))
+        assertThatThrownBy(() -> allow("10.1.0.0/16").apply(Optional.of("[IPSET management]\n10.0.0.0/8\n!10.1.2.3\n")))
                 .hasMessageContaining("line 3 of cluster.fw, '!10.1.2.3', explicitly excludes 10.1.0.0/16");
     }
 
     @Test
     void networkOfAllAddressesIsRejected() {
-        assertThatThrownBy(() -> let("0.0.0.0/0").apply(Optional.empty()))
+        assertThatThrownBy(() -> allow("0.0.0.0/0").apply(Optional.empty()))
                 .hasMessageContaining("cannot contain 0.0.0.0/0");
     }
 
@@ -297,8 +297,8 @@ final class FirewallEditTest {
                 ON,
                 new SetOption(Kind.CLUSTER, "enable", "0"),
                 new SetOption(Kind.CLUSTER, "policy_in", "DROP"),
-                let("10.1.0.0/16"),
-                let("192.0.2.0/24", "192.0.2.9", "2001:db8::1"));
+                allow("10.1.0.0/16"),
+                allow("192.0.2.0/24", "192.0.2.9", "2001:db8::1"));
     }
 
     @Test
@@ -359,7 +359,8 @@ final class FirewallEditTest {
                     }
                 }
                 case FirewallEdit.AddRules added -> throw new IllegalStateException("not generated: it adds rules");
-                case FirewallEdit.SwitchOff off -> throw new IllegalStateException("not generated: it removes rules");
+                case FirewallEdit.DisableRules off ->
+                    throw new IllegalStateException("not generated: it removes rules");
             }
             assertThat(after.aliases()).isEqualTo(before.aliases());
             assertThat(texts(after.rules())).isEqualTo(texts(before.rules()));
@@ -387,7 +388,7 @@ final class FirewallEditTest {
         List<String> rules = FirewallFile.parse(Kind.CLUSTER, text).rules().stream()
                 .map(FirewallFile.Rule::text)
                 .toList();
-        String off = new FirewallEdit.SwitchOff(Kind.CLUSTER, rules).apply(Optional.of(text));
+        String off = new FirewallEdit.DisableRules(Kind.CLUSTER, rules).apply(Optional.of(text));
         assertThat(off)
                 .isEqualTo(
                         "[RULES]\n\n  |IN ACCEPT -p tcp -dport 22 # all\n|IN SSH(ACCEPT)\n\n[group web]\nIN SSH(ACCEPT)\n");

@@ -1,9 +1,9 @@
 package holdfast.checks.ha;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.finished;
-import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.check.Severity;
@@ -28,8 +28,8 @@ final class FencingTest {
     /** Returns one of three members, with an active HA agent and a running guest. */
     private static FakeSource member(String name, String managed, String watchdog, String disk, String replication) {
         return RecordedMember.of("quorate", name)
-                .answers("cluster.files", files("healthy", 0))
-                .answers(
+                .outputs("cluster.files", files("healthy", 0))
+                .outputs(
                         "cluster.member-load",
                         section("ceph-running", "")
                                 + section("ceph", "")
@@ -68,21 +68,21 @@ final class FencingTest {
     private static CheckBench withStatus(String files) {
         return bench(
                 new Fencing(),
-                member("pve1", MANAGED, "open\narmed\n", "nas", "").answers("cluster.files", files));
+                member("pve1", MANAGED, "open\narmed\n", "nas", "").outputs("cluster.files", files));
     }
 
     /** Runs the check on three members; the replacement applies to the load output of pve1, where the guest runs. */
     private static CheckBench withLoad(String state, String before, String after) {
         FakeSource[] members = Stream.of("pve1", "pve2", "pve3")
                 .map(name ->
-                        member(name, MANAGED, "open\narmed\n", "nas", "").answers("cluster.files", files(state, 0)))
+                        member(name, MANAGED, "open\narmed\n", "nas", "").outputs("cluster.files", files(state, 0)))
                 .toArray(FakeSource[]::new);
         String load = ((Reading.Known<Output>) members[0].output(
                         MemberLoad.PROBE.commands().findFirst().orElseThrow()))
                 .value()
                 .stdout();
         assertThat(load).contains(before);
-        members[0].answers("cluster.member-load", load.replace(before, after));
+        members[0].outputs("cluster.member-load", load.replace(before, after));
         return bench(new Fencing(), members);
     }
 
@@ -111,7 +111,7 @@ final class FencingTest {
         on("", "nas", "")
                 .failsAs(Severity.HIGH, "watchdog-mux is not running on pve1")
                 .advising("on pve1: systemctl status watchdog-mux")
-                .refusesToMend("can reset the node");
+                .refusesToFix("can reset the node");
         on("open\n", "nas", "").fails("the HA agent (LRM) is active on pve1, but no watchdog is armed there");
     }
 
@@ -179,7 +179,7 @@ final class FencingTest {
     void guestOnLocalDiskCannotBeRecovered() {
         on("open\narmed\n", "local-lvm", "")
                 .fails("on another member: vm:100 (local-lvm) on pve1")
-                .refusesToMend("guest placement is an administrator's decision");
+                .refusesToFix("guest placement is an administrator's decision");
         on("open\narmed\n", "tank", "local: 101-0\n\ttarget pve3\n").fails("vm:100 (tank) on pve1");
     }
 
@@ -189,7 +189,7 @@ final class FencingTest {
                         new Fencing(),
                         member("pve1", MANAGED, "open\narmed\n", "nas", ""),
                         member("pve2", MANAGED, "open\n", "nas", "").fails("cluster.member-load", 124, ""))
-                .cannotTell("pve2");
+                .isUnknown("pve2");
     }
 
     @Test

@@ -24,7 +24,7 @@ final class BootsTest {
     }
 
     private static void runs(CheckBench bench, String command) {
-        bench.mendedBy(steps -> assertThat(steps.changes())
+        bench.fixedBy(steps -> assertThat(steps.changes())
                 .extracting(change -> ((Change.Run) change).command())
                 .containsExactly(command));
     }
@@ -90,7 +90,7 @@ final class BootsTest {
                         .partitions("2222-BBBB")
                         .partition("2222-BBBB", NEW, OLD)
                         .source())
-                .mendedBy(steps -> assertThat(steps.changes()).hasSize(1));
+                .fixedBy(steps -> assertThat(steps.changes()).hasSize(1));
         on(node().starting("proxmox-" + OLD + ".conf").partitions("1111-AAAA").partition("1111-AAAA", NEW, OLD))
                 .fails("boots proxmox-" + OLD + ".conf instead of kernel " + NEW);
     }
@@ -137,7 +137,7 @@ final class BootsTest {
                         .partition("1111-AAAA", NEW)
                         .without("2222-BBBB"))
                 .failsAs(Severity.MEDIUM, "boot partition 2222-BBBB is missing")
-                .refusesToMend("which partition should become the boot partition")
+                .refusesToFix("which partition should become the boot partition")
                 .advising("proxmox-boot-tool init");
     }
 
@@ -205,7 +205,7 @@ final class BootsTest {
         bench.failsAs(Severity.HIGH, "ssh.service is running but disabled, so it will not start at the next boot");
         runs(bench, "systemctl add-wants -q multi-user.target ssh.service");
         runs(on(node().service("pve-cluster", "active", "disabled")), "systemctl enable -q pve-cluster.service");
-        on(node().service("pveproxy", "active", "masked")).refusesToMend("masked intentionally");
+        on(node().service("pveproxy", "active", "masked")).refusesToFix("masked intentionally");
         on(node().service("corosync", "inactive", "disabled")).passes();
     }
 
@@ -213,10 +213,10 @@ final class BootsTest {
     void fixIsAllOrNothing() {
         on(node().grub("0", OLD).with("network", "other"))
                 .fails(", and 1 more")
-                .refusesToMend("which network settings are correct")
+                .refusesToFix("which network settings are correct")
                 .advising("update-grub");
         on(node().grub("0", OLD).service("pveproxy", "active", "disabled"))
-                .mendedBy(steps -> assertThat(steps.changes()).hasSize(2));
+                .fixedBy(steps -> assertThat(steps.changes()).hasSize(2));
     }
 
     // ------------------------------------------------------------------ skip, unknown
@@ -231,7 +231,7 @@ final class BootsTest {
         on(node().partitions("1111-AAAA", "2222-BBBB")
                         .partition("1111-AAAA", NEW)
                         .broken("2222-BBBB", "Input/output error"))
-                .cannotTell("boot partition 2222-BBBB cannot be read");
+                .isUnknown("boot partition 2222-BBBB cannot be read");
     }
 
     @Test
@@ -287,7 +287,7 @@ final class BootsTest {
                 .passes();
         on(node().with("interfaces", "auto vmbr0\n" + bridge.replace(".11/", ".12/") + "\niface vmbr0 inet6 auto"))
                 .fails("no interface that starts at boot is configured with the address");
-        on(node().with("interfaces", "auto lo\niface lo inet loopback")).cannotTell("configures no address");
+        on(node().with("interfaces", "auto lo\niface lo inet loopback")).isUnknown("configures no address");
     }
 
     @Test

@@ -1,9 +1,9 @@
 package holdfast.checks.host;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.finished;
-import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.change.Change;
@@ -60,7 +60,7 @@ final class BruteForceTest {
                 .map(entry -> section(entry.getKey(), entry.getValue()))
                 .collect(Collectors.joining());
         FakeSource source = new FakeSource()
-                .answers(
+                .outputs(
                         "access.failed-logins",
                         section("failed", "")
                                 + section("broken", "")
@@ -68,10 +68,10 @@ final class BruteForceTest {
                                 + section("since", "1795300000")
                                 + section("left", "0")
                                 + finished())
-                .answers("host.fail2ban", (state.isEmpty() ? absent("unit") : state) + finished())
-                .silent("firewall.rules", "the probe returned no result")
-                .answers("cluster.members", "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n")
-                .answers("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"));
+                .outputs("host.fail2ban", (state.isEmpty() ? absent("unit") : state) + finished())
+                .unavailable("firewall.rules", "the probe returned no result")
+                .outputs("cluster.members", "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n")
+                .outputs("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"));
         return bench(new BruteForce(), source).under("firewall: { admin_networks: [%s] }".formatted(ADMINS));
     }
 
@@ -88,7 +88,7 @@ final class BruteForceTest {
                         ATTACK + "api\t2001:db8::9\t1795390000\n",
                         with(STOPPED, Map.of("configured", "recidive\t\t\nsshd\t\t\n", "networks", "10.9.0.1/24")))
                 .fails("203.0.113.9 (SSH) exceeded 100 failed logins in an hour and is not blocked, and 1 more")
-                .mendedBy(steps -> assertThat(steps.written())
+                .fixedBy(steps -> assertThat(steps.written())
                         .extracting(Change.WriteFile::model)
                         .contains(new Fail2ban.Jail(
                                 8006,
@@ -102,40 +102,38 @@ final class BruteForceTest {
     @Test
     void ignoreipInJailConfIsNotOverridden() {
         node(ATTACK, with(STOPPED, Map.of("default-ignoreip", "yes")))
-                .mendedBy(steps -> assertThat(steps.written())
+                .fixedBy(steps -> assertThat(steps.written())
                         .extracting(Change.WriteFile::path)
                         .containsExactly(Fail2ban.FILTER, Fail2ban.JAIL));
     }
 
     @Test
     void fixIsRefusedWithoutFail2ban() {
-        node(ATTACK, Map.of()).refusesToMend("fail2ban is not installed").advising("apt install fail2ban");
+        node(ATTACK, Map.of()).refusesToFix("fail2ban is not installed").advising("apt install fail2ban");
     }
 
     @Test
     void unsafeJailNameIsNeverWritten() {
         node(ATTACK, with(STOPPED, Map.of("configured", "a]b\t\t\n")))
-                .refusesToMend("jail name contains unsupported characters");
+                .refusesToFix("jail name contains unsupported characters");
     }
 
     @Test
     void restartClearsOnlyAddressesThatWouldBeBanned() {
         node(ATTACK, SET_UP).passesThoughUnread("");
-        node("api\t198.51.100.66\t1795390000\n", SET_UP)
-                .fails("198.51.100.66")
-                .refusesToMend("198.51.100.66 is exempt");
+        node("api\t198.51.100.66\t1795390000\n", SET_UP).fails("198.51.100.66").refusesToFix("198.51.100.66 is exempt");
     }
 
     @Test
     void attackMissedByRunningJailsIsNotHiddenByRestart() {
-        node("ssh\t203.0.113.9\t1795392000\n", SET_UP).refusesToMend("did not ban 203.0.113.9");
+        node("ssh\t203.0.113.9\t1795392000\n", SET_UP).refusesToFix("did not ban 203.0.113.9");
     }
 
     @Test
     void outdatedJailFailsWithoutAttack() {
         node("", with(STOPPED, Map.of("outdated", Fail2ban.OUTDATED_JAIL)))
                 .fails("is an outdated fail2ban jail")
-                .mendedBy(steps -> {});
+                .fixedBy(steps -> {});
     }
 
     @Test

@@ -1,8 +1,8 @@
 package holdfast.checks.host;
 
-import static holdfast.testkit.Answers.finished;
-import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.change.Change;
@@ -24,7 +24,7 @@ final class PrivilegedUsersTest {
     private static final String ANNA = "anna;1001;/bin/bash;set;0;0;0;;;;20800|root;anna;shell;ALL";
     private static final String USER = "eve;1002;/bin/bash;set;0;0;0;;;;-1|";
 
-    private static FakeSource says(int exit, String... accounts) {
+    private static FakeSource source(int exit, String... accounts) {
         List<String> lines = new ArrayList<>();
         List<String> names = new ArrayList<>();
         List<String> rules = new ArrayList<>();
@@ -35,14 +35,14 @@ final class PrivilegedUsersTest {
             parts.stream().skip(1).forEach(rule -> rules.add(names.getLast() + "\t" + rule));
         }
         return new FakeSource()
-                .answers(
+                .outputs(
                         "accounts",
                         section("silent", "")
                                 + section("pam", "")
                                 + section("nologin", "")
                                 + section("accounts", String.join("\n", lines), exit)
                                 + finished())
-                .answers(
+                .outputs(
                         "accounts.sudo",
                         section("answered", String.join(" ", names))
                                 + section("rules", String.join("\n", rules))
@@ -50,7 +50,7 @@ final class PrivilegedUsersTest {
     }
 
     private static CheckBench on(String... accounts) {
-        return bench(new PrivilegedUsers(), says(0, accounts));
+        return bench(new PrivilegedUsers(), source(0, accounts));
     }
 
     @Test
@@ -64,7 +64,7 @@ final class PrivilegedUsersTest {
     void fixIsRefusedWithoutApprovedUsers() {
         on(ROOT, OPS, ANNA)
                 .failsAs(Severity.MEDIUM, "anna can become root with sudo")
-                .refusesToMend("the policy does not list the accounts that may become root")
+                .refusesToFix("the policy does not list the accounts that may become root")
                 .advising("host: { root_users: [anna] }");
     }
 
@@ -73,7 +73,7 @@ final class PrivilegedUsersTest {
         on(ROOT, OPS, ANNA)
                 .under("host: { root_users: [otto] }")
                 .failsAs(Severity.HIGH, "anna can become root with sudo")
-                .mendedBy(steps -> assertThat(steps.changes())
+                .fixedBy(steps -> assertThat(steps.changes())
                         .singleElement()
                         .isInstanceOfSatisfying(Change.Run.class, run -> {
                             assertThat(run.command()).isEqualTo("chage -E 0 -- 'anna'");
@@ -113,7 +113,7 @@ final class PrivilegedUsersTest {
         on(ROOT, ANNA, "monitor;1003;;locked;0;0;1;;;;-1|root;-;shell;ALL")
                 .under("host: { root_users: [otto] }")
                 .showing("monitor can become root with sudo, without a password")
-                .refusesToMend("monitor is a system account");
+                .refusesToFix("monitor is a system account");
     }
 
     @Test
@@ -124,7 +124,7 @@ final class PrivilegedUsersTest {
     @Test
     void fixNeverSetsPassword() {
         on("anna;1001;/bin/sh;empty;0;0;0;;;;-1")
-                .refusesToMend("passwords must be set by the account's owner")
+                .refusesToFix("passwords must be set by the account's owner")
                 .advising("passwd 'anna'");
     }
 
@@ -132,13 +132,13 @@ final class PrivilegedUsersTest {
     void directoryUserIsNotLockedLocally() {
         on(ROOT, ANNA.replace("set", "unknown"))
                 .under("host: { root_users: [otto] }")
-                .refusesToMend("anna is not a local account");
+                .refusesToFix("anna is not a local account");
     }
 
     @Test
     void incompleteDataIsUnknownButHidesNoFailure() {
-        on(ROOT, ANNA.replace("shell", "unrecognized")).cannotTell("the sudo rules of anna are unknown");
-        bench(new PrivilegedUsers(), says(1, ROOT)).cannotTell("the list of accounts is incomplete");
-        bench(new PrivilegedUsers(), says(1, ROOT, ANNA)).fails("anna can become root");
+        on(ROOT, ANNA.replace("shell", "unrecognized")).isUnknown("the sudo rules of anna are unknown");
+        bench(new PrivilegedUsers(), source(1, ROOT)).isUnknown("the list of accounts is incomplete");
+        bench(new PrivilegedUsers(), source(1, ROOT, ANNA)).fails("anna can become root");
     }
 }

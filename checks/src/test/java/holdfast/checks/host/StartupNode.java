@@ -1,8 +1,8 @@
 package holdfast.checks.host;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.finished;
-import static holdfast.testkit.Answers.section;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.testkit.FakeSource;
 import java.util.LinkedHashMap;
@@ -121,8 +121,8 @@ final class StartupNode {
 
     FakeSource source() {
         return new FakeSource()
-                .answers("host.startup", String.join("", sections.values()) + finished())
-                .answers(
+                .outputs("host.startup", String.join("", sections.values()) + finished())
+                .outputs(
                         "proxmox.services",
                         section("uptime", "1000.00 1900.00")
                                 + section("wanted", "")

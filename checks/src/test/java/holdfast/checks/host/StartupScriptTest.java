@@ -53,7 +53,7 @@ final class StartupScriptTest {
         String output =
                 node().run(Startup.PROBE.commands().findFirst().orElseThrow()).stdout();
         assertThat(output).doesNotContain("secret");
-        return CheckBench.bench(new Boots(), new StartupNode().source().answers("host.startup", output));
+        return CheckBench.bench(new Boots(), new StartupNode().source().outputs("host.startup", output));
     }
 
     @ParameterizedTest

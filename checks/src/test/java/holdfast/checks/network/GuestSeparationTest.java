@@ -1,9 +1,9 @@
 package holdfast.checks.network;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.finished;
-import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.check.Severity;
 import holdfast.testkit.CheckBench;
@@ -30,10 +30,10 @@ final class GuestSeparationTest {
             4: eno2    inet 10.9.0.11/24 scope global eno2
             """;
 
-    private static final String WAYS =
+    private static final String ROUTES =
             "default via 172.29.77.1 dev vmbr0 proto kernel onlink\n172.29.77.0/24 dev vmbr0 proto kernel scope link src 172.29.77.11\n10.9.0.0/24 dev eno2 proto kernel scope link src 10.9.0.11\n";
 
-    private static final String WAYS6 = "fe80::/64 dev vmbr0 proto kernel\nfe80::/64 dev vmbr1 proto kernel\n";
+    private static final String ROUTES6 = "fe80::/64 dev vmbr0 proto kernel\nfe80::/64 dev vmbr1 proto kernel\n";
 
     private static final String NO_IPV6 = section("ip6tables", "*filter\n:INPUT DROP [0:0]\nCOMMIT\n");
 
@@ -48,7 +48,7 @@ final class GuestSeparationTest {
     private static final String FIREWALL = Transcripts.read("firewall-on/iptables-save.stdout")
             .replaceAll("(?m)^-A PVEFW-HOST-IN -p tcp -m tcp --dport (22|8006) -j RETURN\n", "");
 
-    private String ways = WAYS;
+    private String routes = ROUTES;
     private String rules = "";
     private String sockets = SOCKETS;
 
@@ -56,17 +56,17 @@ final class GuestSeparationTest {
         return bench(
                 new GuestSeparation(),
                 new FakeSource()
-                        .answers("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
-                        .answers("cluster.members", MEMBERS)
-                        .answers(
+                        .outputs("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
+                        .outputs("cluster.members", MEMBERS)
+                        .outputs(
                                 "firewall.rules",
                                 absent("proxies")
                                         + section("sockets", sockets)
                                         + section("addresses", ADDRESSES)
                                         + section("routes", "")
                                         + absent("routes6")
-                                        + section("ways", ways)
-                                        + section("ways6", WAYS6)
+                                        + section("ways", routes)
+                                        + section("ways6", ROUTES6)
                                         + section("links", links)
                                         + rules
                                         + finished()));
@@ -87,7 +87,7 @@ final class GuestSeparationTest {
     @Test
     void trafficThroughOpenVswitchPortIsUnknown() {
         node("bridge net10 0\nport ln_net10 net10\novs ln_net10\nnic tap100i0 tap100i0 net10\n")
-                .cannotTell("could not trace traffic through ln_net10");
+                .isUnknown("could not trace traffic through ln_net10");
     }
 
     @Test
@@ -122,7 +122,7 @@ final class GuestSeparationTest {
                         Severity.LOW,
                         "guests on vmbr0 can reach these node ports: 22 (sshd), 8006 (pveproxy); the firewall allows their network 172.29.77.0/24")
                 .advising("local_network");
-        node(BRIDGES + "nic tap100i0 tap100i0 ovs-system\n").cannotTell("tap100i0 is connected to ovs-system");
+        node(BRIDGES + "nic tap100i0 tap100i0 ovs-system\n").isUnknown("tap100i0 is connected to ovs-system");
     }
 
     @Test
@@ -137,7 +137,7 @@ final class GuestSeparationTest {
     void guestBehindNatReachesOtherMembers() {
         String guest = BRIDGES + "nic tap100i0 tap100i0 vmbr1\n";
         String nat = "*nat\n:POSTROUTING ACCEPT\n-A POSTROUTING -s 192.168.100.0/24 -o vmbr0 -j %s\n";
-        ways += "192.168.100.0/24 dev vmbr1 proto kernel scope link src 192.168.100.1\n";
+        routes += "192.168.100.0/24 dev vmbr1 proto kernel scope link src 192.168.100.1\n";
         firewall("", "172.29.77.0/24");
         node(guest).passes("no running guest can reach").detectsMutations();
         firewall(nat.formatted("SNAT --to-source 198.51.100.5"), "172.29.77.0/24");
@@ -169,7 +169,7 @@ final class GuestSeparationTest {
                 + section(
                         "iptables",
                         "*filter\n:INPUT DROP [0:0]\n-A INPUT -m bpf --bytecode \"1,6 0 0 0\" -j ACCEPT\nCOMMIT\n");
-        node(BRIDGES + "nic tap100i0 tap100i0 vmbr0\n").cannotTell("depends on -A INPUT -m bpf");
+        node(BRIDGES + "nic tap100i0 tap100i0 vmbr0\n").isUnknown("depends on -A INPUT -m bpf");
     }
 
     @Test
@@ -204,13 +204,13 @@ final class GuestSeparationTest {
     @Test
     void openVswitchIsUnknownButHidesNoFailure() {
         String ovs = BRIDGES + "nic tap100i0 tap100i0 ovs-system\n";
-        node(ovs).cannotTell("tap100i0 is connected to ovs-system");
+        node(ovs).isUnknown("tap100i0 is connected to ovs-system");
         node(ovs + "nic tap101i0 tap101i0 vmbr0\n").fails("guests on vmbr0 can reach");
     }
 
     @Test
     void unrecognizedNetworkDeviceIsUnknown() {
-        node(BRIDGES + "nic tap100 tap100 vmbr0\n").cannotTell("unrecognized input: nic tap100");
+        node(BRIDGES + "nic tap100 tap100 vmbr0\n").isUnknown("unrecognized input: nic tap100");
     }
 
     @Test

@@ -1,12 +1,12 @@
 package holdfast.checks.pveproxy;
 
-import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.change.Change;
 import holdfast.change.FixRisk;
-import holdfast.testkit.ApiAnswer;
+import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Pem;
@@ -20,20 +20,20 @@ final class ListeningTest {
 
     private static final String CERTIFICATE = Pem.node(FakeSource.NOW.plusSeconds(86_400L * 300));
 
-    private static ApiAnswer api() {
-        return new ApiAnswer().serves(CERTIFICATE);
+    private static ApiEndpointOutput api() {
+        return new ApiEndpointOutput().serves(CERTIFICATE);
     }
 
-    private static CheckBench on(ApiAnswer api) {
+    private static CheckBench on(ApiEndpointOutput api) {
         return on(api, unit("pveproxy"), unit("pvedaemon"));
     }
 
-    private static CheckBench on(ApiAnswer api, String... units) {
+    private static CheckBench on(ApiEndpointOutput api, String... units) {
         return bench(
                 new Listening(),
                 new FakeSource()
-                        .answers("proxmox.api-endpoint", api.text())
-                        .answers(
+                        .outputs("proxmox.api-endpoint", api.text())
+                        .outputs(
                                 "proxmox.services",
                                 section("uptime", "100000.00") + section("units", String.join("\n\n", units))));
     }
@@ -70,27 +70,27 @@ final class ListeningTest {
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0", "[::]"})
     void otherWildcardAddressesPass(String address) {
-        on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", address + ":8006")))
+        on(api().listeners(ApiEndpointOutput.PVEPROXY.replace("*:8006", address + ":8006")))
                 .passes();
     }
 
     @Test
     void listenIpAddressPasses() {
-        on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", "192.0.2.1:8006"))
+        on(api().listeners(ApiEndpointOutput.PVEPROXY.replace("*:8006", "192.0.2.1:8006"))
                         .settings("LISTEN_IP=\"192.0.2.1\""))
                 .passes();
     }
 
     @Test
     void listenIpIsParsedWithShellSyntax() {
-        on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", "192.0.2.1:8006"))
+        on(api().listeners(ApiEndpointOutput.PVEPROXY.replace("*:8006", "192.0.2.1:8006"))
                         .settings("LISTEN_IP=\"192.0.2.1\" # the management address"))
                 .passes();
     }
 
     @Test
     void policyAddressesPass() {
-        on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", "192.0.2.1:8006")))
+        on(api().listeners(ApiEndpointOutput.PVEPROXY.replace("*:8006", "192.0.2.1:8006")))
                 .under("pveproxy: { addresses: [192.0.2.1] }")
                 .passes();
     }
@@ -112,7 +112,7 @@ final class ListeningTest {
 
     @Test
     void otherProcessAlongsidePveproxyFails() {
-        on(api().listeners(ApiAnswer.PVEPROXY
+        on(api().listeners(ApiEndpointOutput.PVEPROXY
                         + "\nLISTEN 0 511 192.0.2.1:8006 0.0.0.0:* users:((\"socat\",pid=78,fd=5))"))
                 .fails("port 8006 is in use by socat");
     }
@@ -120,7 +120,7 @@ final class ListeningTest {
     @Test
     void unidentifiedListenerIsUnknown() {
         on(api().listeners("LISTEN 0 4096 *:8006 *:*"))
-                .cannotTell("ss did not report which process listens on port 8006");
+                .isUnknown("ss did not report which process listens on port 8006");
     }
 
     @Test
@@ -132,7 +132,7 @@ final class ListeningTest {
 
     @Test
     void loopbackOnlyFails() {
-        on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", "127.0.0.1:8006"))
+        on(api().listeners(ApiEndpointOutput.PVEPROXY.replace("*:8006", "127.0.0.1:8006"))
                         .settings("LISTEN_IP=127.0.0.1"))
                 .fails("pveproxy listens only on 127.0.0.1, so neither clients nor other members can reach the API");
     }
@@ -146,7 +146,7 @@ final class ListeningTest {
 
     @Test
     void unexpectedListenAddressFails() {
-        on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", "192.0.2.1:8006")))
+        on(api().listeners(ApiEndpointOutput.PVEPROXY.replace("*:8006", "192.0.2.1:8006")))
                 .fails("pveproxy listens on 192.0.2.1 instead of all addresses");
         on(api()).under("pveproxy: { addresses: [192.0.2.1] }").fails("pveproxy listens on * instead of 192.0.2.1");
     }
@@ -192,7 +192,7 @@ final class ListeningTest {
 
     @Test
     void serviceMissingFromSystemdOutputIsUnknown() {
-        on(api(), unit("pveproxy")).cannotTell("systemd did not report the state of pvedaemon.service");
+        on(api(), unit("pveproxy")).isUnknown("systemd did not report the state of pvedaemon.service");
     }
 
     // ------------------------------------------------------------------ responses
@@ -205,19 +205,19 @@ final class ListeningTest {
 
     @Test
     void unexpectedHttpStatusIsUnknown() {
-        on(api().http("404 Not Found")).cannotTell("unrecognized input: GET /api2/json/access/domains: 404");
+        on(api().http("404 Not Found")).isUnknown("unrecognized input: GET /api2/json/access/domains: 404");
     }
 
     @Test
     void incompleteHandshakeFails() {
-        on(new ApiAnswer().tls("CONNECTED(00000003)"))
+        on(new ApiEndpointOutput().tls("CONNECTED(00000003)"))
                 .fails("port 8006 accepts connections, but the TLS handshake does not complete: no response within 9 s")
                 .advising("openssl x509 -in /etc/pve/local/pveproxy-ssl.pem");
     }
 
     @Test
     void rejectedHandshakeFails() {
-        on(new ApiAnswer()
+        on(new ApiEndpointOutput()
                         .tls(
                                 "CONNECTED(00000003)\n4017:error:0A000410:SSL routines:ssl3_read_bytes:sslv3 alert handshake failure"))
                 .fails("sslv3 alert handshake failure");
@@ -225,30 +225,32 @@ final class ListeningTest {
 
     @Test
     void missingHttpResponseAfterHandshakeFails() {
-        on(new ApiAnswer().tls("CONNECTED(00000003)\n" + CERTIFICATE))
+        on(new ApiEndpointOutput().tls("CONNECTED(00000003)\n" + CERTIFICATE))
                 .fails("port 8006 completes the TLS handshake, but did not respond to an HTTP request")
                 .advising("timeout 5 ls /etc/pve");
     }
 
     @Test
     void refusedConnectionFails() {
-        on(new ApiAnswer().tls("connect:errno=111"))
+        on(new ApiEndpointOutput().tls("connect:errno=111"))
                 .fails("cannot connect to port 8006 on 127.0.0.1: connect:errno=111");
     }
 
     @Test
     void accessListThatRejectsNodeItselfIsUnknown() {
-        on(new ApiAnswer()
+        on(new ApiEndpointOutput()
                         .tls("CONNECTED(00000003)\nwrite:errno=104")
                         .settings("ALLOW_FROM=\"10.0.0.0/8\"\nDENY_FROM=\"all\"\nPOLICY=\"allow\""))
-                .cannotTell("pveproxy closes connections from the node itself");
-        on(new ApiAnswer().tls("CONNECTED(00000003)\nwrite:errno=104").settings("ALLOW_FROM=10.0.0.0/8\nPOLICY=deny"))
-                .cannotTell("pveproxy closes connections from the node itself");
+                .isUnknown("pveproxy closes connections from the node itself");
+        on(new ApiEndpointOutput()
+                        .tls("CONNECTED(00000003)\nwrite:errno=104")
+                        .settings("ALLOW_FROM=10.0.0.0/8\nPOLICY=deny"))
+                .isUnknown("pveproxy closes connections from the node itself");
     }
 
     @Test
     void allowFromAloneRestrictsNothing() {
-        on(new ApiAnswer().tls("CONNECTED(00000003)\nwrite:errno=104").settings("ALLOW_FROM=10.0.0.0/8"))
+        on(new ApiEndpointOutput().tls("CONNECTED(00000003)\nwrite:errno=104").settings("ALLOW_FROM=10.0.0.0/8"))
                 .fails("the TLS handshake does not complete");
     }
 
@@ -258,8 +260,8 @@ final class ListeningTest {
                         new Listening(),
                         new FakeSource()
                                 .fails("proxmox.api-endpoint", 127, "ss is not installed (package iproute2)")
-                                .answers("proxmox.services", ""))
-                .cannotTell("ss is not installed");
+                                .outputs("proxmox.services", ""))
+                .isUnknown("ss is not installed");
     }
 
     // ------------------------------------------------------------------ fix
@@ -274,8 +276,8 @@ final class ListeningTest {
         return bench(
                 new Listening(),
                 new FakeSource()
-                        .answers("proxmox.api-endpoint", api().listeners("").text())
-                        .answers(
+                        .outputs("proxmox.api-endpoint", api().listeners("").text())
+                        .outputs(
                                 "proxmox.services",
                                 section("uptime", "100000.00")
                                         + section(
@@ -298,7 +300,7 @@ final class ListeningTest {
     void fixStartsServiceAndUndoRestoresPreviousState(
             String active, String unitFile, boolean wanted, String command, String undo) {
         stopped(active, unitFile, wanted)
-                .mendedBy(steps -> assertThat(steps.changes())
+                .fixedBy(steps -> assertThat(steps.changes())
                         .singleElement()
                         .isInstanceOfSatisfying(Change.Run.class, run -> {
                             assertThat(run.command()).isEqualTo(command.replace("P", "pveproxy.service"));
@@ -309,7 +311,7 @@ final class ListeningTest {
 
     @Test
     void serviceStartMayWaitForQuorum() {
-        stopped("inactive", "enabled", true).mendedBy(steps -> {
+        stopped("inactive", "enabled", true).fixedBy(steps -> {
             assertThat(steps.settle()).isEqualTo(Duration.ofSeconds(100));
             assertThat(steps.notes()).anySatisfy(note -> assertThat(note).contains("93 seconds"));
             assertThat(steps.risk()).isEqualTo(FixRisk.SAFE);
@@ -322,7 +324,7 @@ final class ListeningTest {
                         api().listeners(""),
                         unit("pveproxy", "loaded", "inactive", "dead", 0, 0),
                         unit("pvedaemon", "loaded", "failed", "failed", 0, 0))
-                .mendedBy(steps -> assertThat(steps.changes())
+                .fixedBy(steps -> assertThat(steps.changes())
                         .extracting(change -> change instanceof Change.Run run ? run.purpose() : "")
                         .containsExactly("start pvedaemon.service", "start pveproxy.service"));
     }
@@ -330,35 +332,35 @@ final class ListeningTest {
     @Test
     void fixIsRefusedIfAnotherProgramUsesPort() {
         on(api().listeners("LISTEN 0 511 *:8006 *:* users:((\"nginx\",pid=77,fd=6))"))
-                .refusesToMend("port 8006 is in use by nginx (pid 77)");
+                .refusesToFix("port 8006 is in use by nginx (pid 77)");
         on(
                         api().listeners("LISTEN 0 5 0.0.0.0:8006 0.0.0.0:* users:((\"python3\",pid=9,fd=3))"),
                         unit("pveproxy", "loaded", "failed", "failed", 5, 0),
                         unit("pvedaemon"))
-                .refusesToMend("port 8006 is in use by python3 (pid 9)");
+                .refusesToFix("port 8006 is in use by python3 (pid 9)");
     }
 
     @Test
     void fixIsRefusedIfCauseIsUnknown() {
         on(api(), unit("pveproxy", "loaded", "active", "running", 12, 20), unit("pvedaemon"))
-                .refusesToMend("pveproxy keeps crashing");
-        on(api().listeners("")).refusesToMend("not listening");
-        on(api().tls("CONNECTED(00000003)")).refusesToMend("the cause must be found first");
-        on(api().http("500 Internal Server Error")).refusesToMend("the cause must be found first");
-        on(api().listeners(ApiAnswer.PVEPROXY.replace("*:8006", "127.0.0.1:8006"))
+                .refusesToFix("pveproxy keeps crashing");
+        on(api().listeners("")).refusesToFix("not listening");
+        on(api().tls("CONNECTED(00000003)")).refusesToFix("the cause must be found first");
+        on(api().http("500 Internal Server Error")).refusesToFix("the cause must be found first");
+        on(api().listeners(ApiEndpointOutput.PVEPROXY.replace("*:8006", "127.0.0.1:8006"))
                         .settings("LISTEN_IP=127.0.0.1"))
-                .refusesToMend("an administrator's decision");
+                .refusesToFix("an administrator's decision");
     }
 
     @Test
     void fixIsRefusedWhileServiceIsActivating() {
         on(api().listeners(""), unit("pveproxy", "loaded", "activating", "start-pre", 0, 0), unit("pvedaemon"))
-                .refusesToMend("pveproxy is currently activating");
+                .refusesToFix("pveproxy is currently activating");
     }
 
     @Test
     void fixIsRefusedIfServiceDoesNotExist() {
         on(api().listeners(""), unit("pveproxy", "not-found", "inactive", "dead", 0, 0), unit("pvedaemon"))
-                .refusesToMend("pveproxy.service does not exist");
+                .refusesToFix("pveproxy.service does not exist");
     }
 }

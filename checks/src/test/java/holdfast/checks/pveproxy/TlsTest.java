@@ -1,8 +1,8 @@
 package holdfast.checks.pveproxy;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +10,7 @@ import holdfast.change.Change;
 import holdfast.change.EditException;
 import holdfast.change.FixRisk;
 import holdfast.proxmox.ApiEndpoint;
-import holdfast.testkit.ApiAnswer;
+import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Pem;
@@ -21,17 +21,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class TlsTest {
 
-    private static final String OLD = ApiAnswer.accepted("TLSv1.1", "ECDHE-RSA-AES256-SHA");
-    private static final String STATIC = ApiAnswer.accepted("TLSv1.2", "AES256-GCM-SHA384");
+    private static final String OLD = ApiEndpointOutput.accepted("TLSv1.1", "ECDHE-RSA-AES256-SHA");
+    private static final String STATIC = ApiEndpointOutput.accepted("TLSv1.2", "AES256-GCM-SHA384");
 
     private static final String CERTIFICATE = Pem.node(FakeSource.NOW);
 
-    private static ApiAnswer api() {
-        return new ApiAnswer().serves(CERTIFICATE);
+    private static ApiEndpointOutput api() {
+        return new ApiEndpointOutput().serves(CERTIFICATE);
     }
 
-    private static CheckBench on(ApiAnswer answer) {
-        return on(answer, CERTIFICATE);
+    private static CheckBench on(ApiEndpointOutput response) {
+        return on(response, CERTIFICATE);
     }
 
     /**
@@ -39,12 +39,12 @@ final class TlsTest {
      *
      * @param disk the certificate that a reload would read
      */
-    private static CheckBench on(ApiAnswer answer, String disk) {
+    private static CheckBench on(ApiEndpointOutput response, String disk) {
         return bench(
                 new Tls(),
                 new FakeSource()
-                        .answers("proxmox.api-endpoint", answer.text())
-                        .answers(
+                        .outputs("proxmox.api-endpoint", response.text())
+                        .outputs(
                                 "proxmox.certificates",
                                 section("pve-ssl.pem", disk)
                                         + absent("pveproxy-ssl.pem")
@@ -69,24 +69,24 @@ final class TlsTest {
         on(api().outdated(OLD).staticKey(STATIC)).fails("ECDHE-RSA-AES256-SHA, and TLSv1.2 with");
         // A server that supports nothing newer does not even send its certificate.
         on(api().tls("error:0A00042E:SSL routines:ssl3_read_bytes:tlsv1 alert protocol version")
-                        .outdated(ApiAnswer.accepted("TLSv1", "ECDHE-RSA-AES256-SHA")))
+                        .outdated(ApiEndpointOutput.accepted("TLSv1", "ECDHE-RSA-AES256-SHA")))
                 .fails("port 8006 accepts TLSv1 with");
     }
 
     @Test
     void clientSideFailureIsUnknown() {
         on(api().outdated("error:0A0000BF:SSL routines:tls_setup_handshake:no protocols available"))
-                .cannotTell("no protocols available");
-        on(api().staticKey("")).cannotTell("openssl could not run the test");
+                .isUnknown("no protocols available");
+        on(api().staticKey("")).isUnknown("openssl could not run the test");
         on(api().outdated("").staticKey(STATIC)).fails("which has no forward secrecy");
-        on(api().tls("connect:errno=111")).cannotTell("see pveproxy.listening");
+        on(api().tls("connect:errno=111")).isUnknown("see pveproxy.listening");
     }
 
     @Test
     void fixRestoresProxmoxDefaultCiphers() {
         on(api().staticKey(STATIC))
-                .mendedBy(steps -> assertThat(steps.changes()).containsExactly(Tls.ACCEPTED, ApiEndpoint.RELOAD));
-        on(api().staticKey(STATIC).settings("CIPHERS=HIGH")).mendedBy(steps -> {
+                .fixedBy(steps -> assertThat(steps.changes()).containsExactly(Tls.ACCEPTED, ApiEndpoint.RELOAD));
+        on(api().staticKey(STATIC).settings("CIPHERS=HIGH")).fixedBy(steps -> {
             assertThat(steps.changes()).hasSize(3).contains(Tls.ACCEPTED, ApiEndpoint.RELOAD);
             assertThat(steps.changes().get(0))
                     .isInstanceOfSatisfying(
@@ -94,9 +94,9 @@ final class TlsTest {
                             edit -> assertThat(edit.path()).isEqualTo("/etc/default/pveproxy"));
             assertThat(steps.risk()).isEqualTo(FixRisk.GUARDED);
         });
-        on(api().staticKey(STATIC), "garbage").refusesToMend("must be fixed first");
+        on(api().staticKey(STATIC), "garbage").refusesToFix("must be fixed first");
         on(api().staticKey(STATIC).listeners("LISTEN 0 511 *:8006 *:* users:((\"nginx\",pid=77,fd=6))"))
-                .refusesToMend("port 8006 is in use by nginx");
+                .refusesToFix("port 8006 is in use by nginx");
     }
 
     // ------------------------------------------------------------------ file edit

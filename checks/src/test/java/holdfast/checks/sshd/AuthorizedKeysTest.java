@@ -1,9 +1,9 @@
 package holdfast.checks.sshd;
 
 import static holdfast.checks.sshd.SshdNode.key;
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.change.Change;
@@ -35,7 +35,7 @@ final class AuthorizedKeysTest {
     private static CheckBench on(SshdNode node) {
         FakeSource source = node.source()
                 .loginBy("ops", MINE)
-                .answers("cluster.members", """
+                .outputs("cluster.members", """
                         {
                         "nodename": "pve1",
                         "version": 3,
@@ -46,7 +46,7 @@ final class AuthorizedKeysTest {
                           }
                         }
                         """)
-                .answers("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"));
+                .outputs("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"));
         return bench(new AuthorizedKeys(), source);
     }
 
@@ -61,7 +61,7 @@ final class AuthorizedKeysTest {
                 .failsAs(
                         Severity.LOW,
                         ANNAS + " (anna@desk), for root, is not approved: sshd.authorized_keys in the policy is empty")
-                .refusesToMend("cannot determine which of these keys are legitimate")
+                .refusesToFix("cannot determine which of these keys are legitimate")
                 .advising("sshd: { authorized_keys: ['%s'] }".formatted(ANNAS));
         on(with(ANNA)).under(LIST.formatted(ANNAS)).passes(ANNAS);
     }
@@ -71,7 +71,7 @@ final class AuthorizedKeysTest {
         on(with(ANNA))
                 .under(LIST.formatted(MINE))
                 .failsAs(Severity.HIGH, "is not listed in sshd.authorized_keys")
-                .mendedBy(steps -> {
+                .fixedBy(steps -> {
                     assertThat(steps.changes())
                             .singleElement()
                             .isInstanceOfSatisfying(
@@ -99,14 +99,14 @@ final class AuthorizedKeysTest {
                 .advising("authorized_keys: ['%s']".formatted(ANNAS))
                 .notAdvising("'SHA256:pve9'")
                 .under(LIST.formatted(ANNAS))
-                .mendedBy(steps -> assertThat(steps.advice()).anyMatch(step -> step.contains("SHA256:pve9")));
+                .fixedBy(steps -> assertThat(steps.advice()).anyMatch(step -> step.contains("SHA256:pve9")));
     }
 
     @Test
     void personalKeyMayHaveRootComment() {
         on(new SshdNode().keys("root", SHARED, "read\t-", PVE1, PVE2, key("ED25519", 256, MINE, "", "root@vm"), ANNA))
                 .under(LIST.formatted(MINE))
-                .mendedBy(steps -> assertThat(steps.changes()).hasSize(1));
+                .fixedBy(steps -> assertThat(steps.changes()).hasSize(1));
     }
 
     @Test
@@ -116,7 +116,7 @@ final class AuthorizedKeysTest {
                         Severity.MEDIUM,
                         "SHA256:pve2 (root@pve2), for root, is one of 2 keys that claim to belong to the same member")
                 .under(LIST.formatted(MINE))
-                .refusesToMend("cannot determine which of these keys are legitimate");
+                .refusesToFix("cannot determine which of these keys are legitimate");
         // A node can identify its own key.
         on(with(key("RSA", 4096, "SHA256:other", "member", "root@pve1"))
                         .keys("=", "/root/.ssh/id_rsa.pub", "read\t-", PVE1))
@@ -132,17 +132,17 @@ final class AuthorizedKeysTest {
 
     @Test
     void unloadedConfigurationIsUnknown() {
-        on(with().changedSecondsAfterStart(60)).cannotTell("after sshd last loaded its configuration");
+        on(with().changedSecondsAfterStart(60)).isUnknown("after sshd last loaded its configuration");
     }
 
     @Test
     void forcedCommandKeyIsNotAdministratorKey() {
         String backup = key("ED25519", 256, "SHA256:backup", "command", "backup");
         on(new SshdNode()
-                        .person("anna", 1, "set", "0\t0", "asked")
+                        .user("anna", 1, "set", "0\t0", "asked")
                         .keys("anna", "/home/anna/.ssh/authorized_keys", "read\t-", ANNA, backup))
                 .under("sshd: { authorized_keys: ['%s'] }".formatted(MINE))
-                .refusesToMend("no administrator key would remain for anna");
+                .refusesToFix("no administrator key would remain for anna");
     }
 
     @ParameterizedTest
@@ -151,7 +151,7 @@ final class AuthorizedKeysTest {
         on(with(key(type, bits, ANNAS, "", "anna@desk")))
                 .under(LIST.formatted(ANNAS))
                 .failsAs(severity, "is weak: " + type)
-                .refusesToMend("a weak key may still be needed");
+                .refusesToFix("a weak key may still be needed");
     }
 
     @Test
@@ -162,11 +162,11 @@ final class AuthorizedKeysTest {
     @Test
     void onlyUsersWithRootAccessAreChecked() {
         SshdNode node = with().keys("anna", "/home/anna/.ssh/authorized_keys", "read\t-", ANNA);
-        on(node.person("anna", 1, "set", "0\t0", "none")).passes();
-        on(node.person("anna", 1, "set", "0\t0", "asked"))
+        on(node.user("anna", 1, "set", "0\t0", "none")).passes();
+        on(node.user("anna", 1, "set", "0\t0", "asked"))
                 .fails(ANNAS + " (anna@desk), for anna, ")
                 .under(LIST.formatted(MINE))
-                .refusesToMend("no administrator key would remain for anna");
+                .refusesToFix("no administrator key would remain for anna");
     }
 
     @Test
@@ -178,11 +178,11 @@ final class AuthorizedKeysTest {
     @Test
     void unreadableKeysAreUnknownButHideNoFailure() {
         SshdNode hung = new SshdNode().keys("root", SHARED, "hangs\t" + SHARED);
-        on(hung).cannotTell(SHARED + " cannot be read");
+        on(hung).isUnknown(SHARED + " cannot be read");
         on(hung.keys("root", "/root/.ssh/authorized_keys2", "read\t-", ANNA)).fails(ANNAS);
-        on(with().asksACommandForKeys("/usr/bin/sss_ssh_authorizedkeys")).cannotTell("sss_ssh_authorizedkeys");
-        on(with().person("anna", 1, "set", "0\t0", "unknown")
+        on(with().authorizedKeysCommand("/usr/bin/sss_ssh_authorizedkeys")).isUnknown("sss_ssh_authorizedkeys");
+        on(with().user("anna", 1, "set", "0\t0", "unknown")
                         .keys("anna", "/home/anna/.ssh/authorized_keys", "read\t-", ANNA))
-                .cannotTell("whether anna can become root");
+                .isUnknown("whether anna can become root");
     }
 }

@@ -27,12 +27,12 @@ final class BreakGlassTest {
     /** Returns a node with root's keys in the Proxmox VE default location. */
     private static SshdNode open() {
         return new SshdNode()
-                .says("permitrootlogin", "without-password")
+                .setting("permitrootlogin", "without-password")
                 .keys("root", "/etc/pve/priv/authorized_keys", "read\t-", KEY);
     }
 
     private static SshdNode openToOps() {
-        return open().person("ops").keys("ops", OPS_FILE, "read\t-", KEY);
+        return open().user("ops").keys("ops", OPS_FILE, "read\t-", KEY);
     }
 
     private static CheckBench node(SshdNode node) {
@@ -83,7 +83,7 @@ final class BreakGlassTest {
     @Test
     void accountWithoutPasswordIsNotLocked() {
         ops(openToOps()
-                        .person("ops", 1, "none", "0\t0", "free")
+                        .user("ops", 1, "none", "0\t0", "free")
                         .forLogins("usepam", "no")
                         .source())
                 .passes();
@@ -91,7 +91,7 @@ final class BreakGlassTest {
 
     @Test
     void rsaKeyBelowRequiredSizeDoesNotCount() {
-        ops(open().person("ops")
+        ops(open().user("ops")
                         .keys("ops", OPS_FILE, "read\t-", SshdNode.key("RSA", 3072, "SHA256:rsa", "", ""))
                         .forLogins("requiredrsasize", "4096")
                         .source())
@@ -100,7 +100,7 @@ final class BreakGlassTest {
 
     @Test
     void localCertificateAuthorityCountsIfPrincipalIsAllowed() {
-        SshdNode node = open().person("ops").keys("*", "/etc/ssh/ca.pub", "read\t-", KEY);
+        SshdNode node = open().user("ops").keys("*", "/etc/ssh/ca.pub", "read\t-", KEY);
         ops(node.source()).passes("inferred from the configuration");
         ops(node.forLogins("principals", "").source()).fails("no principal in AuthorizedPrincipalsFile");
     }
@@ -118,7 +118,7 @@ final class BreakGlassTest {
     @Test
     void loginTestDeterminesPamResult() {
         SshdNode node = openToOps().pam("sshd account pam_access");
-        ops(node.source()).cannotTell("pam_access may reject the login");
+        ops(node.source()).isUnknown("pam_access may reject the login");
         ops(node.source().loginTest("ops", Outcome.ROOT, "")).passes("verified by a login");
         ops(node.source().loginTest("ops", Outcome.FAILED, "sshd rejected the login"))
                 .fails("ops: sshd rejected the login");
@@ -128,7 +128,7 @@ final class BreakGlassTest {
 
     @Test
     void unrecognizedInputNeverPasses() {
-        SshdNode node = open().person("rescue").keys("rescue", "/home/rescue/keys", "read\t-", KEY);
+        SshdNode node = open().user("rescue").keys("rescue", "/home/rescue/keys", "read\t-", KEY);
         bench(new BreakGlass(), node.source())
                 .under("sshd: { break_glass: [rescue] }")
                 .detectsMutations();
@@ -136,28 +136,28 @@ final class BreakGlassTest {
 
     @Test
     void unreadConfigurationOrKeysAreUnknown() {
-        ops(openToOps().changedSecondsAfterStart(60).source()).cannotTell("after sshd last loaded its configuration");
-        ops(openToOps().systemdFails("timeout").source()).cannotTell("systemd did not report");
-        ops(openToOps().keygenFails("Killed").source()).cannotTell("ssh-keygen failed: Killed");
+        ops(openToOps().changedSecondsAfterStart(60).source()).isUnknown("after sshd last loaded its configuration");
+        ops(openToOps().systemdFails("timeout").source()).isUnknown("systemd did not report");
+        ops(openToOps().keygenFails("Killed").source()).isUnknown("ssh-keygen failed: Killed");
     }
 
     @Test
     void postponedLoginIsUnknown() {
         ops(openToOps().source().loginTest("ops", Outcome.INCOMPLETE, "postponed"))
-                .cannotTell("postponed");
+                .isUnknown("postponed");
     }
 
     @Test
     void faillockMattersIfSudoRequiresPassword() {
         SshdNode node = openToOps().pam("sudo auth pam_faillock");
         ops(node.source()).passes();
-        ops(node.person("ops", 1, "set", "0\t0", "asked").source().loginTest("ops", Outcome.SHELL, ""))
-                .cannotTell("pam_faillock may deny sudo");
+        ops(node.user("ops", 1, "set", "0\t0", "asked").source().loginTest("ops", Outcome.SHELL, ""))
+                .isUnknown("pam_faillock may deny sudo");
     }
 
     @Test
     void controllerOutsideAdminNetworksTriesNoLogin() {
-        SshdNode node = openToOps().admin("10.1.0.1").says("allowusers", "ops@10.1.0.*");
+        SshdNode node = openToOps().admin("10.1.0.1").setting("allowusers", "ops@10.1.0.*");
         ops(node.source()).passes("inferred from the configuration");
         assertThat(plannedForOps(node)).isEmpty();
     }
@@ -179,7 +179,7 @@ final class BreakGlassTest {
             hangs      | ''      | the file system hangs when reading /home/ops
             """)
     void unusableKeysDoNotCount(String state, String mark, String why) {
-        node(open().person("ops")
+        node(open().user("ops")
                         .keys(
                                 "ops",
                                 OPS_FILE,
@@ -198,18 +198,18 @@ final class BreakGlassTest {
             1 | locked | 0,0 | asked | sudo requires the user's password, but none is set
             """)
     void accountProblemsAreReported(int shell, String password, String expired, String sudo, String why) {
-        node(openToOps().person("ops", shell, password, expired.replace(',', '\t'), sudo))
+        node(openToOps().user("ops", shell, password, expired.replace(',', '\t'), sudo))
                 .fails("ops: ")
                 .fails(why);
     }
 
     @Test
     void sudoPasswordIsAcceptedIfSetOrExternal() {
-        node(openToOps().person("ops", 1, "set", "0\t0", "asked")).passes();
+        node(openToOps().user("ops", 1, "set", "0\t0", "asked")).passes();
         // A directory user's password is not stored on the node.
-        node(openToOps().person("ops", 1, "unknown", "0\t0", "asked")).passes();
-        node(openToOps().person("ops", 1, "set", "0\t0", "unknown"))
-                .cannotTell("the user's sudo rules could not be listed");
+        node(openToOps().user("ops", 1, "unknown", "0\t0", "asked")).passes();
+        node(openToOps().user("ops", 1, "set", "0\t0", "unknown"))
+                .isUnknown("the user's sudo rules could not be listed");
     }
 
     @ParameterizedTest
@@ -221,8 +221,8 @@ final class BreakGlassTest {
     void settingsThatBlockKeyLoginFail(String keyword, String value, String why) {
         bench(
                         new BreakGlass(),
-                        open().says("permitrootlogin", "yes")
-                                .says(keyword, value)
+                        open().setting("permitrootlogin", "yes")
+                                .setting(keyword, value)
                                 .source())
                 .under("sshd: { break_glass: [root] }")
                 .failsAs(Severity.CRITICAL, why);
@@ -230,7 +230,7 @@ final class BreakGlassTest {
 
     @Test
     void accountLookupTimeoutIsUnknown() {
-        node(open().silentAboutUser("ops")).cannotTell("the account lookup timed out");
+        node(open().lookupTimesOut("ops")).isUnknown("the account lookup timed out");
     }
 
     @Test
@@ -243,7 +243,7 @@ final class BreakGlassTest {
 
     @Test
     void allowUsersBlocksUnlistedUsers() {
-        node(openToOps().says("allowusers", "root@10.0.0.*"))
+        node(openToOps().setting("allowusers", "root@10.0.0.*"))
                 .failsAs(Severity.CRITICAL, "AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks the login");
     }
 
@@ -267,7 +267,7 @@ final class BreakGlassTest {
         for (Outcome outcome : new Outcome[] {Outcome.ROOT, Outcome.FAILED}) {
             bench(new BreakGlass(), node.source().loginTest("ops", outcome, ""))
                     .under("{ sshd: { break_glass: [ops] }, firewall: { admin_networks: [203.0.113.0/24] } }")
-                    .cannotTell("this machine is not in firewall.admin_networks");
+                    .isUnknown("this machine is not in firewall.admin_networks");
         }
     }
 }

@@ -120,7 +120,7 @@ final class CryptoTest {
     void unloadedConfigurationAdvisesReload() {
         on(new SshdNode(), offer("curve25519-sha256", "aes256-ctr,3des-cbc", "hmac-sha2-512-etm@openssh.com"))
                 .fails("weak algorithms: 3des-cbc")
-                .refusesToMend("sshd has not been reloaded")
+                .refusesToFix("sshd has not been reloaded")
                 .advising("systemctl reload ssh");
     }
 
@@ -135,7 +135,7 @@ final class CryptoTest {
         on(
                         node().allows("ciphers", "aes256-cbc"),
                         offer("curve25519-sha256", "aes256-cbc", "hmac-sha2-512-etm@openssh.com"))
-                .refusesToMend("no strong algorithm would remain in Ciphers");
+                .refusesToFix("no strong algorithm would remain in Ciphers");
     }
 
     @ParameterizedTest

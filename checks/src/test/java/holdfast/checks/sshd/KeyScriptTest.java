@@ -65,7 +65,7 @@ final class KeyScriptTest {
         assertThat(reading).isInstanceOf(Reading.Known.class);
         Sshd sshd = ((Reading.Known<Sshd>) reading).value();
         assertThat(sshd.unrecognized()).isEmpty();
-        assertThat(sshd.keys().trouble()).isEmpty();
+        assertThat(sshd.keys().error()).isEmpty();
         return sshd.keys().of(owner).stream()
                 .map(KeyFile::keys)
                 .flatMap(List::stream)

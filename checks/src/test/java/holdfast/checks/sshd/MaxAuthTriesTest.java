@@ -45,7 +45,7 @@ final class MaxAuthTriesTest {
     private static SshdNode allowing(String tries, int line) {
         return new SshdNode()
                 .matched("10.9.0.7")
-                .says("root", "10.9.0.7", "maxauthtries", tries)
+                .setting("root", "10.9.0.7", "maxauthtries", tries)
                 .line(MAIN, line - 1, "Match Address 10.9.0.0/16")
                 .line(MAIN, line, "MaxAuthTries " + tries)
                 .end(MAIN);
@@ -68,18 +68,17 @@ final class MaxAuthTriesTest {
     void permissiveMatchBlockIsReportedButNotOverridden() {
         on(new SshdNode()
                         .matched("10.9.0.7")
-                        .says("root", "10.9.0.7", "maxauthtries", "20")
-                        .says("nobody", "10.9.0.7", "maxauthtries", "20")
+                        .setting("root", "10.9.0.7", "maxauthtries", "20")
+                        .setting("nobody", "10.9.0.7", "maxauthtries", "20")
                         .line(MAIN, 80, "Match Address 10.9.0.0/16")
                         .line(MAIN, 81, "MaxAuthTries 20")
                         .end(MAIN))
                 .fails("20 login attempts per connection instead of 6")
-                .refusesToMend(
-                        "MaxAuthTries 20 in /etc/ssh/sshd_config:81 is in the block 'Match Address 10.9.0.0/16'");
+                .refusesToFix("MaxAuthTries 20 in /etc/ssh/sshd_config:81 is in the block 'Match Address 10.9.0.0/16'");
     }
 
     @Test
     void missingSettingIsUnknown() {
-        on(new SshdNode().silentAbout("maxauthtries")).cannotTell("maxauthtries");
+        on(new SshdNode().withoutSetting("maxauthtries")).isUnknown("maxauthtries");
     }
 }

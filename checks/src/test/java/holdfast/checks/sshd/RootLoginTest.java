@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.change.Change;
 import holdfast.change.FixRisk;
 import holdfast.change.Remedy;
-import holdfast.check.Judge;
+import holdfast.check.Evaluator;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policies;
@@ -39,8 +39,8 @@ final class RootLoginTest {
 
     /** Returns a node as configured by the installer, which enables root login in sshd_config. */
     private static SshdNode installed() {
-        return node().says("permitrootlogin", "yes")
-                .says("passwordauthentication", "yes")
+        return node().setting("permitrootlogin", "yes")
+                .setting("passwordauthentication", "yes")
                 .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                 .line(MAIN, 33, "PermitRootLogin yes")
                 .end(MAIN);
@@ -55,7 +55,7 @@ final class RootLoginTest {
 
     @Test
     void keyLoginBetweenMembersPasses() {
-        on(node().clustered().says("root", SshdNode.PEER, "permitrootlogin", "without-password"))
+        on(node().clustered().setting("root", SshdNode.PEER, "permitrootlogin", "without-password"))
                 .passes("cluster members are allowed to log in")
                 .neverPassesUnread();
     }
@@ -63,7 +63,7 @@ final class RootLoginTest {
     @ParameterizedTest
     @ValueSource(strings = {"no", "without-password", "forced-commands-only"})
     void keyOnlyLoginPassesIfPolicyAllowsKeys(String value) {
-        on(node().says("permitrootlogin", value))
+        on(node().setting("permitrootlogin", value))
                 .under("sshd: { root_login: prohibit-password }")
                 .passes();
     }
@@ -103,17 +103,17 @@ final class RootLoginTest {
                 .self()
                 .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                 .end(MAIN)
-                .says("root", SshdNode.PEER, "permitrootlogin", "without-password");
+                .setting("root", SshdNode.PEER, "permitrootlogin", "without-password");
         on(node).fails("root cannot log in from the node's own address 10.0.0.11")
                 .offers(RootLogin.DROP_IN, PEERS_ONLY.replace("10.0.0.12", "10.0.0.11,10.0.0.12"));
-        on(node.says("root", SshdNode.SELF, "permitrootlogin", "without-password"))
+        on(node.setting("root", SshdNode.SELF, "permitrootlogin", "without-password"))
                 .passes();
     }
 
     @Test
     void planWarnsAboutLaterJoinsAndInventory() {
         bench(new RootLogin(), installed().clustered().source().loginBy("ops", "SHA256:ops"))
-                .mendedBy(steps -> assertThat(steps.notes())
+                .fixedBy(steps -> assertThat(steps.notes())
                         .anyMatch(note -> note.contains("a node that joins the cluster later"))
                         .anyMatch(note -> note.contains("'ansible_user: ops' and 'ansible_become: true'")));
     }
@@ -121,45 +121,45 @@ final class RootLoginTest {
     @Test
     void adviceRestartsSocketActivatedSshd() {
         on(installed().socketActivated()).advising("sshd -t && systemctl try-restart ssh");
-        on(installed().socketActivated().changedSecondsAfterStart(60)).cannotTell("run 'systemctl try-restart ssh'");
-        on(node().socketActivated().changedSecondsAfterStart(60)).cannotTell("run 'systemctl try-restart ssh'");
+        on(installed().socketActivated().changedSecondsAfterStart(60)).isUnknown("run 'systemctl try-restart ssh'");
+        on(node().socketActivated().changedSecondsAfterStart(60)).isUnknown("run 'systemctl try-restart ssh'");
     }
 
     @Test
     void yesWithoutPasswordAuthenticationIsKeyOnly() {
-        on(node().says("permitrootlogin", "yes").line(MAIN, 33, "PermitRootLogin yes"))
+        on(node().setting("permitrootlogin", "yes").line(MAIN, 33, "PermitRootLogin yes"))
                 .failsAs(Severity.MEDIUM, "root can log in with a key from any address");
     }
 
     @Test
     void keyboardInteractiveWithPamCountsAsPassword() {
-        on(node().says("permitrootlogin", "yes").says("kbdinteractiveauthentication", "yes"))
+        on(node().setting("permitrootlogin", "yes").setting("kbdinteractiveauthentication", "yes"))
                 .failsAs(Severity.HIGH, "root can log in with a password");
     }
 
     @Test
     void keyboardInteractiveWithoutPamIsKeyOnly() {
-        on(node().says("permitrootlogin", "yes")
-                        .says("kbdinteractiveauthentication", "yes")
-                        .says("usepam", "no"))
+        on(node().setting("permitrootlogin", "yes")
+                        .setting("kbdinteractiveauthentication", "yes")
+                        .setting("usepam", "no"))
                 .failsAs(Severity.MEDIUM, "root can log in with a key");
     }
 
     @Test
     void passwordCombinedWithKeyIsNotPasswordLogin() {
-        on(installed().says("authenticationmethods", "publickey,password"))
+        on(installed().setting("authenticationmethods", "publickey,password"))
                 .failsAs(Severity.MEDIUM, "root can log in with a key");
     }
 
     @Test
     void passwordOnlyAlternativeIsPasswordLogin() {
-        on(installed().says("authenticationmethods", "publickey password"))
+        on(installed().setting("authenticationmethods", "publickey password"))
                 .failsAs(Severity.HIGH, "root can log in with a password");
     }
 
     @Test
     void firstDropInWinsAndIsReported() {
-        on(node().says("permitrootlogin", "without-password")
+        on(node().setting("permitrootlogin", "without-password")
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .line(DROP_IN + "50-cloud-init.conf", 1, "PermitRootLogin prohibit-password")
                         .end(DROP_IN + "50-cloud-init.conf")
@@ -173,7 +173,7 @@ final class RootLoginTest {
     @Test
     void missingIncludeIsReported() {
         on(installed().line(MAIN, 40, "PermitRootLogin no")).fails("; no drop-in file overrides it");
-        on(node().says("permitrootlogin", "yes")
+        on(node().setting("permitrootlogin", "yes")
                         .line(MAIN, 3, "PermitRootLogin yes")
                         .end(MAIN))
                 .fails("the Include of sshd_config.d is missing, so drop-in files have no effect");
@@ -181,7 +181,7 @@ final class RootLoginTest {
 
     @Test
     void lateIncludeIsReported() {
-        on(node().says("permitrootlogin", "yes")
+        on(node().setting("permitrootlogin", "yes")
                         .line(MAIN, 3, "PermitRootLogin yes")
                         .line(MAIN, 90, "Include /etc/ssh/sshd_config.d/*.conf")
                         .line(DROP_IN + "00-a.conf", 1, "PermitRootLogin no")
@@ -192,7 +192,7 @@ final class RootLoginTest {
 
     @Test
     void defaultValueIsReportedAsDefault() {
-        on(node().says("permitrootlogin", "without-password"))
+        on(node().setting("permitrootlogin", "without-password"))
                 .fails(
                         "no file sets PermitRootLogin, so the value without-password is the default or a command-line option");
     }
@@ -200,8 +200,8 @@ final class RootLoginTest {
     @Test
     void matchBlockAllowingOneNetworkIsReported() {
         on(node().matched("10.9.0.1")
-                        .says("root", "10.9.0.1", "permitrootlogin", "yes")
-                        .says("root", "10.9.0.1", "passwordauthentication", "yes")
+                        .setting("root", "10.9.0.1", "permitrootlogin", "yes")
+                        .setting("root", "10.9.0.1", "passwordauthentication", "yes")
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .line(DROP_IN + "50-office.conf", 1, "Match Address 10.9.0.0/16")
                         .line(DROP_IN + "50-office.conf", 2, "    PermitRootLogin yes")
@@ -215,7 +215,7 @@ final class RootLoginTest {
 
     @Test
     void matchBlockEndsWithItsFile() {
-        on(node().says("permitrootlogin", "without-password")
+        on(node().setting("permitrootlogin", "without-password")
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .line(DROP_IN + "50-office.conf", 1, "Match Address 10.9.0.0/16")
                         .end(DROP_IN + "50-office.conf")
@@ -227,7 +227,7 @@ final class RootLoginTest {
 
     @Test
     void matchBlockForAnotherUserDoesNotApplyToRoot() {
-        on(node().says("permitrootlogin", "yes")
+        on(node().setting("permitrootlogin", "yes")
                         .matchedUser("backup")
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .line(MAIN, 33, "PermitRootLogin yes")
@@ -249,34 +249,36 @@ final class RootLoginTest {
 
     @Test
     void forcedCommandsOnlyBlocksPeers() {
-        on(node().clustered().says("root", SshdNode.PEER, "permitrootlogin", "forced-commands-only"))
+        on(node().clustered().setting("root", SshdNode.PEER, "permitrootlogin", "forced-commands-only"))
                 .fails("root cannot log in from cluster member 10.0.0.12");
     }
 
     @Test
     void allowUsersWithoutRootBlocksPeers() {
-        on(node().clustered().says("permitrootlogin", "without-password").says("allowusers", "ops backup"))
+        on(node().clustered().setting("permitrootlogin", "without-password").setting("allowusers", "ops backup"))
                 .under("sshd: { root_login: prohibit-password }")
                 .fails("AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks root");
     }
 
     @Test
     void allowUsersWithRootFromPeersPasses() {
-        on(node().clustered().says("permitrootlogin", "without-password").says("allowusers", "ops root@10.0.0.0/24"))
+        on(node().clustered()
+                        .setting("permitrootlogin", "without-password")
+                        .setting("allowusers", "ops root@10.0.0.0/24"))
                 .under("sshd: { root_login: prohibit-password }")
                 .passes("cluster members are allowed to log in");
     }
 
     @Test
     void denyUsersRootBlocksPeers() {
-        on(node().clustered().says("permitrootlogin", "without-password").says("denyusers", "root"))
+        on(node().clustered().setting("permitrootlogin", "without-password").setting("denyusers", "root"))
                 .under("sshd: { root_login: prohibit-password }")
                 .fails("root cannot log in from cluster member");
     }
 
     @Test
     void disabledPubkeyAuthenticationBlocksPeers() {
-        on(node().clustered().says("permitrootlogin", "without-password").says("pubkeyauthentication", "no"))
+        on(node().clustered().setting("permitrootlogin", "without-password").setting("pubkeyauthentication", "no"))
                 .under("sshd: { root_login: prohibit-password }")
                 .fails("PubkeyAuthentication is disabled");
     }
@@ -285,13 +287,13 @@ final class RootLoginTest {
 
     @Test
     void undeterminedPeersAreUnknown() {
-        on(node().peersUnknown()).cannotTell("the addresses of the other cluster members are unknown");
+        on(node().peersUnknown()).isUnknown("the addresses of the other cluster members are unknown");
     }
 
     @Test
     void unloadedConfigurationIsUnknown() {
         on(node().changedSecondsAfterStart(600))
-                .cannotTell("/etc/ssh/sshd_config was changed 600 s after sshd last loaded its configuration");
+                .isUnknown("/etc/ssh/sshd_config was changed 600 s after sshd last loaded its configuration");
     }
 
     @Test
@@ -304,28 +306,28 @@ final class RootLoginTest {
         on(node().changedSecondsAfterStart(600).listenerReadSecondsAfterStart(700))
                 .passes();
         on(node().changedSecondsAfterStart(600).listenerReadSecondsAfterStart(500))
-                .cannotTell("was changed 100 s after sshd last loaded its configuration");
+                .isUnknown("was changed 100 s after sshd last loaded its configuration");
     }
 
     @Test
     void reloadThatFailedValidationDoesNotCount() {
         on(node().changedSecondsAfterStart(600).refusedToReloadSecondsAfterStart(700))
-                .cannotTell("was changed 600 s after sshd last loaded its configuration");
+                .isUnknown("was changed 600 s after sshd last loaded its configuration");
     }
 
     @Test
     void unloadedConfigurationIsUnknownEvenIfItWouldFail() {
-        on(node().says("permitrootlogin", "yes")
-                        .says("passwordauthentication", "yes")
+        on(node().setting("permitrootlogin", "yes")
+                        .setting("passwordauthentication", "yes")
                         .changedSecondsAfterStart(600))
-                .cannotTell("after a reload: root can log in with a password");
+                .isUnknown("after a reload: root can log in with a password");
         on(node().clustered().changedSecondsAfterStart(600))
-                .cannotTell("after a reload: root cannot log in from cluster member");
+                .isUnknown("after a reload: root cannot log in from cluster member");
     }
 
     @Test
     void fixEvaluatesUnloadedConfiguration() {
-        assertThat(Judge.written(
+        assertThat(Evaluator.written(
                         new RootLogin(),
                         node().clustered().changedSecondsAfterStart(600).source(),
                         Policies.builtIn().base()))
@@ -335,7 +337,7 @@ final class RootLoginTest {
     @Test
     void unresponsiveSystemdMakesLoadTimeUnknown() {
         on(node().systemdFails("Failed to connect to bus: Connection refused"))
-                .cannotTell("systemd did not report when sshd last loaded its configuration");
+                .isUnknown("systemd did not report when sshd last loaded its configuration");
         on(node().systemdFails("System has not been booted with systemd as init system (PID 1). Can't operate."))
                 .passes();
     }
@@ -349,18 +351,18 @@ final class RootLoginTest {
                                         "sshd.effective",
                                         1,
                                         "/etc/ssh/sshd_config: line 9: Bad configuration option: Foo"))
-                .cannotTell("line 9: Bad configuration option: Foo");
+                .isUnknown("line 9: Bad configuration option: Foo");
     }
 
     @Test
     void missingSettingIsUnknown() {
-        on(node().silentAbout("permitrootlogin")).cannotTell("sshd -T did not report permitrootlogin");
-        on(node().silentAbout("pubkeyauthentication")).cannotTell("sshd -T did not report pubkeyauthentication");
+        on(node().withoutSetting("permitrootlogin")).isUnknown("sshd -T did not report permitrootlogin");
+        on(node().withoutSetting("pubkeyauthentication")).isUnknown("sshd -T did not report pubkeyauthentication");
     }
 
     @Test
     void unrecognizedValueIsUnknown() {
-        on(node().says("permitrootlogin", "only-on-tuesdays")).cannotTell("unknown value only-on-tuesdays");
+        on(node().setting("permitrootlogin", "only-on-tuesdays")).isUnknown("unknown value only-on-tuesdays");
     }
 
     // ------------------------------------------------------------------ fix
@@ -375,28 +377,28 @@ final class RootLoginTest {
 
     @Test
     void fixWritesValidatesAndReloadsDropInUnderGuard() {
-        on(installed()).mendedBy(steps -> {
+        on(installed()).fixedBy(steps -> {
             assertThat(steps.changes())
                     .extracting(change -> change.getClass().getSimpleName())
                     .containsExactly("WriteFile", "Validate", "Reload");
             assertThat(steps.risk()).isEqualTo(FixRisk.GUARDED);
             assertThat(steps.needs()).containsExactly(Remedy.Need.BREAK_GLASS);
-            assertThat(steps.judgedBeforeReload()).isTrue();
+            assertThat(steps.evaluatedBeforeReload()).isTrue();
         });
     }
 
     @Test
     void mainFileIsNotEdited() {
-        on(installed()).mendedBy(steps -> assertThat(steps.changes()).noneMatch(Change.EditFile.class::isInstance));
+        on(installed()).fixedBy(steps -> assertThat(steps.changes()).noneMatch(Change.EditFile.class::isInstance));
     }
 
     @Test
     void missingIncludeIsRestored() {
-        on(node().says("permitrootlogin", "yes")
-                        .says("passwordauthentication", "yes")
+        on(node().setting("permitrootlogin", "yes")
+                        .setting("passwordauthentication", "yes")
                         .line(MAIN, 33, "PermitRootLogin yes")
                         .end(MAIN))
-                .mendedBy(steps -> {
+                .fixedBy(steps -> {
                     assertThat(steps.changes()).anyMatch(Change.EditFile.class::isInstance);
                     assertThat(steps.notes()).anyMatch(note -> note.contains("all other files"));
                 });
@@ -404,28 +406,28 @@ final class RootLoginTest {
 
     @Test
     void lateIncludeIsMoved() {
-        on(node().says("permitrootlogin", "yes")
-                        .says("passwordauthentication", "yes")
+        on(node().setting("permitrootlogin", "yes")
+                        .setting("passwordauthentication", "yes")
                         .line(MAIN, 3, "PermitRootLogin yes")
                         .line(MAIN, 40, "Include /etc/ssh/sshd_config.d/*.conf")
                         .end(MAIN))
-                .mendedBy(steps -> assertThat(steps.changes()).anyMatch(Change.EditFile.class::isInstance));
+                .fixedBy(steps -> assertThat(steps.changes()).anyMatch(Change.EditFile.class::isInstance));
     }
 
     @Test
     void fixIsRefusedIfEarlierFileWins() {
-        on(node().says("permitrootlogin", "yes")
-                        .says("passwordauthentication", "yes")
+        on(node().setting("permitrootlogin", "yes")
+                        .setting("passwordauthentication", "yes")
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .line(DROP_IN + "00-corporate.conf", 4, "PermitRootLogin yes")
                         .end(DROP_IN + "00-corporate.conf")
                         .end(MAIN))
-                .refusesToMend("in /etc/ssh/sshd_config.d/00-corporate.conf:4 is read before holdfast's");
+                .refusesToFix("in /etc/ssh/sshd_config.d/00-corporate.conf:4 is read before holdfast's");
     }
 
     @Test
     void laterMatchBlockIsOverriddenAndReported() {
-        on(office()).mendedBy(steps -> {
+        on(office()).fixedBy(steps -> {
             assertThat(dropIn(steps).overrulesLaterBlocks()).isTrue();
             assertThat(steps.notes()).anyMatch(note -> note.contains("Match Address 10.9.0.0/16"));
         });
@@ -435,13 +437,13 @@ final class RootLoginTest {
     void laterMatchBlockIsNotOverriddenByWeakerPolicy() {
         on(office())
                 .under("sshd: { root_login: prohibit-password }")
-                .refusesToMend("is in the block 'Match Address 10.9.0.0/16'");
+                .refusesToFix("is in the block 'Match Address 10.9.0.0/16'");
     }
 
     private static SshdNode office() {
         return node().matched("10.9.0.1")
-                .says("root", "10.9.0.1", "permitrootlogin", "yes")
-                .says("root", "10.9.0.1", "passwordauthentication", "yes")
+                .setting("root", "10.9.0.1", "permitrootlogin", "yes")
+                .setting("root", "10.9.0.1", "passwordauthentication", "yes")
                 .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                 .line(DROP_IN + "50-office.conf", 1, "Match Address 10.9.0.0/16")
                 .line(DROP_IN + "50-office.conf", 2, "PermitRootLogin yes")
@@ -451,14 +453,14 @@ final class RootLoginTest {
 
     @Test
     void rootDoesNotLockItselfOut() {
-        by("root", true, installed()).refusesToMend("holdfast logged in as root from " + SshdNode.CLIENT);
+        by("root", true, installed()).refusesToFix("holdfast logged in as root from " + SshdNode.CLIENT);
     }
 
     @Test
     void rootKeyLoginMayDisablePasswords() {
         by("root", true, installed())
                 .under("sshd: { root_login: prohibit-password }")
-                .mendedBy(steps ->
+                .fixedBy(steps ->
                         assertThat(dropIn(steps).rootLogin()).isEqualTo(holdfast.policy.RootLogin.PROHIBIT_PASSWORD));
     }
 
@@ -466,26 +468,26 @@ final class RootLoginTest {
     void rootPasswordLoginCannotDisablePasswords() {
         by("root", false, installed())
                 .under("sshd: { root_login: prohibit-password }")
-                .refusesToMend("logged in as root with a password");
+                .refusesToFix("logged in as root with a password");
     }
 
     @Test
     void fixIsRefusedIfPeersAreUnknown() {
         on(installed().clustered().peersUnknown())
-                .refusesToMend("the addresses of the other cluster members are unknown");
+                .refusesToFix("the addresses of the other cluster members are unknown");
     }
 
     @Test
     void policyThatWouldBreakClusterIsRefused() {
         on(installed().clustered())
                 .under("sshd: { root_login_from_peers: no }")
-                .refusesToMend("the policy disables root login between cluster members");
+                .refusesToFix("the policy disables root login between cluster members");
     }
 
     @Test
     void fixDoesNotOverrideAllowUsersForPeers() {
-        on(node().clustered().says("root", SshdNode.PEER, "allowusers", "ops"))
-                .refusesToMend("AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks root");
+        on(node().clustered().setting("root", SshdNode.PEER, "allowusers", "ops"))
+                .refusesToFix("AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks root");
     }
 
     @Test
@@ -494,6 +496,6 @@ final class RootLoginTest {
                         .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
                         .line(MAIN, 33, "PermitRootLogin no")
                         .end(MAIN))
-                .mendedBy(steps -> assertThat(dropIn(steps).peers()).hasSize(1));
+                .fixedBy(steps -> assertThat(dropIn(steps).peers()).hasSize(1));
     }
 }

@@ -1,6 +1,6 @@
 package holdfast.checks.sshd;
 
-import static holdfast.testkit.Answers.section;
+import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.testkit.FakeSource;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ final class SshdNode {
 
     private static final long STARTED = NOW - 99_980;
 
-    private final Map<String, String> everybody = new LinkedHashMap<>(Map.of(
+    private final Map<String, String> defaults = new LinkedHashMap<>(Map.of(
             "maxauthtries", "6",
             "permitrootlogin", "no",
             "passwordauthentication", "no",
@@ -60,8 +60,8 @@ final class SshdNode {
             "macs",
             "macs hmac-sha2-256-etm@openssh.com"));
     private String socket = "";
-    private String silent = "";
-    private String keygenSays = "";
+    private String timedOutUser = "";
+    private String keygenError = "";
     private String pam = "";
     private int hostKeyBits = 3072;
     private boolean match;
@@ -69,8 +69,8 @@ final class SshdNode {
     private long changed = STARTED - 1000;
     private long reloaded;
     private long tested;
-    private long listenerSays;
-    private String systemdSays = "";
+    private long listenerLoadTime;
+    private String systemdError = "";
 
     /** Makes the node a cluster member with one peer. */
     SshdNode clustered() {
@@ -101,13 +101,13 @@ final class SshdNode {
     }
 
     /** Sets an effective setting for all connections. */
-    SshdNode says(String keyword, String value) {
-        everybody.put(keyword, value);
+    SshdNode setting(String keyword, String value) {
+        defaults.put(keyword, value);
         return this;
     }
 
-    SshdNode silentAbout(String keyword) {
-        everybody.remove(keyword);
+    SshdNode withoutSetting(String keyword) {
+        defaults.remove(keyword);
         return this;
     }
 
@@ -126,7 +126,7 @@ final class SshdNode {
     }
 
     /** Sets an effective setting for one user and address, which implies a Match block. */
-    SshdNode says(String user, String address, String keyword, String value) {
+    SshdNode setting(String user, String address, String keyword, String value) {
         match = true;
         special.computeIfAbsent(user + " " + address, key -> new LinkedHashMap<>())
                 .put(keyword, value);
@@ -162,7 +162,7 @@ final class SshdNode {
 
     /** Sets the load time according to the listener's PID file. */
     SshdNode listenerReadSecondsAfterStart(long seconds) {
-        listenerSays = STARTED + seconds;
+        listenerLoadTime = STARTED + seconds;
         return this;
     }
 
@@ -171,8 +171,8 @@ final class SshdNode {
     }
 
     /** Adds a user with a shell, a locked password and passwordless sudo. */
-    SshdNode person(String user) {
-        return person(user, 1, "locked", "0\t0", "free");
+    SshdNode user(String user) {
+        return user(user, 1, "locked", "0\t0", "free");
     }
 
     /**
@@ -182,7 +182,7 @@ final class SshdNode {
      * @param expired the account and password expiry flags, separated by a tab
      * @param sudo a state such as {@code asked}
      */
-    SshdNode person(String user, int shell, String password, String expired, String sudo) {
+    SshdNode user(String user, int shell, String password, String expired, String sudo) {
         accounts.put(
                 user,
                 "%1$s\t1000\t%2$s\t%3$s\t%4$s\t0\t\t\t%1$s sudo\t-1"
@@ -192,8 +192,8 @@ final class SshdNode {
     }
 
     /** Makes the lookup of this user time out. */
-    SshdNode silentAboutUser(String user) {
-        silent = user;
+    SshdNode lookupTimesOut(String user) {
+        timedOutUser = user;
         return this;
     }
 
@@ -219,7 +219,7 @@ final class SshdNode {
         return this;
     }
 
-    SshdNode asksACommandForKeys(String program) {
+    SshdNode authorizedKeysCommand(String program) {
         keys.merge("root", "command\t" + program, (one, more) -> one + "\n" + more);
         return this;
     }
@@ -230,8 +230,8 @@ final class SshdNode {
         return this;
     }
 
-    SshdNode keygenFails(String words) {
-        keygenSays = words;
+    SshdNode keygenFails(String message) {
+        keygenError = message;
         return this;
     }
 
@@ -246,8 +246,8 @@ final class SshdNode {
     }
 
     /** Makes systemctl fail with this message. */
-    SshdNode systemdFails(String words) {
-        systemdSays = words;
+    SshdNode systemdFails(String message) {
+        systemdError = message;
         return this;
     }
 
@@ -262,7 +262,7 @@ final class SshdNode {
         text.append(
                 section("changed", changed + " /etc/ssh/sshd_config\n" + (STARTED - 5000) + " /etc/ssh/sshd_config.d"));
         text.append(
-                systemdSays.isEmpty()
+                systemdError.isEmpty()
                         ? section(
                                 "loaded",
                                 "ActiveState=active\nExecMainStartTimestampMonotonic=20000000\n"
@@ -272,33 +272,33 @@ final class SshdNode {
                                         + "ExecReload={ path=/bin/kill ; argv[]=/bin/kill -HUP $MAINPID ; ignore_errors=no ; start_time=["
                                         + time(reloaded)
                                         + "] ; stop_time=[n/a] ; pid=0 ; code=(null) ; status=0/0 }")
-                        : section("loaded", systemdSays, 1));
-        text.append(listenerSays == 0 ? "" : section("read", Long.toString(listenerSays)));
+                        : section("loaded", systemdError, 1));
+        text.append(listenerLoadTime == 0 ? "" : section("read", Long.toString(listenerLoadTime)));
         text.append(section("uptime", "100000.00 190000.00"));
         text.append(section("now", Long.toString(NOW)));
         text.append(section("missing-peers", missingPeers));
         text.append(section("addresses", String.join(" ", all)));
         text.append(section("match", match ? "yes" : ""));
         if (match) {
-            users.forEach(user -> all.forEach(entry -> text.append(ask(user, entry.replaceFirst(".*/", "")))));
+            users.forEach(user -> all.forEach(entry -> text.append(query(user, entry.replaceFirst(".*/", "")))));
         } else {
-            text.append(ask("root", all.get(0).replaceFirst(".*/", "")));
+            text.append(query("root", all.get(0).replaceFirst(".*/", "")));
         }
         text.append(section("algorithms", String.join("\n", algorithms.values())));
         text.append(section("people", String.join(" ", accounts.keySet())));
-        text.append(section("fingerprints", keygenSays, keygenSays.isEmpty() ? 0 : 1));
+        text.append(section("fingerprints", keygenError, keygenError.isEmpty() ? 0 : 1));
         text.append(keysAndLogins());
         text.append(section("finished", ""));
         return new FakeSource()
-                .answers("sshd.effective", text.toString())
-                .answers(
+                .outputs("sshd.effective", text.toString())
+                .outputs(
                         "accounts",
-                        section("silent", silent)
+                        section("silent", timedOutUser)
                                 + section("accounts", String.join("\n", accounts.values()))
                                 + section("pam", pam)
                                 + section("nologin", "")
                                 + section("finished", ""))
-                .answers("accounts.sudo", sudoRules());
+                .outputs("accounts.sudo", sudoRules());
     }
 
     private String keysAndLogins() {
@@ -324,22 +324,22 @@ final class SshdNode {
     }
 
     private String sudoRules() {
-        List<String> answered = new ArrayList<>(sudo.keySet());
-        answered.removeIf(user -> "unknown".equals(sudo.get(user)));
+        List<String> listed = new ArrayList<>(sudo.keySet());
+        listed.removeIf(user -> "unknown".equals(sudo.get(user)));
         String rules = sudo.entrySet().stream()
                 .filter(entry -> entry.getValue().matches("free|asked"))
                 .map(entry -> "%s\troot\t%s\tshell\tALL"
                         .formatted(entry.getKey(), entry.getValue().equals("free") ? "-" : entry.getKey()))
                 .collect(Collectors.joining("\n"));
-        return section("answered", String.join(" ", answered)) + section("rules", rules) + section("finished", "");
+        return section("answered", String.join(" ", listed)) + section("rules", rules) + section("finished", "");
     }
 
-    private String ask(String user, String address) {
+    private String query(String user, String address) {
         return section("ask %s %s".formatted(user, address), settings(user, address, Map.of()));
     }
 
     private String settings(String user, String address, Map<String, String> more) {
-        Map<String, String> settings = new LinkedHashMap<>(everybody);
+        Map<String, String> settings = new LinkedHashMap<>(defaults);
         settings.putAll(more);
         settings.putAll(special.getOrDefault(user + " " + address, Map.of()));
         return settings.entrySet().stream()

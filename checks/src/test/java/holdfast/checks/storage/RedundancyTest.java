@@ -1,9 +1,9 @@
 package holdfast.checks.storage;
 
-import static holdfast.testkit.Answers.absent;
-import static holdfast.testkit.Answers.finished;
-import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.check.Severity;
 import holdfast.testkit.CheckBench;
@@ -65,11 +65,11 @@ final class RedundancyTest {
 
     private FakeSource source() {
         return new FakeSource()
-                .answers("storage.state", String.join("", state.values()) + finished())
-                .answers("storage.disks", section("disks", disks) + pools + section("full", full) + finished());
+                .outputs("storage.state", String.join("", state.values()) + finished())
+                .outputs("storage.disks", section("disks", disks) + pools + section("full", full) + finished());
     }
 
-    private CheckBench judged() {
+    private CheckBench check() {
         return bench(new Redundancy(), source());
     }
 
@@ -77,7 +77,7 @@ final class RedundancyTest {
 
     @Test
     void healthyStoragePasses() {
-        judged().passes("4 arrays and pools are healthy; SMART passed on 2 of 2 disks")
+        check().passes("4 arrays and pools are healthy; SMART passed on 2 of 2 disks")
                 .detectsMutations();
     }
 
@@ -88,21 +88,21 @@ final class RedundancyTest {
         full = "";
         state.put("md", absent("md"));
         state.put("volumes", absent("volumes"));
-        with("zfs", "").judged().passes("no software RAID or ZFS pool; no disk reports a SMART status");
+        with("zfs", "").check().passes("no software RAID or ZFS pool; no disk reports a SMART status");
     }
 
     @Test
     void containerIgnoresHostDisks() {
         with("container", "lxc")
                 .with("zfs", "rpool DEGRADED")
-                .judged()
+                .check()
                 .passes("a container's disks and arrays are not checked");
     }
 
     @Test
     void firmwareRaidMetadataContainerIsIgnored() {
         with("md", MD + "md127 : inactive sdb[1](S) sda[0](S)\n      5288 blocks super external:imsm\n")
-                .judged()
+                .check()
                 .passes();
     }
 
@@ -111,7 +111,7 @@ final class RedundancyTest {
     @Test
     void degradedArrayIsReportedWithDiskCount() {
         with("md", MD.replace("sdb1[1] sda1[0]\n", "sda1[0]\n").replace("[2/2] [UU]", "[2/1] [U_]"))
-                .judged()
+                .check()
                 .failsAs(Severity.HIGH, "RAID array md0 (raid1) has only 1 of 2 disks")
                 .advising("mdadm --detail /dev/md0");
     }
@@ -122,7 +122,7 @@ final class RedundancyTest {
                 "[2/2] [UU]\n",
                 "[2/1] [U_]\n      [=>...................]  recovery =  8.5%% (89344/1046528) finish=0.5min speed=29781K/sec\n"
                         .formatted());
-        CheckBench bench = with("md", filled).judged();
+        CheckBench bench = with("md", filled).check();
         bench.failsAs(Severity.MEDIUM, "and is being rebuilt: 8.5%");
         with("md", filled.replace("8.5%", "42.0%"));
         bench.isTheSameAfter(source());
@@ -133,7 +133,7 @@ final class RedundancyTest {
     @Test
     void inactiveArrayFails() {
         with("md", "md0 : inactive sda1[0](S)\n      1046528 blocks super 1.2\n")
-                .judged()
+                .check()
                 .fails("RAID array md0 is inactive");
     }
 
@@ -141,7 +141,7 @@ final class RedundancyTest {
     @CsvSource({"DEGRADED, HIGH", "SUSPENDED, CRITICAL", "FAULTED, CRITICAL"})
     void poolThatIsNotOnlineFails(String word, Severity severity) {
         with("zfs", "rpool " + word)
-                .judged()
+                .check()
                 .failsAs(severity, "ZFS pool rpool is " + word)
                 .advising("zpool status rpool");
     }
@@ -155,7 +155,7 @@ final class RedundancyTest {
                 \tcorruption.  Applications may be affected.
                 action: Restore the file in question if possible.
                 """);
-        judged().failsAs(Severity.MEDIUM, "One or more devices has experienced an error resulting in data corruption");
+        check().failsAs(Severity.MEDIUM, "One or more devices has experienced an error resulting in data corruption");
     }
 
     @Test
@@ -167,21 +167,21 @@ final class RedundancyTest {
                 \tExpect reduced performance.
                 errors: No known data errors
                 """);
-        judged().passes();
+        check().passes();
     }
 
     @Test
     void fullPoolFails() {
         full = "rpool\t41\ntank\t98";
-        judged().failsAs(Severity.HIGH, "ZFS pool tank is 98% full");
+        check().failsAs(Severity.HIGH, "ZFS pool tank is 98% full");
     }
 
     @Test
     void lostMirrorDevicesFail() {
-        with("volumes", VOLUMES.replace(" AA ", " AD ")).judged().fails("a device of volume pve-safe has failed");
+        with("volumes", VOLUMES.replace(" AA ", " AD ")).check().fails("a device of volume pve-safe has failed");
         with("volumes", VOLUMES)
                 .with("btrfs", "1f2e-uuid 2")
-                .judged()
+                .check()
                 .fails("a device of btrfs file system 1f2e-uuid is missing");
     }
 
@@ -189,28 +189,28 @@ final class RedundancyTest {
     @CsvSource({"8, will fail soon", "24, will fail soon", "16, will fail soon"})
     void predictedDiskFailureFails(int status, String because) {
         disks = "sda 0\nsdb " + status;
-        judged().failsAs(Severity.HIGH, "SMART predicts that disk sdb " + because);
+        check().failsAs(Severity.HIGH, "SMART predicts that disk sdb " + because);
     }
 
     @Test
     void thinPoolWithFullDataOrMetadataFails() {
         with("volumes", VOLUMES.replace("1072553/", "2050000/"))
-                .judged()
+                .check()
                 .failsAs(Severity.HIGH, "thin pool pve-data has used 92% of its data space");
         with("volumes", VOLUMES.replace("1612/", "72000/"))
-                .judged()
+                .check()
                 .failsAs(Severity.CRITICAL, "99% of its metadata space");
         with("volumes", VOLUMES.replace(" rw ", " out_of_data_space "))
-                .judged()
+                .check()
                 .failsAs(Severity.CRITICAL, "no longer accepts writes");
-        with("volumes", "pve-data-tpool: 0 285212672 thin-pool Fail").judged().fails("no longer accepts writes");
+        with("volumes", "pve-data-tpool: 0 285212672 thin-pool Fail").check().fails("no longer accepts writes");
     }
 
     @ParameterizedTest
     @CsvSource({"27, 91, MEDIUM", "27, 99, HIGH"})
     void fullFileSystemFails(String old, String percent, Severity severity) {
         with("space", SPACE.replace(old + "%", percent + "%"))
-                .judged()
+                .check()
                 .failsAs(severity, "/ is %s%% full".formatted(percent));
     }
 
@@ -218,8 +218,8 @@ final class RedundancyTest {
 
     @Test
     void unreadableDisksAreUnknown() {
-        bench(new Redundancy(), source().silent("storage.disks", "the command timed out"))
-                .cannotTell("could not be read: the command timed out");
+        bench(new Redundancy(), source().unavailable("storage.disks", "the command timed out"))
+                .isUnknown("could not be read: the command timed out");
     }
 
     // The following inputs are based on md.c, dm-raid.c, dm-raid1.c and zpool_main.c. They are not recordings.
@@ -231,7 +231,7 @@ final class RedundancyTest {
         "active raid1, active (read-only) raid1, MEDIUM, is read-only"
     })
     void faultyArrayFails(String healthy, String faulty, Severity severity, String message) {
-        with("md", MD.replace(healthy, faulty)).judged().failsAs(severity, message);
+        with("md", MD.replace(healthy, faulty)).check().failsAs(severity, message);
     }
 
     @Test
@@ -247,7 +247,7 @@ final class RedundancyTest {
                       \tresync=DELAYED
 
                 unused devices: <none>
-                """).judged().passes();
+                """).check().passes();
     }
 
     @ParameterizedTest
@@ -264,7 +264,7 @@ final class RedundancyTest {
         "multipath 2 0 0 0 1 1 A 0 2 0 8:16 A 0 8:32 F 1, MEDIUM, a path"
     })
     void faultyVolumeFails(String status, Severity severity, String message) {
-        with("volumes", VOLUMES + "vg-lv: 0 2097152 " + status).judged().failsAs(severity, message);
+        with("volumes", VOLUMES + "vg-lv: 0 2097152 " + status).check().failsAs(severity, message);
     }
 
     @ParameterizedTest
@@ -278,7 +278,7 @@ final class RedundancyTest {
         "multipath 2 0 0 0 2 1 A 0 1 2 8:16 A 0 0 1 E 0 1 2 8:32 A 0 0 1"
     })
     void healthyVolumePasses(String status) {
-        with("volumes", VOLUMES + "vg-lv: 0 2097152 " + status).judged().passes();
+        with("volumes", VOLUMES + "vg-lv: 0 2097152 " + status).check().passes();
     }
 
     @ParameterizedTest
@@ -300,20 +300,20 @@ final class RedundancyTest {
 
                 errors: %s
                 """.formatted(status, checksum, errors));
-        judged().fails(message);
+        check().fails(message);
     }
 
     @Test
     void fullStorageFailsAndInactiveStorageIsUnknown() {
-        with("storages", "nas usage 1000 999").judged().failsAs(Severity.HIGH, "storage nas is 99% full");
-        with("storages", "tank inactive").judged().cannotTell("may be inactive: tank");
+        with("storages", "nas usage 1000 999").check().failsAs(Severity.HIGH, "storage nas is 99% full");
+        with("storages", "tank inactive").check().isUnknown("may be inactive: tank");
     }
 
     @Test
     void failedQueryIsUnknownAndHidesNoFault() {
         disks = "sda 127";
-        judged().doesNotRecognize("install smartmontools");
+        check().doesNotRecognize("install smartmontools");
         state.put("volumes", section("volumes", "dmsetup: not found", 127));
-        with("zfs", "rpool DEGRADED").judged().fails("DEGRADED");
+        with("zfs", "rpool DEGRADED").check().fails("DEGRADED");
     }
 }

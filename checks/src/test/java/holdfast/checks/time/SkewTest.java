@@ -42,18 +42,18 @@ final class SkewTest {
 
     @Test
     void excessWithinUncertaintyIsUnknown() {
-        bench(new Skew(), at(0, 100), at(550, 100)).cannotTell("limits the accuracy to ±200 ms");
+        bench(new Skew(), at(0, 100), at(550, 100)).isUnknown("limits the accuracy to ±200 ms");
     }
 
     @Test
     void highLatencyIsUnknown() {
         bench(new Skew(), at(0, 300), at(20, 300))
-                .cannotTell("too high to measure a clock skew of 500 ms: the accuracy is ±600 ms");
+                .isUnknown("too high to measure a clock skew of 500 ms: the accuracy is ±600 ms");
     }
 
     @Test
     void skewBelowLimitIsUnknownIfUncertaintyExceedsLimit() {
-        bench(new Skew(), at(0, 150), at(450, 150)).cannotTell("±300 ms");
+        bench(new Skew(), at(0, 150), at(450, 150)).isUnknown("±300 ms");
     }
 
     @Test
@@ -63,13 +63,13 @@ final class SkewTest {
 
     @Test
     void impreciseMemberPreventsPass() {
-        bench(new Skew(), at(0, 1), at(5, 600), at(10, 1)).cannotTell("too high to measure a clock skew of 500 ms");
+        bench(new Skew(), at(0, 1), at(5, 600), at(10, 1)).isUnknown("too high to measure a clock skew of 500 ms");
     }
 
     @Test
     void unreadableClockIsUnknown() {
         bench(new Skew(), at(0, 1), at(1, 1), new FakeSource().clockUnread("not read"))
-                .cannotTell("the clock of pve3 could not be read; the other clocks agree");
+                .isUnknown("the clock of pve3 could not be read; the other clocks agree");
     }
 
     @Test
@@ -81,7 +81,7 @@ final class SkewTest {
     @Test
     void singleReadableClockIsUnknown() {
         bench(new Skew(), at(0, 1), new FakeSource().clockUnread("not read"))
-                .cannotTell("the clocks of fewer than two members could be read");
+                .isUnknown("the clocks of fewer than two members could be read");
     }
 
     @Test
@@ -91,6 +91,6 @@ final class SkewTest {
 
     @Test
     void clocksAreNeverStepped() {
-        bench(new Skew(), at(0, 10), at(700, 10)).refusesToMend("requires a time step");
+        bench(new Skew(), at(0, 10), at(700, 10)).refusesToFix("requires a time step");
     }
 }

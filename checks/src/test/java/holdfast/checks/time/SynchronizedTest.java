@@ -1,7 +1,7 @@
 package holdfast.checks.time;
 
-import static holdfast.testkit.Answers.section;
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.change.Change;
@@ -29,11 +29,11 @@ final class SynchronizedTest {
     private static final String SOURCES = "^,*,172.17.0.2,8,6,377,12,0.000001,0.000002,0.000500";
 
     private static CheckBench on(String text) {
-        return bench(new Synchronized(), new FakeSource().answers("time.state", text));
+        return bench(new Synchronized(), new FakeSource().outputs("time.state", text));
     }
 
     /** Returns the probe output of a node on which these daemons are running. */
-    private static String node(Set<String> running, String... answers) {
+    private static String node(Set<String> running, String... sections) {
         List<String> units = new ArrayList<>();
         for (String unit : List.of("chrony", "systemd-timesyncd", "ntpsec", "ntp", "openntpd")) {
             units.add("Id=%s.service\nLoadState=%s\nActiveState=%s\nUnitFileState=%s"
@@ -43,22 +43,22 @@ final class SynchronizedTest {
                             running.contains(unit) ? "active" : "inactive",
                             running.contains(unit) ? "enabled" : ""));
         }
-        return node(units, "yes", answers);
+        return node(units, "yes", sections);
     }
 
-    private static String node(List<String> units, String kernel, String... answers) {
-        return INSTALLED + units(units, kernel, answers);
+    private static String node(List<String> units, String kernel, String... sections) {
+        return INSTALLED + units(units, kernel, sections);
     }
 
     private static final String INSTALLED = section("chronyd", "/usr/sbin/chronyd")
             + section("chrony-config", "sourcedir /run/chrony-dhcp\nsourcedir /etc/chrony/sources.d\nmakestep 1 3")
             + section("wanted", "cron.service");
 
-    private static String units(List<String> units, String kernel, String... answers) {
+    private static String units(List<String> units, String kernel, String... sections) {
         return section("units", String.join("\n\n", units))
                 + section("timedatectl", "NTPSynchronized=" + kernel)
                 + section("now", Long.toString(NOW))
-                + String.join("", answers)
+                + String.join("", sections)
                 + section("strays", "");
     }
 
@@ -137,7 +137,7 @@ final class SynchronizedTest {
                         Set.of("chrony"),
                         section("chrony-tracking", "506 Cannot talk to daemon", 1),
                         section("chrony-sources", "506 Cannot talk to daemon", 1)))
-                .cannotTell("506 Cannot talk to daemon");
+                .isUnknown("506 Cannot talk to daemon");
     }
 
     @Test
@@ -145,7 +145,7 @@ final class SynchronizedTest {
         String strays = section("strays", "chronyd (process 4711)");
         on(chrony(TRACKING, SOURCES).replace(section("strays", ""), strays))
                 .fails("chronyd (process 4711) is running outside its systemd service and conflicts with chrony")
-                .refusesToMend("chronyd (process 4711) may have been started intentionally");
+                .refusesToFix("chronyd (process 4711) may have been started intentionally");
         on(node(Set.of()).replace(section("strays", ""), strays)).fails("will not start at the next boot");
     }
 
@@ -277,7 +277,7 @@ final class SynchronizedTest {
                         Set.of("ntpsec"),
                         section("ntp-rv", "ntpq: read: Connection refused"),
                         section("ntp-peers", "ntpq: read: Connection refused")))
-                .cannotTell("ntpq: read: Connection refused");
+                .isUnknown("ntpq: read: Connection refused");
     }
 
     @Test
@@ -307,13 +307,13 @@ final class SynchronizedTest {
     @Test
     void missingSystemctlIsUnknown() {
         bench(new Synchronized(), new FakeSource().fails("time.state", 127, "systemctl is not installed"))
-                .cannotTell("systemctl is not installed");
+                .isUnknown("systemctl is not installed");
     }
 
     // ------------------------------------------------------------------ fix
 
     private static final String TWO_SERVERS = "time: { servers: [ntp1.example.org, 192.0.2.7] }";
-    private static final String NOT_SYNCHRONISED =
+    private static final String NOT_SYNCHRONIZED =
             "00000000,,0,0.000000000,0.000000000,0.000000000,0.000000000,0.000,0.000,0.000,1.000000000,1.000000000,0.0,Not synchronised";
     private static final String FILE = "/etc/chrony/sources.d/holdfast.sources";
     private static final String SLEW = "{ [ ! -e /etc/corosync/corosync.conf ] || chronyc makestep 1 0 >/dev/null; }";
@@ -322,11 +322,11 @@ final class SynchronizedTest {
                     FILE,
                     "time/holdfast.sources",
                     new ChronyFix.Sources(List.of(new HostName("ntp1.example.org"), new HostName("192.0.2.7")))),
-            new Change.Validate("chronyd -p -f " + FILE + " >/dev/null", "the new time sources").byHand(""),
+            new Change.Validate("chronyd -p -f " + FILE + " >/dev/null", "the new time sources").manual(""),
             new Change.Validate("chronyd -p >/dev/null", "the complete chrony configuration"));
     private static final Change RELOAD = new Change.Reload(
                     SLEW + " && chronyc reload sources", "reload the chrony sources")
-            .byHand("chronyc reload sources");
+            .manual("chronyc reload sources");
 
     private static Change.Run onlyRun(Remedy.Steps steps) {
         return steps.changes().stream()
@@ -339,11 +339,11 @@ final class SynchronizedTest {
     }
 
     /** Returns the probe output of a node without chrony. */
-    private static String without(String packages, List<String> units, String... answers) {
+    private static String without(String packages, List<String> units, String... sections) {
         return section("chronyd", "", 127)
                 + section("packages", packages, 1)
                 + section("wanted", "cron.service")
-                + units(units, "no", answers);
+                + units(units, "no", sections);
     }
 
     private static String unit(String name, String load, String active, String unitFile) {
@@ -352,7 +352,7 @@ final class SynchronizedTest {
 
     @Test
     void policyServersAreWrittenIfChronyHasNoSource() {
-        on(chrony(NOT_SYNCHRONISED, "")).under(TWO_SERVERS).mendedBy(steps -> {
+        on(chrony(NOT_SYNCHRONIZED, "")).under(TWO_SERVERS).fixedBy(steps -> {
             assertThat(steps.changes())
                     .startsWith(WRITTEN.toArray(Change[]::new))
                     .endsWith(RELOAD)
@@ -360,16 +360,16 @@ final class SynchronizedTest {
             assertThat(steps.risk()).isEqualTo(FixRisk.SAFE);
             assertThat(steps.settle()).isEqualTo(Duration.ofMinutes(3));
         });
-        on(chrony(TRACKING, SOURCES_OF_NOBODY))
+        on(chrony(TRACKING, UNREACHABLE_SOURCES))
                 .under(TWO_SERVERS)
-                .mendedBy(steps -> assertThat(steps.changes()).contains(RELOAD));
+                .fixedBy(steps -> assertThat(steps.changes()).contains(RELOAD));
     }
 
-    private static final String SOURCES_OF_NOBODY = "^,?,192.0.2.1,0,6,0,4294967295,0.0,0.0,0.0";
+    private static final String UNREACHABLE_SOURCES = "^,?,192.0.2.1,0,6,0,4294967295,0.0,0.0,0.0";
 
     @Test
     void sourcesFileHasOneLinePerServer() {
-        on(chrony(NOT_SYNCHRONISED, "")).under(TWO_SERVERS).offers(FILE, """
+        on(chrony(NOT_SYNCHRONIZED, "")).under(TWO_SERVERS).offers(FILE, """
                 # Written by holdfast for the check time.synchronized.
                 server ntp1.example.org iburst
                 server 192.0.2.7 iburst
@@ -378,24 +378,24 @@ final class SynchronizedTest {
 
     @Test
     void runningChronyIsNotFixedWithoutPolicyServers() {
-        on(chrony(NOT_SYNCHRONISED, "")).refusesToMend("the policy lists no others");
+        on(chrony(NOT_SYNCHRONIZED, "")).refusesToFix("the policy lists no others");
     }
 
     @Test
     void fixIsRefusedIfSourceDirectoryIsNotIncluded() {
-        on(chrony(NOT_SYNCHRONISED, "").replace("sourcedir /etc/chrony/sources.d", "sourcedir /etc/chrony/sources"))
+        on(chrony(NOT_SYNCHRONIZED, "").replace("sourcedir /etc/chrony/sources.d", "sourcedir /etc/chrony/sources"))
                 .under(TWO_SERVERS)
-                .refusesToMend("the chrony configuration does not include /etc/chrony/sources.d");
+                .refusesToFix("the chrony configuration does not include /etc/chrony/sources.d");
     }
 
     @Test
     void fixIsRefusedIfConfigurationIsInvalid() {
         String broken = section(
                 "chrony-config", "Fatal error : Invalid directive at line 1 in file /etc/chrony/conf.d/x.conf", 1);
-        on(node(Set.of("chrony"), section("chrony-tracking", NOT_SYNCHRONISED), section("chrony-sources", ""))
+        on(node(Set.of("chrony"), section("chrony-tracking", NOT_SYNCHRONIZED), section("chrony-sources", ""))
                         .replaceFirst("(?s)#: chrony-config.*?#= 0\n", broken))
                 .under(TWO_SERVERS)
-                .refusesToMend("Invalid directive at line 1 in file /etc/chrony/conf.d/x.conf");
+                .refusesToFix("Invalid directive at line 1 in file /etc/chrony/conf.d/x.conf");
     }
 
     @Test
@@ -413,7 +413,7 @@ final class SynchronizedTest {
     })
     void fixStartsChronyAndUndoRestoresPreviousState(String active, String unitFile, String command, String undo) {
         String load = unitFile.equals("masked") ? "masked" : "loaded";
-        on(node(List.of(unit("chrony", load, active, unitFile)), "no")).mendedBy(steps -> {
+        on(node(List.of(unit("chrony", load, active, unitFile)), "no")).fixedBy(steps -> {
             assertThat(steps.changes()).hasSize(1);
             assertThat(onlyRun(steps).command()).isEqualTo(command.replace("C", "chrony.service") + " && " + SLEW);
             assertThat(onlyRun(steps).undo()).isEqualTo(undo.replace("C", "chrony.service"));
@@ -424,7 +424,7 @@ final class SynchronizedTest {
     void stoppedChronyLoadsPolicyServersOnStart() {
         on(node(List.of(unit("chrony", "loaded", "inactive", "enabled")), "no"))
                 .under(TWO_SERVERS)
-                .mendedBy(steps -> assertThat(steps.changes())
+                .fixedBy(steps -> assertThat(steps.changes())
                         .startsWith(WRITTEN.toArray(Change[]::new))
                         .doesNotContain(RELOAD)
                         .hasSize(4));
@@ -438,7 +438,7 @@ final class SynchronizedTest {
                         section("chrony-sources", SOURCES),
                         section("timesyncd", "ServerAddress=192.0.2.1\nNTPMessage={ Leap=0 }")))
                 .under(TWO_SERVERS)
-                .mendedBy(steps -> {
+                .fixedBy(steps -> {
                     assertThat(steps.changes()).hasSize(1);
                     assertThat(onlyRun(steps).command())
                             .isEqualTo("systemctl disable -q --now systemd-timesyncd.service");
@@ -457,7 +457,7 @@ final class SynchronizedTest {
                                 unit("systemd-timesyncd", "loaded", "active", "enabled")),
                         section("timesyncd", "ServerAddress=192.0.2.1")))
                 .under(TWO_SERVERS)
-                .mendedBy(steps -> {
+                .fixedBy(steps -> {
                     assertThat(steps.changes()).hasSize(2).contains(WRITTEN.get(0));
                     Change.Run run = onlyRun(steps);
                     assertThat(run.purpose()).isEqualTo("install chrony, replacing systemd-timesyncd");
@@ -480,12 +480,12 @@ final class SynchronizedTest {
         on(without(
                         "dpkg-query: no packages found matching chrony",
                         List.of(unit("chrony", "not-found", "inactive", ""))))
-                .mendedBy(steps -> {
+                .fixedBy(steps -> {
                     assertThat(onlyRun(steps).undo()).endsWith(" -y purge chrony");
                     assertThat(steps.notes())
                             .anySatisfy(note -> assertThat(note).contains("Debian's NTP pool"));
                 });
         on(without("chrony config-files", List.of(unit("chrony", "masked", "inactive", "masked"))))
-                .mendedBy(steps -> assertThat(onlyRun(steps).undo()).endsWith(" -y remove chrony"));
+                .fixedBy(steps -> assertThat(onlyRun(steps).undo()).endsWith(" -y remove chrony"));
     }
 }

@@ -73,15 +73,15 @@ public final class AccessCanCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Terminal screen = options.screen.on(terminal);
-        AccessRun.Question question = new AccessRun.Question(subject(), privilege, path);
+        AccessRun.AccessQuery query = new AccessRun.AccessQuery(subject(), privilege, path);
         List<Host> hosts = options.hosts();
-        AccessRun run = options.ask(hosts);
-        List<AccessRun.Answered> answers = run.can(question);
-        AccessRun.Decision decision = run.decision(answers);
+        AccessRun run = options.query(hosts);
+        List<AccessRun.AccessResult> results = run.can(query);
+        AccessRun.Decision decision = run.decision(results);
         if (format.json()) {
-            screen.out().print(AccessReport.can(run, question, answers));
+            screen.out().print(AccessReport.can(run, query, results));
         } else {
-            new AccessView(screen).answers(run, answers);
+            new AccessView(screen).results(run, results);
         }
         // A script that reads the output must not mistake an empty file for success.
         if (screen.out().checkError()) {

@@ -51,7 +51,7 @@ final class AccessDiffCommand implements Callable<Integer> {
         }
     }
 
-    private static final String MAKE_ONE =
+    private static final String EXPORT_HINT =
             "create one with 'holdfast access export -i INVENTORY -o access.yml' and pass it with '--policy access.yml'";
 
     @Option(
@@ -77,22 +77,22 @@ final class AccessDiffCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Terminal screen = options.screen.on(terminal);
-        String as = result.format(format, new Formats());
+        String outputFormat = result.format(format, new Formats());
         Optional<OutputFile> file = result.file();
         List<Host> hosts = options.hosts();
         if (hosts.stream().allMatch(host -> host.policy().access().lists().isEmpty())) {
-            throw new UsageError("the policy has no access list; " + MAKE_ONE);
+            throw new UsageError("the policy has no access list; " + EXPORT_HINT);
         }
-        AccessRun run = options.ask(hosts);
+        AccessRun run = options.query(hosts);
         List<AccessRun.Compared> found = run.diff();
-        String text = switch (as) {
+        String text = switch (outputFormat) {
             case "json" -> AccessReport.diff(run, found);
             case "csv" -> AccessReport.diffCsv(found);
-            default -> ResultOptions.shown(screen, file, shown -> new AccessView(shown).diff(run, found));
+            default -> ResultOptions.render(screen, file, shown -> new AccessView(shown).diff(run, found));
         };
-        boolean put = result.put(screen, file, text);
-        if (as.equals("csv") || file.isPresent()) {
-            new AccessView(screen).troubles(run);
+        boolean written = result.put(screen, file, text);
+        if (outputFormat.equals("csv") || file.isPresent()) {
+            new AccessView(screen).printProblems(run);
         }
         List<AccessRun.Compared> unlisted =
                 found.stream().filter(AccessRun.Compared::unlisted).toList();
@@ -103,10 +103,10 @@ final class AccessDiffCommand implements Callable<Integer> {
                                     unlisted.stream()
                                             .map(one -> Clean.line(one.cluster().name(), 100))
                                             .collect(Collectors.joining(", ")),
-                                    MAKE_ONE));
+                                    EXPORT_HINT));
             return ExitCode.USAGE;
         }
-        if (!put || !run.complete()) {
+        if (!written || !run.complete()) {
             return 3;
         }
         return found.stream().allMatch(one -> one.differences().isEmpty()) ? 0 : 1;

@@ -81,22 +81,22 @@ final class AccessExportCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Terminal screen = options.screen.on(terminal);
         boolean json = result.format(format, new Formats()).equals("json");
-        if (!json && result.ending().filter("json"::equals).isPresent()) {
+        if (!json && result.extension().filter("json"::equals).isPresent()) {
             throw new UsageError(
                     "--output: a policy file ending in .json is read as JSON; use the extension .yml for YAML");
         }
         Optional<OutputFile> file = result.file();
         List<Host> hosts = options.hosts();
-        AccessRun run = options.ask(hosts);
+        AccessRun run = options.query(hosts);
         AccessView view = new AccessView(screen);
         List<AccessList> lists = new ArrayList<>();
-        boolean whole = run.polled().unplaced().isEmpty();
-        view.troubles(run);
+        boolean complete = run.polled().unplaced().isEmpty();
+        view.printProblems(run);
         for (AccessRun.Exported one : run.export()) {
             switch (one.list()) {
                 case Reading.Known<AccessList>(var list) -> lists.add(list);
                 case Reading.Unknown<AccessList>(var why) -> {
-                    whole = false;
+                    complete = false;
                     screen.err()
                             .println("holdfast: %s was omitted from the export: %s"
                                     .formatted(Clean.line(one.cluster().name(), 100), Clean.line(why, 1000)));
@@ -108,18 +108,18 @@ final class AccessExportCommand implements Callable<Integer> {
             return 3;
         }
         String text = AccessReport.policy(run, lists, json);
-        Optional<String> wrong = wrong(text, json, lists);
-        if (wrong.isPresent()) {
-            screen.err().println("holdfast: nothing was written: " + Clean.line(wrong.get(), 1000));
+        Optional<String> validate = validate(text, json, lists);
+        if (validate.isPresent()) {
+            screen.err().println("holdfast: nothing was written: " + Clean.line(validate.get(), 1000));
             return 3;
         }
-        return result.put(screen, file, text) && whole ? 0 : 3;
+        return result.put(screen, file, text) && complete ? 0 : 3;
     }
 
     /**
      * Parses the output as a policy before it is written. Returns the reason if it would not be read back unchanged.
      */
-    private static Optional<String> wrong(String text, boolean json, List<AccessList> lists) {
+    private static Optional<String> validate(String text, boolean json, List<AccessList> lists) {
         Problems problems = new Problems();
         Optional<Value> value =
                 json ? Json.read("the access list", text, problems) : Yaml.read("the access list", text, problems);

@@ -8,12 +8,12 @@ import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
+import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
-import holdfast.cli.options.Time;
 import holdfast.inventory.Host;
 import holdfast.poll.FailedLoginsPoll;
 import holdfast.probe.Reading;
@@ -56,15 +56,15 @@ import picocli.CommandLine.Option;
         })
 public final class AccessFailuresCommand implements Callable<Integer> {
 
-    private static final int ROWS = 40;
+    private static final int MAX_ROWS = 40;
 
-    private static final DateTimeFormatter MOMENT = DateTimeFormatter.ofPattern("MM-dd HH:mm", Locale.ROOT);
+    private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("MM-dd HH:mm", Locale.ROOT);
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
             defaultValue = "24h",
-            converter = Time.class,
+            converter = DurationConverter.class,
             description = "Period to cover, such as 2h or 7d (default: ${DEFAULT-VALUE})")
     private Duration since = Duration.ofHours(24);
 
@@ -105,7 +105,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
                 hosts,
                 notices,
                 (sessions, members, progress) ->
-                        new FailedLoginsPoll(sessions, forks.visits(), progress).ask(members, hours));
+                        new FailedLoginsPoll(sessions, forks.reads(), progress).query(members, hours));
         if (format.json()) {
             screen.out().print(FailedLoginsReport.of(nodes));
         } else {
@@ -120,70 +120,73 @@ public final class AccessFailuresCommand implements Callable<Integer> {
 
     private static void show(Terminal screen, List<FailedLoginsPoll.OfNode> nodes, int hours) {
         List<Row> rows = new ArrayList<>();
-        int left = 0;
+        int omitted = 0;
         for (FailedLoginsPoll.OfNode node : nodes) {
             String name = Clean.line(node.node(), 30);
             switch (node.logins()) {
                 case Reading.Unknown<FailedLogins>(var why) ->
                     screen.out()
                             .println("%s %s: %s"
-                                    .formatted(screen.paint("unknown", Terminal.DOUBT), name, Clean.line(why, 300)));
+                                    .formatted(
+                                            screen.paint("unknown", Terminal.WARNING_COLOR),
+                                            name,
+                                            Clean.line(why, 300)));
                 case Reading.Known<FailedLogins>(var logins) -> {
                     logins.failures().forEach(failure -> rows.add(new Row(name, failure)));
-                    left += logins.left();
+                    omitted += logins.omitted();
                     for (Breach breach : logins.breaches()) {
                         screen.out()
                                 .println("%s on %s: %s from %s at %s, after %d failures within an hour"
                                         .formatted(
-                                                screen.paint("password accepted", Terminal.DOUBT),
+                                                screen.paint("password accepted", Terminal.WARNING_COLOR),
                                                 name,
-                                                known(breach.user(), "unknown user"),
+                                                orPlaceholder(breach.user(), "unknown user"),
                                                 breach.address(),
-                                                moment(breach.time()),
+                                                formatTime(breach.time()),
                                                 breach.failures()));
                     }
                 }
             }
         }
         rows.sort(Comparator.comparingLong((Row row) -> row.failure().count()).reversed());
-        long answered = nodes.stream()
+        long readNodes = nodes.stream()
                 .filter(node -> node.logins() instanceof Reading.Known<FailedLogins>)
                 .count();
-        if (answered == 0) {
+        if (readNodes == 0) {
             return;
         }
         if (rows.isEmpty()) {
             screen.out()
                     .println("no failed SSH, web interface, API or token logins on %s in the last %d h"
-                            .formatted(answered == 1 ? "this node" : answered + " nodes", hours));
+                            .formatted(readNodes == 1 ? "this node" : readNodes + " nodes", hours));
             return;
         }
-        String shape = "%6s  %-24s %-20s %-22s %-14s %s";
-        screen.out().println(shape.formatted("failed", "source", "user", "method", "node", "first and last seen"));
+        String rowFormat = "%6s  %-24s %-20s %-22s %-14s %s";
+        screen.out().println(rowFormat.formatted("failed", "source", "user", "method", "node", "first and last seen"));
         rows.stream()
-                .limit(ROWS)
+                .limit(MAX_ROWS)
                 .forEach(row -> screen.out()
-                        .println(shape.formatted(
+                        .println(rowFormat.formatted(
                                 row.failure().count(),
-                                known(row.failure().address(), "?"),
-                                known(row.failure().user(), "(unknown user)"),
-                                row.failure().door().words,
+                                orPlaceholder(row.failure().address(), "?"),
+                                orPlaceholder(row.failure().user(), "(unknown user)"),
+                                row.failure().method().label,
                                 row.node(),
                                 "%s  %s"
                                         .formatted(
-                                                moment(row.failure().first()),
-                                                moment(row.failure().last())))));
-        int more = rows.size() - ROWS + left;
+                                                formatTime(row.failure().first()),
+                                                formatTime(row.failure().last())))));
+        int more = rows.size() - MAX_ROWS + omitted;
         if (more > 0) {
             screen.out().println("and %d more with fewer failures".formatted(more));
         }
     }
 
-    private static String known(String text, String otherwise) {
-        return text.equals(FailedLogins.NOBODY) ? otherwise : Clean.line(text, 40);
+    private static String orPlaceholder(String text, String otherwise) {
+        return text.equals(FailedLogins.UNKNOWN) ? otherwise : Clean.line(text, 40);
     }
 
-    private static String moment(Instant instant) {
-        return MOMENT.format(instant.atZone(ZoneId.systemDefault()));
+    private static String formatTime(Instant instant) {
+        return TIME_FORMAT.format(instant.atZone(ZoneId.systemDefault()));
     }
 }

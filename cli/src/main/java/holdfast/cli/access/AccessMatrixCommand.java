@@ -104,28 +104,28 @@ final class AccessMatrixCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Terminal screen = options.screen.on(terminal);
-        String as = result.format(format, new Formats());
-        AccessRun.Wanted wanted = wanted();
+        String outputFormat = result.format(format, new Formats());
+        AccessRun.MatrixFilter wanted = wanted();
         Optional<OutputFile> file = result.file();
         List<Host> hosts = options.hosts();
-        AccessRun run = options.ask(hosts);
+        AccessRun run = options.query(hosts);
         List<AccessRun.Matrix> found = run.matrix(wanted);
-        String text = switch (as) {
+        String text = switch (outputFormat) {
             case "json" -> AccessReport.matrix(run, wanted, found);
             case "csv" -> AccessReport.matrixCsv(found);
             case "html" -> AccessPage.of(run, found, Version.number());
-            default -> ResultOptions.shown(screen, file, shown -> new AccessView(shown).matrix(run, found));
+            default -> ResultOptions.render(screen, file, shown -> new AccessView(shown).matrix(run, found));
         };
-        boolean put = result.put(screen, file, text);
-        if (as.equals("csv") || file.isPresent()) {
-            new AccessView(screen).troubles(run);
+        boolean written = result.put(screen, file, text);
+        if (outputFormat.equals("csv") || file.isPresent()) {
+            new AccessView(screen).printProblems(run);
         }
-        boolean whole =
-                run.complete() && found.stream().noneMatch(one -> one.matrix().cut());
-        return put && whole ? 0 : 3;
+        boolean complete =
+                run.complete() && found.stream().noneMatch(one -> one.matrix().truncated());
+        return written && complete ? 0 : 3;
     }
 
-    private AccessRun.Wanted wanted() {
+    private AccessRun.MatrixFilter wanted() {
         if (effective && !paths.isEmpty()) {
             throw new UsageError("--effective covers every guest and storage and cannot be combined with --path");
         }
@@ -134,7 +134,7 @@ final class AccessMatrixCommand implements Callable<Integer> {
                 throw new UsageError("--subject must be a user, token, glob or @group, not '%s'".formatted(subject));
             }
         }
-        return new AccessRun.Wanted(
+        return new AccessRun.MatrixFilter(
                 subjects, paths.stream().distinct().toList(), Optional.ofNullable(privilege), effective);
     }
 }

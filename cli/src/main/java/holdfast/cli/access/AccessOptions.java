@@ -45,14 +45,14 @@ public final class AccessOptions {
     }
 
     /** Queries the hosts. */
-    AccessRun ask(List<Host> hosts) throws InterruptedException {
+    AccessRun query(List<Host> hosts) throws InterruptedException {
         Notices notices = new Notices(environment, screen.quiet);
         return ssh.on(hosts, notices, (sessions, nodes, progress) -> {
-            Instant askedAt = environment.now();
+            Instant queriedAt = environment.now();
             long start = System.nanoTime();
-            AccessPoll.Result polled = new AccessPoll(sessions, forks.visits(), progress).ask(nodes);
+            AccessPoll.Result polled = new AccessPoll(sessions, forks.reads(), progress).query(nodes);
             return new AccessRun(
-                    askedAt, Duration.ofNanos(System.nanoTime() - start).toMillis(), polled);
+                    queriedAt, Duration.ofNanos(System.nanoTime() - start).toMillis(), polled);
         });
     }
 }

@@ -28,15 +28,15 @@ public final class AccessView {
     }
 
     /** Prints each cluster's decision, with its reasons and notes. */
-    void answers(AccessRun run, List<AccessRun.Answered> answers) {
+    void results(AccessRun run, List<AccessRun.AccessResult> results) {
         unplaced(run);
-        for (AccessRun.Answered answer : answers) {
-            String word = answer.decision().label();
+        for (AccessRun.AccessResult result : results) {
+            String word = result.decision().label();
             String head = "%s%s%s  "
-                    .formatted(decision(answer.decision()), " ".repeat(13 - word.length()), name(answer.cluster()));
-            wrapped(head, clean(answer.because()));
-            answer.reasons().forEach(reason -> wrapped(indent() + "- ", clean(reason)));
-            notes(answer.notes());
+                    .formatted(decision(result.decision()), " ".repeat(13 - word.length()), name(result.cluster()));
+            wrapped(head, clean(result.because()));
+            result.reasons().forEach(reason -> wrapped(indent() + "- ", clean(reason)));
+            notes(result.notes());
         }
     }
 
@@ -59,12 +59,12 @@ public final class AccessView {
                 }
                 String role = Text.pad(clean(row.role()), roles);
                 String start = "    " + Text.pad(clean(row.path()), paths) + "  "
-                        + (row.administrative() ? terminal.paint(role, Terminal.DOUBT) : role);
+                        + (row.administrative() ? terminal.paint(role, Terminal.WARNING_COLOR) : role);
                 if (Text.width(start) + 2 + MARGIN > terminal.columns()) {
                     out.println(start.stripTrailing());
                     start = " ".repeat(6 + paths);
                 }
-                wrapped(start + "  ", clean(row.how()));
+                wrapped(start + "  ", clean(row.origin()));
             }
             if (rows.isEmpty() && cluster.cluster().access() instanceof Reading.Known<ClusterAccess>) {
                 out.println("  no matching permissions");
@@ -84,7 +84,7 @@ public final class AccessView {
                 out.println("  " + terminal.paint("matches the access list", "32"));
             }
             for (AccessDiff.Difference difference : cluster.differences()) {
-                String what = difference.what() == AccessDiff.What.ACL
+                String what = difference.what() == AccessDiff.ObjectType.ACL
                         ? "ACL"
                         : difference.what().label();
                 wrapped(
@@ -99,22 +99,22 @@ public final class AccessView {
         }
     }
 
-    private void side(String whose, String text) {
+    private void side(String label, String text) {
         if (!text.isEmpty()) {
-            wrapped(" ".repeat(21) + whose, clean(text));
+            wrapped(" ".repeat(21) + label, clean(text));
         }
     }
 
     private String kind(AccessDiff.Kind kind) {
         return switch (kind) {
             case MORE -> terminal.paint(Text.pad("extra", 9), "31");
-            case LESS -> terminal.paint(Text.pad("missing", 9), Terminal.DOUBT);
+            case LESS -> terminal.paint(Text.pad("missing", 9), Terminal.WARNING_COLOR);
             case OTHERWISE -> terminal.paint(Text.pad("changed", 9), "35");
         };
     }
 
     /** Prints problems to standard error, for when the result goes to a file or is machine-readable. */
-    void troubles(AccessRun run) {
+    void printProblems(AccessRun run) {
         PrintStream err = terminal.err();
         run.polled()
                 .unplaced()
@@ -158,7 +158,7 @@ public final class AccessView {
     }
 
     private void notes(List<String> notes) {
-        notes.forEach(note -> wrapped(indent() + terminal.paint("! ", Terminal.DOUBT), clean(note)));
+        notes.forEach(note -> wrapped(indent() + terminal.paint("! ", Terminal.WARNING_COLOR), clean(note)));
     }
 
     private static String indent() {

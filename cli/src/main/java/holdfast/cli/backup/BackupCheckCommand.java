@@ -1,7 +1,7 @@
 package holdfast.cli.backup;
 
-import holdfast.backup.ConfigCopy;
-import holdfast.backup.NoCopyException;
+import holdfast.backup.ConfigBackupSummary;
+import holdfast.backup.InvalidBackupException;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
@@ -87,15 +87,15 @@ public final class BackupCheckCommand implements Callable<Integer> {
     private int check(Terminal screen, Path file) {
         String name = Clean.line(file.toString(), 300);
         try {
-            ConfigCopy copy = Unsealed.read(file, identity);
+            ConfigBackupSummary copy = BackupDecryptor.read(file, identity);
             show(screen, name, copy);
-            return copy.whole() ? 0 : 1;
-        } catch (NoCopyException e) {
+            return copy.isIntact() ? 0 : 1;
+        } catch (InvalidBackupException e) {
             screen.out()
                     .println(
                             "%s: %s: %s".formatted(screen.paint("not a backup", "31"), name, Clean.line(e.why(), 500)));
             return 1;
-        } catch (Unsealed.Locked e) {
+        } catch (BackupDecryptor.DecryptionException e) {
             screen.err().println("holdfast: %s: %s".formatted(name, Clean.line(e.why(), 500)));
             return 3;
         } catch (SqliteImage.Unavailable e) {
@@ -115,10 +115,10 @@ public final class BackupCheckCommand implements Callable<Integer> {
         }
     }
 
-    private void show(Terminal screen, String name, ConfigCopy copy) {
+    private void show(Terminal screen, String name, ConfigBackupSummary copy) {
         PrintStream out = screen.out();
-        out.println(
-                "%s: %s".formatted(copy.whole() ? screen.paint("intact", "32") : screen.paint("damaged", "31"), name));
+        out.println("%s: %s"
+                .formatted(copy.isIntact() ? screen.paint("intact", "32") : screen.paint("damaged", "31"), name));
         copy.faults().forEach(fault -> out.println("  " + Clean.line(fault, 500)));
         line(
                 out,

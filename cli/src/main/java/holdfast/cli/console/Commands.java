@@ -16,7 +16,7 @@ public final class Commands {
 
     /** The top-level command without its subcommands. */
     @Command(name = "holdfast", mixinStandardHelpOptions = true, versionProvider = Version.class)
-    private static final class Alone implements Runnable {
+    private static final class BareRoot implements Runnable {
         @Override
         public void run() {
             throw new IllegalStateException("this command line requires a subcommand");
@@ -27,16 +27,16 @@ public final class Commands {
      * Builds a command line with only the subcommand that the first word names. Reading the annotations of all commands
      * would take longer than running a short one.
      *
-     * @param verbs the command classes to search
+     * @param commands the command classes to search
      * @return empty if none matches
      */
-    public static Optional<CommandLine> one(Environment environment, List<Class<?>> verbs, String... words) {
-        for (Class<?> verb : verbs) {
-            Command one = verb.getAnnotation(Command.class);
+    public static Optional<CommandLine> one(Environment environment, List<Class<?>> commands, String... words) {
+        for (Class<?> command : commands) {
+            Command one = command.getAnnotation(Command.class);
             if (words.length > 0 && one != null && one.name().equals(words[0])) {
                 CommandLine.IFactory factory = factory(environment);
-                return Optional.of(
-                        literal(new CommandLine(new Alone(), factory).addSubcommand(new CommandLine(verb, factory))));
+                return Optional.of(literal(
+                        new CommandLine(new BareRoot(), factory).addSubcommand(new CommandLine(command, factory))));
             }
         }
         return Optional.empty();
@@ -48,14 +48,15 @@ public final class Commands {
     }
 
     /** Makes the parser read the entire command line and collect errors in its result. */
-    public static void collectMistakes(CommandLine line) {
+    public static void collectErrors(CommandLine line) {
         line.getCommandSpec().parser().collectErrors(true);
-        line.getSubcommands().values().forEach(Commands::collectMistakes);
+        line.getSubcommands().values().forEach(Commands::collectErrors);
     }
 
     /** Describes a command-line error in one sentence. */
     public static String reason(ParameterException problem) {
-        if (problem.getCause() instanceof Expected expected && problem.getArgSpec() instanceof OptionSpec option) {
+        if (problem.getCause() instanceof InvalidOptionValueException expected
+                && problem.getArgSpec() instanceof OptionSpec option) {
             return option.longestName() + " " + expected.getMessage();
         }
         return problem.getCause() instanceof UsageError usage ? usage.why() : String.valueOf(problem.getMessage());

@@ -1,6 +1,6 @@
 package holdfast.cli.console;
 
-import holdfast.journal.Runs;
+import holdfast.journal.JournalDirectory;
 import holdfast.node.Connector;
 import holdfast.node.ssh.Timeouts;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ public record Environment(
     }
 
     /** The journals in the state directory. */
-    public Runs runs() {
-        return new Runs(state().resolve("runs"));
+    public JournalDirectory runs() {
+        return new JournalDirectory(state().resolve("runs"));
     }
 }

@@ -1,6 +1,6 @@
 package holdfast.cli.console;
 
-import holdfast.fix.Watcher;
+import holdfast.fix.RolloutListener;
 import holdfast.node.Phase;
 import holdfast.run.Progress;
 import holdfast.text.Clean;
@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A progress line on standard error that shows how many nodes are in each phase and which are slow. */
-public final class LiveProgress implements Progress, Watcher, AutoCloseable {
+public final class LiveProgress implements Progress, RolloutListener, AutoCloseable {
 
     /** A node that stays in one phase for longer is listed as slow. */
     private static final long SLOW_NANOS = 5_000_000_000L;
@@ -28,7 +28,7 @@ public final class LiveProgress implements Progress, Watcher, AutoCloseable {
     private final Map<String, Step> steps = new LinkedHashMap<>();
     private int total;
     private boolean drawn;
-    private boolean held;
+    private boolean suspended;
     private @Nullable Thread painter;
 
     private record Step(Phase phase, long since) {}
@@ -61,19 +61,19 @@ public final class LiveProgress implements Progress, Watcher, AutoCloseable {
 
     @Override
     public synchronized void step(String target, String step) {
-        Fixing former = fixing.get(target);
-        fixing.put(target, new Fixing(step, System.nanoTime(), former == null ? 0 : former.firesAt()));
+        Fixing previous = fixing.get(target);
+        fixing.put(target, new Fixing(step, System.nanoTime(), previous == null ? 0 : previous.firesAt()));
     }
 
     @Override
     public synchronized void armed(String target, Duration left) {
-        Fixing former = fixing.get(target);
+        Fixing previous = fixing.get(target);
         long now = System.nanoTime();
         fixing.put(
                 target,
                 new Fixing(
-                        former == null ? "" : former.step(),
-                        former == null ? now : former.since(),
+                        previous == null ? "" : previous.step(),
+                        previous == null ? now : previous.since(),
                         now + left.toNanos()));
     }
 
@@ -105,22 +105,22 @@ public final class LiveProgress implements Progress, Watcher, AutoCloseable {
     }
 
     /** Hides the progress line during a prompt. */
-    public <T> T without(Supplier<T> question) {
+    public <T> T whileHidden(Supplier<T> prompt) {
         synchronized (this) {
             erase();
-            held = true;
+            suspended = true;
         }
         try {
-            return question.get();
+            return prompt.get();
         } finally {
             synchronized (this) {
-                held = false;
+                suspended = false;
             }
         }
     }
 
     private synchronized void draw() {
-        if (held) {
+        if (suspended) {
             return;
         }
         String line = line();

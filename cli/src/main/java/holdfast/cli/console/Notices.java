@@ -10,15 +10,15 @@ public final class Notices implements Consumer<String> {
 
     private final Environment environment;
     private final boolean quiet;
-    private final boolean person;
+    private final boolean interactive;
     private final LiveProgress progress;
-    private final Set<String> told = ConcurrentHashMap.newKeySet();
+    private final Set<String> printed = ConcurrentHashMap.newKeySet();
 
     public Notices(Environment environment, boolean quiet) {
         Terminal screen = environment.terminal();
         this.environment = environment;
         this.quiet = quiet;
-        this.person = screen.errIsTerminal();
+        this.interactive = screen.errIsTerminal();
         this.progress = new LiveProgress(screen, !quiet && screen.errIsTerminal());
     }
 
@@ -38,20 +38,20 @@ public final class Notices implements Consumer<String> {
      */
     public Consumer<String> once(boolean again) {
         return notice -> {
-            if (again || quiet || !person || ReadNotes.add(environment, notice)) {
+            if (again || quiet || !interactive || SeenNotes.add(environment, notice)) {
                 accept(notice);
             }
         };
     }
 
     /** Prints an error, even in quiet mode. */
-    public void trouble(String what) {
+    public void error(String what) {
         progress.interrupt("holdfast: " + Clean.line(what, 1000));
     }
 
     @Override
     public void accept(String notice) {
-        if (!quiet && told.add(notice)) {
+        if (!quiet && printed.add(notice)) {
             progress.interrupt("note: " + Clean.line(notice, 600));
         }
     }

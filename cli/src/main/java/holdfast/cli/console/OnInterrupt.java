@@ -10,25 +10,25 @@ import java.util.concurrent.TimeUnit;
  */
 public final class OnInterrupt implements AutoCloseable {
 
-    private final CountDownLatch over = new CountDownLatch(1);
+    private final CountDownLatch finished = new CountDownLatch(1);
     private final Thread hook;
-    private volatile boolean begun;
+    private volatile boolean interrupted;
 
     /**
      * Installs the shutdown hook.
      *
-     * @param react runs immediately
-     * @param patience how long shutdown waits for this object to be closed
-     * @param givingUp runs if it is not closed in time
+     * @param onInterrupt runs immediately
+     * @param gracePeriod how long shutdown waits for this object to be closed
+     * @param onTimeout runs if it is not closed in time
      */
-    public OnInterrupt(Runnable react, Duration patience, Runnable givingUp) {
+    public OnInterrupt(Runnable onInterrupt, Duration gracePeriod, Runnable onTimeout) {
         hook = new Thread(
                 () -> {
-                    begun = true;
-                    react.run();
+                    interrupted = true;
+                    onInterrupt.run();
                     try {
-                        if (!over.await(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-                            givingUp.run();
+                        if (!finished.await(gracePeriod.toMillis(), TimeUnit.MILLISECONDS)) {
+                            onTimeout.run();
                         }
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
@@ -39,13 +39,13 @@ public final class OnInterrupt implements AutoCloseable {
     }
 
     /** Prints a message on termination, without waiting for anything. */
-    public static OnInterrupt saying(Runnable words) {
-        return new OnInterrupt(words, Duration.ZERO, () -> {});
+    public static OnInterrupt printing(Runnable message) {
+        return new OnInterrupt(message, Duration.ZERO, () -> {});
     }
 
     /** Whether the process is shutting down and waiting for this object to be closed. */
-    public boolean begun() {
-        return begun;
+    public boolean interrupted() {
+        return interrupted;
     }
 
     /**
@@ -54,7 +54,7 @@ public final class OnInterrupt implements AutoCloseable {
      * @return whether the process is already shutting down
      */
     public boolean ended() {
-        over.countDown();
+        finished.countDown();
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
             return false;

@@ -30,7 +30,7 @@ public record Terminal(
         int columns) {
 
     /** The color of unknown results and warnings. Unlike yellow, magenta is readable on both white and black. */
-    public static final String DOUBT = "35";
+    public static final String WARNING_COLOR = "35";
 
     public static Terminal ofProcess() {
         Map<String, String> environment = System.getenv();
@@ -78,12 +78,12 @@ public record Terminal(
      *
      * @throws UsageError if standard input is not a terminal
      */
-    public String line(String question) {
+    public String readLine(String prompt) {
         if (!Boolean.getBoolean("holdfast.stdin.terminal")) {
             throw new UsageError("cannot prompt for input: standard input is not a terminal");
         }
         String answer = Objects.requireNonNull(System.console(), "the launcher detected a terminal")
-                .readLine("%s", question);
+                .readLine("%s", prompt);
         return answer == null ? "" : answer.strip();
     }
 
@@ -92,7 +92,7 @@ public record Terminal(
      *
      * @throws UsageError if standard input is not a terminal
      */
-    public char[] ask(String prompt) {
+    public char[] readPassword(String prompt) {
         if (!Boolean.getBoolean("holdfast.stdin.terminal")) {
             throw new UsageError("cannot prompt for the %s: standard input is not a terminal".formatted(prompt));
         }

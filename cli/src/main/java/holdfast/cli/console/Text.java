@@ -7,7 +7,7 @@ import java.util.List;
 public final class Text {
 
     /** The minimum wrap width, regardless of indentation. */
-    private static final int NARROWEST = 30;
+    private static final int MIN_WIDTH = 30;
 
     private Text() {}
 
@@ -44,7 +44,7 @@ public final class Text {
     /** Wraps text after a prefix, with a hanging indent. */
     public static List<String> wrap(String head, String text, int columns) {
         int start = width(head);
-        List<String> lines = wrap(text, Math.max(NARROWEST, columns - start));
+        List<String> lines = wrap(text, Math.max(MIN_WIDTH, columns - start));
         for (int i = 0; i < lines.size(); i++) {
             lines.set(i, (i == 0 ? head : " ".repeat(start)) + lines.get(i));
         }

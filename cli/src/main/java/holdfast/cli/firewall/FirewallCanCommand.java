@@ -85,51 +85,50 @@ public final class FirewallCanCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Terminal screen = view.on(terminal);
-        FirewallPoll.Question question = question();
+        FirewallPoll.FirewallQuery query = query();
         ssh.validate();
         Notices notices = new Notices(environment, view.quiet);
         List<Host> hosts = inventory.selectMembers(notices);
-        List<FirewallPoll.Answered> answers = ssh.on(
+        List<FirewallPoll.FirewallResult> results = ssh.on(
                 hosts,
                 notices,
-                (sessions, nodes, progress) ->
-                        new FirewallPoll(sessions, forks.visits(), progress).ask(nodes, question));
+                (sessions, nodes, progress) -> new FirewallPoll(sessions, forks.reads(), progress).query(nodes, query));
         if (format.json()) {
-            screen.out().print(FirewallReport.can(question, answers));
+            screen.out().print(FirewallReport.can(query, results));
         } else {
-            answers.forEach(answer -> show(screen, answer));
+            results.forEach(result -> show(screen, result));
         }
         // A consumer must not interpret empty output as "blocked".
         if (screen.out().checkError()) {
             screen.err().println("holdfast: failed to write the result");
             return 3;
         }
-        return switch (FirewallPoll.together(answers)) {
+        return switch (FirewallPoll.overall(results)) {
             case YES -> 0;
             case NO -> 1;
             case CANNOT_TELL -> 3;
         };
     }
 
-    private static void show(Terminal screen, FirewallPoll.Answered answer) {
-        String word = answer.decision().label();
-        String painted = screen.paint(word, answer.decision() == Decision.CANNOT_TELL ? Terminal.DOUBT : "1");
+    private static void show(Terminal screen, FirewallPoll.FirewallResult result) {
+        String word = result.decision().label();
+        String painted = screen.paint(word, result.decision() == Decision.CANNOT_TELL ? Terminal.WARNING_COLOR : "1");
         screen.out()
                 .println("%s%s%s: %s"
                         .formatted(
                                 painted,
                                 " ".repeat(13 - word.length()),
-                                Clean.line(answer.node(), 60),
-                                Clean.line(answer.because(), 500)));
-        answer.rule().ifPresent(rule -> screen.out().println(" ".repeat(13) + "rule: " + Clean.line(rule, 500)));
+                                Clean.line(result.node(), 60),
+                                Clean.line(result.because(), 500)));
+        result.rule().ifPresent(rule -> screen.out().println(" ".repeat(13) + "rule: " + Clean.line(rule, 500)));
     }
 
-    private FirewallPoll.Question question() {
+    private FirewallPoll.FirewallQuery query() {
         Matcher wanted = PORT.matcher(port);
         if (!wanted.matches() || Integer.parseInt(wanted.group(1)) > 65_535) {
             throw new UsageError("'%s' is not a valid port; use a value such as 8006 or 161/udp".formatted(port));
         }
-        return new FirewallPoll.Question(
+        return new FirewallPoll.FirewallQuery(
                 Cidr.address(address)
                         .orElseThrow(() -> new UsageError(
                                 "'%s' is not a valid IP address (example: 203.0.113.9); host names are not resolved because firewall rules match addresses"

@@ -37,7 +37,7 @@ import picocli.CommandLine.Model.CommandSpec;
 final class ChangeOperation implements AutoCloseable {
 
     /** How long an interrupted run may take to roll back the changes in progress. */
-    private static final Duration PUTTING_BACK = Duration.ofSeconds(75);
+    private static final Duration ROLLBACK_GRACE_PERIOD = Duration.ofSeconds(75);
 
     private final Terminal screen;
     private final Notices notices;
@@ -47,7 +47,7 @@ final class ChangeOperation implements AutoCloseable {
     private final String id;
     private final String command;
     private final Instant started;
-    private final List<String> gates;
+    private final List<String> quorumOverrides;
     private @Nullable OnInterrupt interrupted;
     private @Nullable Journal journal;
 
@@ -60,7 +60,7 @@ final class ChangeOperation implements AutoCloseable {
             String id,
             String command,
             Instant started,
-            List<String> gates) {
+            List<String> quorumOverrides) {
         this.screen = screen;
         this.notices = notices;
         this.options = options;
@@ -69,13 +69,13 @@ final class ChangeOperation implements AutoCloseable {
         this.id = id;
         this.command = command;
         this.started = started;
-        this.gates = gates;
+        this.quorumOverrides = quorumOverrides;
     }
 
     /**
      * The scope of a run, for its journal.
      *
-     * @param unreached the nodes that could not be queried, so that a later run can be limited to failed nodes
+     * @param unreachable the nodes that could not be queried, so that a later run can be limited to failed nodes
      * @param options the connection and policy options that undo needs, independent of the working directory
      * @param directory the base directory for relative paths in the inventory
      */
@@ -85,7 +85,7 @@ final class ChangeOperation implements AutoCloseable {
             List<String> checks,
             List<String> nodes,
             Optional<String> undoes,
-            List<String> unreached,
+            List<String> unreachable,
             List<String> options,
             Path directory) {}
 
@@ -95,7 +95,7 @@ final class ChangeOperation implements AutoCloseable {
      * @param declined whether the operator declined
      * @param planned whether the plan contained changes
      */
-    record Done(Plan plan, List<Outcome> outcomes, boolean declined, boolean planned) {
+    record Result(Plan plan, List<Outcome> outcomes, boolean declined, boolean planned) {
 
         /** Whether any node may have changed. */
         boolean touched() {
@@ -109,7 +109,7 @@ final class ChangeOperation implements AutoCloseable {
     }
 
     /** Runs a task while showing the progress line. */
-    <T> T watched(int nodes, Work<T> work) throws InterruptedException {
+    <T> T withProgress(int nodes, Work<T> work) throws InterruptedException {
         LiveProgress live = notices.progress().start(nodes);
         try {
             return work.done();
@@ -119,23 +119,23 @@ final class ChangeOperation implements AutoCloseable {
     }
 
     /** Shows the plan, prompts for confirmation if required, and applies it. */
-    Done carryOut(Plan plan, Sessions sessions, Scope scope) throws InterruptedException {
-        boolean something = !plan.changing().isEmpty();
-        boolean asking = !fixing.check && !fixing.yes && something;
+    Result execute(Plan plan, Sessions sessions, Scope scope) throws InterruptedException {
+        boolean hasChanges = !plan.changing().isEmpty();
+        boolean prompting = !fixing.check && !fixing.yes && hasChanges;
         boolean last = fixing.check && command.equals("fix");
-        if ((options.printed().isEmpty() && !last) || asking) {
-            plan(plan, options.printed().isPresent() ? screen.err() : screen.out(), asking);
+        if ((options.printed().isEmpty() && !last) || prompting) {
+            plan(plan, options.printed().isPresent() ? screen.err() : screen.out(), prompting);
         }
         begin(scope);
         if (fixing.check) {
             Rollout recording = rollout(sessions);
             recorded(() -> recording.record(plan));
-            return new Done(plan, List.of(), false, something);
+            return new Result(plan, List.of(), false, hasChanges);
         }
-        if (!something) {
-            return new Done(plan, List.of(), false, false);
+        if (!hasChanges) {
+            return new Result(plan, List.of(), false, false);
         }
-        if (asking && !isYes(plan)) {
+        if (prompting && !confirm(plan)) {
             Rollout recording = rollout(sessions);
             recorded(() -> recording.record(plan));
             for (TargetPlan target : plan.changing()) {
@@ -148,26 +148,26 @@ final class ChangeOperation implements AutoCloseable {
                     return true;
                 });
             }
-            return new Done(plan, List.of(), true, true);
+            return new Result(plan, List.of(), true, true);
         }
         Rollout rollout = rollout(sessions);
         interrupted = interrupted(rollout);
-        List<Outcome> outcomes = watched(plan.changing().size(), () -> recorded(() -> rollout.run(plan)));
-        return new Done(plan, outcomes, false, true);
+        List<Outcome> outcomes = withProgress(plan.changing().size(), () -> recorded(() -> rollout.run(plan)));
+        return new Result(plan, outcomes, false, true);
     }
 
-    private void plan(Plan plan, PrintStream out, boolean asking) {
-        new PlanView(screen, out, fixing.diff || asking, fixing.confirm(), options.typed(spec)).show(plan);
+    private void plan(Plan plan, PrintStream out, boolean prompting) {
+        new PlanView(screen, out, fixing.diff || prompting, fixing.confirm(), options.typed(spec)).show(plan);
     }
 
-    private boolean isYes(Plan plan) {
+    private boolean confirm(Plan plan) {
         long clusters = plan.changing().stream()
                 .filter(target -> target.cluster().isPresent())
                 .count();
         long nodes = plan.changing().size() - clusters;
         String what = Plural.count(nodes, "node")
                 + (clusters == 0 ? "" : " and %s".formatted(Plural.count(clusters, "cluster")));
-        return screen.line("Apply these changes to %s? Type 'yes' to continue: ".formatted(what))
+        return screen.readLine("Apply these changes to %s? Type 'yes' to continue: ".formatted(what))
                 .equals("yes");
     }
 
@@ -182,7 +182,7 @@ final class ChangeOperation implements AutoCloseable {
                         fixing.allowed(),
                         options.forks.changes(),
                         fixing.confirm(),
-                        gates,
+                        quorumOverrides,
                         command.equals("undo")),
                 this::record,
                 notices.progress());
@@ -192,13 +192,13 @@ final class ChangeOperation implements AutoCloseable {
     private OnInterrupt interrupted(Rollout rollout) {
         return new OnInterrupt(
                 () -> {
-                    List<String> underWay = rollout.underWay();
+                    List<String> inProgress = rollout.inProgress();
                     rollout.stop();
                     notices.progress()
                             .interrupt("holdfast: interrupted; rolling back changes in progress: %s"
-                                    .formatted(underWay.isEmpty() ? "none" : String.join(", ", underWay)));
+                                    .formatted(inProgress.isEmpty() ? "none" : String.join(", ", inProgress)));
                 },
-                PUTTING_BACK,
+                ROLLBACK_GRACE_PERIOD,
                 () -> notices.progress()
                         .interrupt(
                                 "holdfast: timed out waiting for the rollback; the nodes will roll back when their timers expire"));
@@ -225,7 +225,7 @@ final class ChangeOperation implements AutoCloseable {
                     scope.undoes(),
                     Optional.of(scope.options()),
                     Optional.of(scope.directory().toString())));
-            for (String node : fixing.check ? List.<String>of() : scope.unreached()) {
+            for (String node : fixing.check ? List.<String>of() : scope.unreachable()) {
                 record(new Entry.Finished(
                         notices.environment().now(), node, State.REFUSED, "the node could not be queried"));
             }
@@ -261,7 +261,7 @@ final class ChangeOperation implements AutoCloseable {
      *
      * @param files the report files; a write failure does not hide the outcome
      */
-    int finish(Done done, Run run, Severity threshold, Archive archive, List<RunOptions.ReportFile> files) {
+    int finish(Result done, Run run, Severity threshold, Archive archive, List<RunOptions.ReportFile> files) {
         int code = exitCode(done, run, threshold);
         try {
             record(new Entry.Ended(notices.environment().now(), code));
@@ -272,7 +272,7 @@ final class ChangeOperation implements AutoCloseable {
         } catch (JournalException e) {
             notices.accept(e.why());
         }
-        archive.keep(run, Optional.of(id));
+        archive.save(run, Optional.of(id));
         if (options.printed().isPresent()) {
             ReportFormat format = options.printed().get();
             RunOptions.print(screen, format, options.heading.on(ReportData.of(archive, run, Optional.empty(), format)));
@@ -287,7 +287,7 @@ final class ChangeOperation implements AutoCloseable {
         return archive.broken() ? Math.max(code, 3) : code;
     }
 
-    private void console(Done done, Run run) {
+    private void console(Result done, Run run) {
         if (command.equals("fix") && fixing.check) {
             // In a dry run the plan is the main result, so it is printed last.
             ConsoleView view = view();
@@ -295,7 +295,7 @@ final class ChangeOperation implements AutoCloseable {
             screen.out().println();
             plan(done.plan(), screen.out(), false);
             if (!done.planned()) {
-                screen.out().println(nothing(done, run));
+                screen.out().println(noChangesMessage(done, run));
             }
             view.next(run, done.planned());
             return;
@@ -306,10 +306,10 @@ final class ChangeOperation implements AutoCloseable {
             screen.out().println("nothing was changed");
             return;
         } else if (!done.planned()) {
-            screen.out().println(nothing(done, run));
+            screen.out().println(noChangesMessage(done, run));
         }
         // After an interrupt, show only what was done and exit.
-        if (command.equals("fix") && (interrupted == null || !interrupted.begun())) {
+        if (command.equals("fix") && (interrupted == null || !interrupted.interrupted())) {
             screen.out().println();
             view().show(run);
         }
@@ -319,7 +319,7 @@ final class ChangeOperation implements AutoCloseable {
         return new ConsoleView(screen, options.verbose(), options.all, options.typed(spec));
     }
 
-    private static String nothing(Done done, Run run) {
+    private static String noChangesMessage(Result done, Run run) {
         return !done.plan().refusals().isEmpty()
                 ? "nothing to change automatically; manual action is required"
                 : run.nodes().stream().allMatch(node -> node.error().isEmpty())
@@ -336,7 +336,7 @@ final class ChangeOperation implements AutoCloseable {
         }
     }
 
-    static int exitCode(Done done, Run run, Severity threshold) {
+    static int exitCode(Result done, Run run, Severity threshold) {
         if (done.outcomes().stream().anyMatch(outcome -> outcome.state() == State.UNCONFIRMED)) {
             return 5;
         }

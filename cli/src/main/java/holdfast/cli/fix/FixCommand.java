@@ -82,7 +82,7 @@ public final class FixCommand implements Callable<Integer> {
     private FixOptions fixing = new FixOptions();
 
     @Mixin
-    private TemplatesOption ownTemplates = new TemplatesOption();
+    private TemplatesOption customTemplates = new TemplatesOption();
 
     @Mixin
     private RunOptions options = new RunOptions();
@@ -121,13 +121,13 @@ public final class FixCommand implements Callable<Integer> {
         options.validate();
         fixing.validate();
         List<RunOptions.ReportFile> files = options.files();
-        FormerCommand former = resume == null ? FormerCommand.NONE : resume(resume);
+        RecordedOptions recordedOptions = resume == null ? RecordedOptions.NONE : resume(resume);
         ssh.validate();
         List<Check<?>> checks = selection.checks();
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
-        List<String> gates = fixing.overrides(screen);
-        Templates templates = ownTemplates.load();
+        List<String> quorumOverrides = fixing.overrides(screen);
+        Templates templates = customTemplates.load();
         Notices notices = new Notices(environment, options.screen.quiet);
         Consumer<String> facts = notices.once(options.verbose());
         // Always show which inventory and policy a changing command uses.
@@ -138,20 +138,21 @@ public final class FixCommand implements Callable<Integer> {
         String id = RunOptions.runId(started);
         List<Assignment> assignments = ssh.assignments(hosts, notices, facts).stream()
                 .map(node -> new Assignment(
-                        former.located(node.target()), revoke ? node.policy().revokingInUse() : node.policy()))
+                        recordedOptions.resolveKey(node.target()),
+                        revoke ? node.policy().revokingInUse() : node.policy()))
                 .toList();
         try (sessions;
-                ChangeOperation operation =
-                        new ChangeOperation(screen, notices, options, fixing, spec, id, "fix", started, gates);
+                ChangeOperation operation = new ChangeOperation(
+                        screen, notices, options, fixing, spec, id, "fix", started, quorumOverrides);
                 Archive archive = Archive.open(store, false, notices)) {
-            Scan scan = new Scan(sessions, checks, options.forks.visits(), notices.progress(), templates)
+            Scan scan = new Scan(sessions, checks, options.forks.reads(), notices.progress(), templates)
                     .remembering(archive.past(/* deep= */ true))
                     .forFix();
-            Scan.Result before = operation.watched(assignments.size(), () -> scan.run(assignments));
-            Plan plan = operation.watched(
+            Scan.Result before = operation.withProgress(assignments.size(), () -> scan.run(assignments));
+            Plan plan = operation.withProgress(
                     assignments.size(),
                     () -> new Planner(sessions, checks, templates, options.forks.changes()).plan(before));
-            ChangeOperation.Done done = operation.carryOut(
+            ChangeOperation.Result done = operation.execute(
                     plan,
                     sessions,
                     new ChangeOperation.Scope(
@@ -164,12 +165,12 @@ public final class FixCommand implements Callable<Integer> {
                                     .filter(node -> node.state() != NodeResult.State.OK)
                                     .map(NodeResult::name)
                                     .toList(),
-                            Stream.of(ssh.words(), inventory.words(), ownTemplates.words())
+                            Stream.of(ssh.arguments(), inventory.arguments(), customTemplates.arguments())
                                     .flatMap(List::stream)
                                     .toList(),
-                            former.directory()));
+                            recordedOptions.directory()));
             Scan.Result after =
-                    done.touched() ? operation.watched(assignments.size(), () -> scan.run(assignments)) : before;
+                    done.touched() ? operation.withProgress(assignments.size(), () -> scan.run(assignments)) : before;
             Run run = new Run(
                             id,
                             "fix",
@@ -186,28 +187,28 @@ public final class FixCommand implements Callable<Integer> {
         }
     }
 
-    private FormerCommand resume(String wanted) {
+    private RecordedOptions resume(String wanted) {
         try {
             RecordedRun run = environment.runs().read(wanted);
             if (run.started().check() || !run.started().command().equals("fix")) {
                 throw new UsageError("--resume: run %s is a dry run or is not a fix run".formatted(run.id()));
             }
-            List<String> left = InventoryOptions.left(run);
+            List<String> left = InventoryOptions.remainingNodes(run);
             if (left.isEmpty()) {
                 throw new UsageError("--resume: run %s is already complete".formatted(run.id()));
             }
-            FormerCommand former = FormerCommand.of(run.started());
-            former.into(ssh);
-            former.into(inventory);
+            RecordedOptions recordedOptions = RecordedOptions.of(run.started());
+            recordedOptions.applyTo(ssh);
+            recordedOptions.applyTo(inventory);
             if (inventory.sources.isEmpty()) {
                 inventory.sources = run.started().inventory();
             }
-            former.into(ownTemplates);
+            recordedOptions.applyTo(customTemplates);
             if (inventory.limit == null) {
                 inventory.limit = String.join(",", left);
             }
             selection.unlessGiven(run.started().checks());
-            return former;
+            return recordedOptions;
         } catch (JournalException e) {
             throw new UsageError("--resume: " + e.why());
         }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 final class FixOptions {
 
     /** Placeholder for an omitted cluster name. It is not a valid cluster name. */
-    private static final String ASK = "?";
+    private static final String PROMPT_FOR_NAME = "?";
 
     @Option(
             names = {"-C", "--check"},
@@ -55,7 +55,7 @@ final class FixOptions {
             names = "--ignore-quorum",
             paramLabel = "CLUSTER",
             arity = "0..1",
-            fallbackValue = ASK,
+            fallbackValue = PROMPT_FOR_NAME,
             description =
                     "Change members of CLUSTER even if it has no quorum or would lose it without one node; prompts for the name if omitted (repeatable)")
     List<String> ignoreQuorum = new ArrayList<>();
@@ -90,8 +90,8 @@ final class FixOptions {
         List<String> names = new ArrayList<>();
         for (String name : ignoreQuorum) {
             names.add(
-                    name.equals(ASK)
-                            ? terminal.line(
+                    name.equals(PROMPT_FOR_NAME)
+                            ? terminal.readLine(
                                     "Changing a cluster without quorum can break it. Type the cluster name to continue: ")
                             : name);
         }

@@ -17,7 +17,7 @@ final class FixView {
     private final Terminal terminal;
     private final PrintStream out;
     private final boolean undoing;
-    private final Map<String, List<String>> others;
+    private final Map<String, List<String>> aliasesByTarget;
 
     /**
      * Creates the view.
@@ -29,7 +29,7 @@ final class FixView {
         this.undoing = undoing;
         this.terminal = terminal;
         this.out = out;
-        this.others = aliases.stream()
+        this.aliasesByTarget = aliases.stream()
                 .collect(Collectors.groupingBy(Alias::of, Collectors.mapping(Alias::name, Collectors.toList())));
     }
 
@@ -40,7 +40,7 @@ final class FixView {
      */
     void show(String run, List<Outcome> outcomes) {
         for (Outcome outcome : outcomes) {
-            out.println("%s %-12s %s".formatted(mark(outcome.state()), name(outcome), words(outcome)));
+            out.println("%s %-12s %s".formatted(mark(outcome.state()), name(outcome), describe(outcome)));
         }
         out.println();
         out.println((undoing ? "undone:      " : "changed:     ") + names(outcomes, State.APPLIED));
@@ -51,7 +51,7 @@ final class FixView {
     /** Returns the target's name with its aliases, so that a search for any of them finds the outcome. */
     private String name(Outcome outcome) {
         String target = outcome.plan().target();
-        List<String> also = others.getOrDefault(target, List.of());
+        List<String> also = aliasesByTarget.getOrDefault(target, List.of());
         return Clean.line(target, 60)
                 + (also.isEmpty() ? "" : " (also %s)".formatted(Clean.line(String.join(" ", also), 120)));
     }
@@ -89,7 +89,7 @@ final class FixView {
                         .formatted(undoing ? "redo" : "undo", RunOptions.program(), run);
     }
 
-    private static String words(Outcome outcome) {
+    private static String describe(Outcome outcome) {
         // Part of the message may come from the node.
         String message = Clean.line(outcome.message());
         return switch (outcome.state()) {

@@ -1,9 +1,9 @@
 package holdfast.cli.fix;
 
-import holdfast.cli.console.Steps;
+import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.cli.console.Typed;
+import holdfast.cli.console.TypedCommand;
 import holdfast.fix.Plan;
 import holdfast.fix.PlannedCheck;
 import holdfast.fix.PlannedCommand;
@@ -27,7 +27,7 @@ final class PlanView {
     private final PrintStream out;
     private final boolean diffs;
     private final Duration confirm;
-    private final Typed typed;
+    private final TypedCommand typed;
 
     /** Long diffs that were already shown, and for which target. A fleet gets the same script on every node. */
     private final Map<List<String>, String> shown = new HashMap<>();
@@ -44,7 +44,7 @@ final class PlanView {
      * @param confirm how long a node waits for confirmation
      * @param typed the command line that produced the plan
      */
-    PlanView(Terminal terminal, PrintStream out, boolean diffs, Duration confirm, Typed typed) {
+    PlanView(Terminal terminal, PrintStream out, boolean diffs, Duration confirm, TypedCommand typed) {
         this.typed = typed;
         this.terminal = terminal;
         this.out = out;
@@ -64,7 +64,7 @@ final class PlanView {
     }
 
     private void alias(Alias alias) {
-        String sentence = "%s; it is changed only once, as %s".formatted(alias.words(), alias.of());
+        String sentence = "%s; it is changed only once, as %s".formatted(alias.describe(), alias.of());
         Text.wrap(Clean.line(sentence, 500), terminal.columns()).forEach(out::println);
     }
 
@@ -124,13 +124,13 @@ final class PlanView {
                 .forEach(reload -> line("reload", "%s   (%s)".formatted(plain(reload.command()), reload.purpose())));
         target.validations().forEach(validate -> line("precheck", validate.purpose()));
         target.checks().stream()
-                .filter(PlannedCheck::judgedFirst)
+                .filter(PlannedCheck::evaluatedFirst)
                 .map(check -> check.check().id())
                 .distinct()
                 .forEach(check -> line(
                         "precheck", check + " is evaluated against the merged files before any service reads them"));
         target.rescues().forEach(rescue -> line("rescue", "%s   (%s)".formatted(rescue.command(), rescue.purpose())));
-        line("verify", proof(target));
+        line("verify", verification(target));
         line(
                 "risk",
                 target.guarded()
@@ -177,18 +177,18 @@ final class PlanView {
         }
     }
 
-    private static String proof(TargetPlan target) {
-        List<String> proofs = new ArrayList<>();
-        proofs.add("new login as this run's user");
+    private static String verification(TargetPlan target) {
+        List<String> steps = new ArrayList<>();
+        steps.add("new login as this run's user");
         if (target.guarded()) {
-            List<String> glass = target.verifiedOn().stream()
+            List<String> breakGlassUsers = target.verifiedOn().stream()
                     .flatMap(node -> node.policy().sshd().breakGlass().stream())
                     .distinct()
                     .toList();
-            if (!glass.isEmpty()) {
-                proofs.add("SSH key login and root access for %s".formatted(String.join(", ", glass)));
+            if (!breakGlassUsers.isEmpty()) {
+                steps.add("SSH key login and root access for %s".formatted(String.join(", ", breakGlassUsers)));
             }
-            proofs.add(
+            steps.add(
                     target.peers().others().isEmpty()
                             ? "health check before and after"
                             : "cluster health check before and after");
@@ -198,9 +198,9 @@ final class PlanView {
                 .distinct()
                 .toList();
         if (!checks.isEmpty()) {
-            proofs.add("re-check %s".formatted(String.join(", ", checks)));
+            steps.add("re-check %s".formatted(String.join(", ", checks)));
         }
-        return String.join("; ", proofs);
+        return String.join("; ", steps);
     }
 
     private void refusals(List<Refusal> refusals) {
@@ -208,7 +208,7 @@ final class PlanView {
             return;
         }
         out.println(terminal.bold("not fixed automatically"));
-        Steps steps = new Steps(terminal, out, " ".repeat(11) + Steps.bullet(terminal), typed);
+        StepPrinter steps = new StepPrinter(terminal, out, " ".repeat(11) + StepPrinter.bullet(terminal), typed);
         for (Refusal refusal : refusals) {
             line(Clean.line(refusal.target(), 40), refusal.check() + "  " + refusal.why());
             refusal.instead().forEach(step -> steps.print(Clean.block(step)));

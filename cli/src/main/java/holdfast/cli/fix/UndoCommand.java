@@ -107,9 +107,9 @@ public final class UndoCommand implements Callable<Integer> {
         fixing.validate();
         List<RunOptions.ReportFile> files = options.files();
         RecordedRun recorded = recorded();
-        FormerCommand former = FormerCommand.of(recorded.started());
-        former.into(ssh);
-        former.into(inventory);
+        RecordedOptions recordedOptions = RecordedOptions.of(recorded.started());
+        recordedOptions.applyTo(ssh);
+        recordedOptions.applyTo(inventory);
         ssh.validate();
         if (inventory.sources.isEmpty()) {
             inventory.sources = recorded.started().inventory();
@@ -118,7 +118,7 @@ public final class UndoCommand implements Callable<Integer> {
         List<Host> hosts = inventory.select(loaded);
         Set<String> selected =
                 new LinkedHashSet<>(hosts.stream().map(Host::name).toList());
-        List<String> gates = fixing.overrides(screen);
+        List<String> quorumOverrides = fixing.overrides(screen);
         Notices notices = new Notices(environment, options.screen.quiet);
         Consumer<String> facts = notices.once(options.verbose());
         // Always show which inventory and policy a changing command uses.
@@ -131,8 +131,8 @@ public final class UndoCommand implements Callable<Integer> {
                             recorded.started().command(),
                             recorded.started().operator()));
         }
-        Map<String, String> overtaken = overtaken(recorded);
-        overtaken.forEach((target, later) -> notices.accept(
+        Map<String, String> superseded = superseded(recorded);
+        superseded.forEach((target, later) -> notices.accept(
                 "%s: run %s was already undone; the current state comes from run %s, so undo that run instead"
                         .formatted(target, recorded.id(), later)));
         Sessions sessions = ssh.sessions(notices);
@@ -140,21 +140,21 @@ public final class UndoCommand implements Callable<Integer> {
         String id = RunOptions.runId(started);
         // Use the entire inventory: a cluster-wide change is verified on the other members too.
         List<Assignment> assignments = ssh.assignments(loaded.hosts(), notices, facts).stream()
-                .map(node -> new Assignment(former.located(node.target()), node.policy()))
+                .map(node -> new Assignment(recordedOptions.resolveKey(node.target()), node.policy()))
                 .toList();
         try (sessions;
-                ChangeOperation operation =
-                        new ChangeOperation(screen, notices, options, fixing, spec, id, "undo", started, gates);
+                ChangeOperation operation = new ChangeOperation(
+                        screen, notices, options, fixing, spec, id, "undo", started, quorumOverrides);
                 Archive archive = Archive.open(store, false, notices)) {
-            Plan plan = operation.watched(
+            Plan plan = operation.withProgress(
                     selected.size(),
                     () -> new Undoer(sessions)
                             .plan(
                                     recorded,
-                                    overtaken.keySet(),
+                                    superseded.keySet(),
                                     Undoer.byName(assignments),
                                     inventory.limit == null ? Optional.empty() : Optional.of(selected)));
-            ChangeOperation.Done done = operation.carryOut(
+            ChangeOperation.Result done = operation.execute(
                     plan,
                     sessions,
                     new ChangeOperation.Scope(
@@ -164,9 +164,9 @@ public final class UndoCommand implements Callable<Integer> {
                             List.copyOf(selected),
                             Optional.of(recorded.id()),
                             List.of(),
-                            Stream.concat(ssh.words().stream(), inventory.words().stream())
+                            Stream.concat(ssh.arguments().stream(), inventory.arguments().stream())
                                     .toList(),
-                            former.directory()));
+                            recordedOptions.directory()));
             Run run = new Run(
                     id,
                     "undo",
@@ -195,15 +195,15 @@ public final class UndoCommand implements Callable<Integer> {
     }
 
     /** Returns the targets that were undone and changed again later, with the latest run that changed each. */
-    private Map<String, String> overtaken(RecordedRun run) {
+    private Map<String, String> superseded(RecordedRun run) {
         try {
-            Map<String, String> overtaken = new TreeMap<>();
+            Map<String, String> superseded = new TreeMap<>();
             environment
                     .runs()
                     .undone(run)
-                    .forEach((target, putBack) ->
-                            putBack.changedAgain().ifPresent(later -> overtaken.put(target, later)));
-            return overtaken;
+                    .forEach((target, undone) ->
+                            undone.changedAgain().ifPresent(later -> superseded.put(target, later)));
+            return superseded;
         } catch (JournalException e) {
             throw new UsageError(e.why());
         }

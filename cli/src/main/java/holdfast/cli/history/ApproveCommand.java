@@ -86,8 +86,8 @@ public final class ApproveCommand implements Callable<Integer> {
                                     run.startedAt().truncatedTo(ChronoUnit.SECONDS),
                                     Clean.line(name, 80),
                                     Clean.line(why, 300)));
-            String whole = RunOptions.wholeOf(run.context().series());
-            boolean part = !whole.equals(run.context().series());
+            String fullSeries = RunOptions.fullSeriesOf(run.context().series());
+            boolean partial = !fullSeries.equals(run.context().series());
             terminal.out().println("  " + Clean.line(run.context().series(), 300));
             terminal.out()
                     .println("  %s; %d passed, %d failed, %d unknown, %d waived"
@@ -99,12 +99,12 @@ public final class ApproveCommand implements Callable<Integer> {
                                     counts.of(Finding.Status.WAIVED)));
             terminal.out()
                     .println(
-                            part
+                            partial
                                     ? "  partial scan (%s): only scans with the same selection are compared with it"
                                             .formatted(Clean.line(
                                                     run.context()
                                                             .series()
-                                                            .substring(whole.length())
+                                                            .substring(fullSeries.length())
                                                             .strip(),
                                                     200))
                                     : "  use --since approved to compare later scans with this run");

@@ -6,7 +6,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.options.StoreOptions;
 import holdfast.journal.JournalEnd;
 import holdfast.journal.JournalException;
-import holdfast.memory.Memory;
+import holdfast.memory.ApiUsageHistory;
 import holdfast.result.Run;
 import holdfast.store.Store;
 import holdfast.store.StoreException;
@@ -25,19 +25,19 @@ public final class Archive implements AutoCloseable {
 
     private final Optional<Store> store;
     private final Notices notices;
-    private final boolean counted;
+    private final boolean required;
     private boolean broken;
     private boolean incomplete;
 
     /**
      * Creates the archive.
      *
-     * @param counted whether failing to store a run makes the command fail
+     * @param required whether failing to store a run makes the command fail
      */
-    private Archive(Optional<Store> store, Notices notices, boolean counted) {
+    private Archive(Optional<Store> store, Notices notices, boolean required) {
         this.store = store;
         this.notices = notices;
-        this.counted = counted;
+        this.required = required;
     }
 
     /**
@@ -60,7 +60,7 @@ public final class Archive implements AutoCloseable {
             if (needed || options.named()) {
                 throw new UsageError(why);
             }
-            notices.trouble("this run will not be stored (use --store none to suppress this warning): " + why);
+            notices.error("this run will not be stored (use --store none to suppress this warning): " + why);
             return new Archive(Optional.empty(), notices, false);
         }
     }
@@ -91,7 +91,7 @@ public final class Archive implements AutoCloseable {
             }
         } catch (StoreException e) {
             // Everything added is already committed.
-            notices.trouble(e.why());
+            notices.error(e.why());
         }
     }
 
@@ -102,7 +102,7 @@ public final class Archive implements AutoCloseable {
 
     /** Whether a run that must be stored could not be stored, or is missing shard results. */
     public boolean broken() {
-        return incomplete || (counted && broken);
+        return incomplete || (required && broken);
     }
 
     void markBroken() {
@@ -130,20 +130,20 @@ public final class Archive implements AutoCloseable {
      *
      * @param journal the ID of its journal, if any
      */
-    public void keep(Run run, Optional<String> journal) {
-        keep(journal, (open, end) -> open.add(run, end));
+    public void save(Run run, Optional<String> journal) {
+        save(journal, (open, end) -> open.add(run, end));
     }
 
     /** Stores an operation that has a journal but no findings. */
-    public void keepOperation(Run run, String journal) {
-        keep(Optional.of(journal), (open, end) -> open.addWithoutReport(run, end));
+    public void saveOperation(Run run, String journal) {
+        save(Optional.of(journal), (open, end) -> open.addWithoutReport(run, end));
     }
 
     private interface Addition {
         void to(Store open, Optional<JournalEnd> end) throws StoreException;
     }
 
-    private void keep(Optional<String> journal, Addition addition) {
+    private void save(Optional<String> journal, Addition addition) {
         if (store.isEmpty()) {
             return;
         }
@@ -154,10 +154,10 @@ public final class Archive implements AutoCloseable {
             addition.to(store.get(), end);
         } catch (JournalException e) {
             broken = true;
-            notices.trouble("failed to store the run because its journal is unreadable: " + e.why());
+            notices.error("failed to store the run because its journal is unreadable: " + e.why());
         } catch (StoreException e) {
             broken = true;
-            notices.trouble("failed to store the run: " + e.why());
+            notices.error("failed to store the run: " + e.why());
         }
     }
 
@@ -166,22 +166,22 @@ public final class Archive implements AutoCloseable {
      *
      * @param deep whether to ignore cached results
      */
-    public StoredPast past(boolean deep) {
-        return new StoredPast(store, notices, deep);
+    public StoredScanCache past(boolean deep) {
+        return new StoredScanCache(store, notices, deep);
     }
 
     /** Stores each cluster's API usage for later scans. */
-    public void remember(Map<String, ApiUse> uses) {
+    public void saveApiUsage(Map<String, ApiUse> uses) {
         if (store.isEmpty() || uses.isEmpty()) {
             return;
         }
-        Map<String, UnaryOperator<Memory>> seen = new HashMap<>();
+        Map<String, UnaryOperator<ApiUsageHistory>> seen = new HashMap<>();
         uses.forEach((cluster, use) -> seen.put(cluster, use::after));
         try {
-            store.get().uses().remember(seen, notices.environment().now());
+            store.get().uses().update(seen, notices.environment().now());
         } catch (StoreException e) {
             broken = true;
-            notices.trouble("failed to store API usage: " + e.why());
+            notices.error("failed to store API usage: " + e.why());
         }
     }
 }

@@ -30,7 +30,7 @@ final class CheckPages {
                                 check instanceof Check.OfCluster,
                                 CheckSelection.tagsOf(check),
                                 List.of(check.info().references()),
-                                Pages.why(check)));
+                                Pages.explanation(check)));
             }
         }
         return pages;

@@ -7,11 +7,11 @@ import holdfast.cli.console.Version;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
+import holdfast.journal.JournalDirectory;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
-import holdfast.journal.Runs;
 import holdfast.result.TrendPoint;
-import holdfast.store.Filter;
+import holdfast.store.RunFilter;
 import holdfast.store.Store;
 import holdfast.store.StoreException;
 import holdfast.store.StoredRun;
@@ -89,7 +89,7 @@ public final class HistoryCommand implements Callable<Integer> {
         if (last < 1) {
             throw new UsageError("--last must be at least 1, not %d".formatted(last));
         }
-        Runs runs = environment.runs();
+        JournalDirectory runs = environment.runs();
         try (Opened opened = open()) {
             if (run == null) {
                 list(runs, opened.store());
@@ -104,9 +104,10 @@ public final class HistoryCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static String newest(Runs runs, Optional<Store> opened) throws JournalException, StoreException {
+    private static String newest(JournalDirectory runs, Optional<Store> opened)
+            throws JournalException, StoreException {
         List<StoredRun> stored = opened.isPresent()
-                ? opened.get().list(new Filter(Optional.empty(), Optional.empty(), Optional.empty(), 1))
+                ? opened.get().list(new RunFilter(Optional.empty(), Optional.empty(), Optional.empty(), 1))
                 : List.of();
         List<HistoryEntry> all = HistoryEntry.of(runs.all(broken -> {}), stored);
         if (all.isEmpty()) {
@@ -143,14 +144,14 @@ public final class HistoryCommand implements Callable<Integer> {
     }
 
     /** Lists the runs. A damaged journal produces a note and does not hide the others. */
-    private void list(Runs runs, Optional<Store> opened) throws JournalException, StoreException {
+    private void list(JournalDirectory runs, Optional<Store> opened) throws JournalException, StoreException {
         List<RecordedRun.Summary> recorded = runs.all(broken -> note(broken.why())).stream()
                 .filter(one -> command == null || one.started().command().equals(command))
                 .toList();
         List<StoredRun> stored = List.of();
         if (opened.isPresent()) {
-            Filter filter =
-                    new Filter(Optional.ofNullable(series), Optional.ofNullable(command), Optional.empty(), last);
+            RunFilter filter =
+                    new RunFilter(Optional.ofNullable(series), Optional.ofNullable(command), Optional.empty(), last);
             stored = opened.get().list(filter);
         }
         List<HistoryEntry> all = HistoryEntry.of(recorded, stored).stream()
@@ -192,8 +193,9 @@ public final class HistoryCommand implements Callable<Integer> {
         return trends;
     }
 
-    private void show(Runs runs, String wanted, Optional<Store> opened) throws JournalException, StoreException {
-        List<StoredRun> stored = opened.isPresent() ? opened.get().beginning(wanted) : List.of();
+    private void show(JournalDirectory runs, String wanted, Optional<Store> opened)
+            throws JournalException, StoreException {
+        List<StoredRun> stored = opened.isPresent() ? opened.get().findByPrefix(wanted) : List.of();
         Optional<StoredRun> exact =
                 stored.stream().filter(one -> one.id().equals(wanted)).findFirst();
         RecordedRun recorded;

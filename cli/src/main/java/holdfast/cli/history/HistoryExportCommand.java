@@ -6,7 +6,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.StoreOptions;
 import holdfast.report.json.JsonParts;
-import holdfast.store.Filter;
+import holdfast.store.RunFilter;
 import holdfast.store.Store;
 import holdfast.store.StoreException;
 import holdfast.store.StoredRun;
@@ -83,7 +83,7 @@ final class HistoryExportCommand implements Callable<Integer> {
                 return 0;
             }
             try (Store store = existing.get()) {
-                List<StoredRun> runs = store.list(new Filter(
+                List<StoredRun> runs = store.list(new RunFilter(
                         Optional.ofNullable(series),
                         Optional.ofNullable(command),
                         Optional.empty(),

@@ -6,7 +6,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.StoreOptions;
-import holdfast.store.Keep;
+import holdfast.store.Retention;
 import holdfast.store.Store;
 import holdfast.store.StoreException;
 import holdfast.store.StoredRun;
@@ -75,7 +75,7 @@ final class HistoryPruneCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Instant now = environment.now();
-        Keep rule = rule(now);
+        Retention rule = rule(now);
         try {
             Optional<Store> existing = options.existing();
             if (existing.isEmpty()) {
@@ -91,7 +91,7 @@ final class HistoryPruneCommand implements Callable<Integer> {
         }
     }
 
-    private int prune(Store store, Keep rule, Instant now) throws StoreException {
+    private int prune(Store store, Retention rule, Instant now) throws StoreException {
         List<StoredRun> runs = store.pruner().prunable(rule);
         if (runs.isEmpty()) {
             terminal.out().println("nothing to remove");
@@ -106,7 +106,7 @@ final class HistoryPruneCommand implements Callable<Integer> {
         if (!yes) {
             String answer;
             try {
-                answer = terminal.line("Remove these runs? This cannot be undone. [y/N] ");
+                answer = terminal.readLine("Remove these runs? This cannot be undone. [y/N] ");
             } catch (UsageError e) {
                 throw new UsageError(
                         "nothing was removed: cannot prompt for confirmation; use --yes to skip the prompt");
@@ -121,7 +121,7 @@ final class HistoryPruneCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Keep rule(Instant now) {
+    private Retention rule(Instant now) {
         if ((keep == null) == (keepLast == null)) {
             throw new UsageError("specify exactly one retention rule, such as --keep 365d or --keep-last 100");
         }
@@ -129,12 +129,12 @@ final class HistoryPruneCommand implements Callable<Integer> {
             if (keepLast < 1) {
                 throw new UsageError("--keep-last must be at least 1, not %d".formatted(keepLast));
             }
-            return new Keep.Last(keepLast);
+            return new Retention.Last(keepLast);
         }
         Matcher days = DAYS.matcher(String.valueOf(keep));
         try {
             if (days.matches()) {
-                return new Keep.Since(now.minus(Duration.ofDays(Integer.parseInt(days.group(1)))));
+                return new Retention.Since(now.minus(Duration.ofDays(Integer.parseInt(days.group(1)))));
             }
         } catch (DateTimeException e) {
             // Reported below.

@@ -8,12 +8,12 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
+import holdfast.journal.JournalDirectory;
 import holdfast.journal.JournalException;
-import holdfast.journal.Runs;
-import holdfast.store.Claims;
 import holdfast.store.Store;
 import holdfast.store.StoreException;
 import holdfast.store.Verification;
+import holdfast.store.VerificationInputs;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
 import java.util.ArrayList;
@@ -77,16 +77,16 @@ final class HistoryVerifyCommand implements Callable<Integer> {
             throw new UsageError("--head expects 64 hexadecimal digits, as printed by 'holdfast history verify'");
         }
         String where = options.address().text();
-        Runs runs = environment.runs();
+        JournalDirectory runs = environment.runs();
         try {
             Optional<Store> existing = options.existing();
             if (existing.isEmpty()) {
                 return withoutStore(runs, where);
             }
             try (Store store = existing.get()) {
-                return tell(
-                        store.verify(new Claims(
-                                Optional.of(new Claims.Journals(runs, Operator.name(), Operator.machine())),
+                return report(
+                        store.verify(new VerificationInputs(
+                                Optional.of(new VerificationInputs.Journals(runs, Operator.name(), Operator.machine())),
                                 Optional.ofNullable(head))),
                         where);
             }
@@ -99,9 +99,9 @@ final class HistoryVerifyCommand implements Callable<Integer> {
         }
     }
 
-    private int withoutStore(Runs runs, String where) throws StoreException, JournalException {
+    private int withoutStore(JournalDirectory runs, String where) throws StoreException, JournalException {
         List<Verification.Fault> faults = new ArrayList<>();
-        Optional<String> witnessed = Store.witnessed(options.address(), environment.state());
+        Optional<String> witnessed = Store.lastWrittenDigest(options.address(), environment.state());
         if (witnessed.isPresent() || head != null) {
             faults.add(new Verification.Fault(
                     "history database",
@@ -113,7 +113,7 @@ final class HistoryVerifyCommand implements Callable<Integer> {
         int intact = 0;
         for (String id : runs.ids()) {
             try {
-                if (!runs.unbegun(id)) {
+                if (!runs.neverStarted(id)) {
                     runs.end(id);
                     intact++;
                 }
@@ -122,16 +122,16 @@ final class HistoryVerifyCommand implements Callable<Integer> {
             }
         }
         if (faults.isEmpty()) {
-            say("no runs are stored in %s; %s intact"
+            println("no runs are stored in %s; %s intact"
                     .formatted(where, Plural.count(intact, "journal is", "journals are")));
             return INTACT;
         }
         return faults(faults);
     }
 
-    private int tell(Verification found, String where) {
+    private int report(Verification found, String where) {
         found.notes().forEach(note -> terminal.err().println("note: " + Clean.line(note, 600)));
-        say("%s: %s with %s, %s, %s%s; %s verified"
+        println("%s: %s with %s, %s, %s%s; %s verified"
                 .formatted(
                         where,
                         Plural.count(found.runs(), "run"),
@@ -140,11 +140,11 @@ final class HistoryVerifyCommand implements Callable<Integer> {
                         Plural.count(found.prunings(), "prune operation"),
                         found.pruned() > 0 ? " (%s removed)".formatted(Plural.count(found.pruned(), "run")) : "",
                         Plural.count(found.journals(), "journal")));
-        found.head().ifPresent(digest -> say("head: " + Clean.line(digest, 80)));
+        found.head().ifPresent(digest -> println("head: " + Clean.line(digest, 80)));
         if (found.intact()) {
-            say("intact");
+            println("intact");
             found.head()
-                    .ifPresent(digest -> say(
+                    .ifPresent(digest -> println(
                             "next: save the head digest off this machine, and verify it later with: %s history verify --head "
                                             .formatted(RunOptions.program())
                                     + digest
@@ -156,13 +156,13 @@ final class HistoryVerifyCommand implements Callable<Integer> {
 
     private int faults(List<Verification.Fault> faults) {
         String mark = terminal.unicode() ? "✗" : "x";
-        faults.forEach(fault -> say(Clean.line("%s %s: %s".formatted(mark, fault.where(), fault.what()), 1000)));
-        say("%s found; compare the history with a backup before using it again"
+        faults.forEach(fault -> println(Clean.line("%s %s: %s".formatted(mark, fault.where(), fault.what()), 1000)));
+        println("%s found; compare the history with a backup before using it again"
                 .formatted(Plural.count(faults.size(), "problem")));
         return FAULTS;
     }
 
-    private void say(String line) {
+    private void println(String line) {
         terminal.out().println(line);
     }
 }

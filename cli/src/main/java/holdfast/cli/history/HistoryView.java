@@ -5,8 +5,8 @@ import holdfast.cli.console.Sparkline;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.options.RunOptions;
 import holdfast.journal.Entry;
+import holdfast.journal.JournalDirectory;
 import holdfast.journal.RecordedRun;
-import holdfast.journal.Runs;
 import holdfast.result.Counts;
 import holdfast.result.Finding;
 import holdfast.result.TrendPoint;
@@ -78,9 +78,9 @@ final class HistoryView {
                             .append(" ".repeat(widths[column] - row.get(column).length() + 2));
                 }
             }
-            say(line.toString().stripTrailing());
+            println(line.toString().stripTrailing());
         }
-        say("next: %s history ".formatted(RunOptions.program())
+        println("next: %s history ".formatted(RunOptions.program())
                 + clean(runs.getLast().id())
                 + store);
     }
@@ -97,7 +97,7 @@ final class HistoryView {
             }
             any = true;
             String name = one.getKey().isEmpty() ? "runs without a series" : "series " + clean(one.getKey());
-            say("%s: %d runs, %s to %s"
+            println("%s: %d runs, %s to %s"
                     .formatted(
                             name,
                             points.size(),
@@ -107,20 +107,20 @@ final class HistoryView {
                     .map(point -> (double) point.counts().of(Finding.Status.FAIL))
                     .toList();
             List<Double> shares = points.stream()
-                    .flatMapToDouble(point -> point.counts().passShare().stream())
+                    .flatMapToDouble(point -> point.counts().passRate().stream())
                     .boxed()
                     .toList();
-            say("  fail   %s  %.0f %s %.0f"
+            println("  fail   %s  %.0f %s %.0f"
                     .formatted(
                             Sparkline.of(failures, 0, Collections.max(failures), terminal.unicode()),
                             failures.getFirst(),
                             arrow(),
                             failures.getLast()));
             if (shares.isEmpty()) {
-                say("  pass   no evaluated checks");
+                println("  pass   no evaluated checks");
                 continue;
             }
-            say(String.format(
+            println(String.format(
                     Locale.ROOT,
                     "  pass   %s  %.1f%% %s %.1f%%",
                     Sparkline.of(shares, Collections.min(shares), 1, terminal.unicode()),
@@ -129,7 +129,7 @@ final class HistoryView {
                     100 * shares.getLast()));
         }
         if (any) {
-            say("");
+            println("");
         }
     }
 
@@ -165,7 +165,7 @@ final class HistoryView {
                         "approved", "%s by %s: %s".formatted(time(approval.at()), approval.who(), approval.why())));
         field("digest", run.digest());
         if (run.counts().isPresent()) {
-            say("report: %s report show ".formatted(RunOptions.program()) + clean(run.id()) + store);
+            println("report: %s report show ".formatted(RunOptions.program()) + clean(run.id()) + store);
         }
     }
 
@@ -186,7 +186,7 @@ final class HistoryView {
      *
      * @param undone the changes undone since, by target
      */
-    void one(RecordedRun run, Map<String, Runs.PutBack> undone, Optional<StoredRun> stored) {
+    void one(RecordedRun run, Map<String, JournalDirectory.UndoneTarget> undone, Optional<StoredRun> stored) {
         Entry.Started started = run.started();
         field("run", run.id() + (started.check() ? " (dry run: nothing was changed)" : ""));
         field("outcome", run.outcome().label());
@@ -213,30 +213,30 @@ final class HistoryView {
                         ? "all %d".formatted(started.checks().size())
                         : String.join(", ", started.checks()));
         field("nodes", String.join(", ", started.nodes()));
-        started.undoes().ifPresent(former -> field("undoes", former));
-        undone.forEach((target, putBack) -> field("undone", "%s, by %s".formatted(target, putBack.undo())));
+        started.undoes().ifPresent(undoneRun -> field("undoes", undoneRun));
+        undone.forEach((target, undoRecord) -> field("undone", "%s, by %s".formatted(target, undoRecord.undo())));
         stored.ifPresent(this::stored);
         run.targets().forEach(target -> target(run, target));
-        say("");
+        println("");
         if (run.targets().isEmpty()) {
-            say("no changes recorded");
+            println("no changes recorded");
         }
-        say(
+        println(
                 run.canBeUndone() && !undone.keySet().containsAll(run.planned().keySet())
                         ? "next: %s undo %s".formatted(RunOptions.program(), clean(run.id()))
                         : "nothing to undo");
     }
 
     private void target(RecordedRun run, String target) {
-        say("");
+        println("");
         Optional<Entry.Finished> finished = run.finished(target);
-        say(clean(target) + ": "
+        println(clean(target) + ": "
                 + finished.map(end ->
                                 end.state().label() + (end.message().isEmpty() ? "" : ", " + clean(end.message())))
                         .orElse(run.started().check() ? "planned" : "interrupted, outcome not recorded"));
         Optional.ofNullable(run.planned().get(target)).ifPresent(plan -> plan(target, plan));
         for (Entry.Step step : run.steps(target)) {
-            detail(time(step.at()), step.words() + (step.message().isEmpty() ? "" : ": " + step.message()));
+            detail(time(step.at()), step.displayName() + (step.message().isEmpty() ? "" : ": " + step.message()));
         }
     }
 
@@ -251,7 +251,7 @@ final class HistoryView {
         }
         for (Entry.FileChange file : plan.files()) {
             detail(action(file), file.path() + (file.keptOnNode() ? " (content stored only on the node)" : ""));
-            Clean.block(file.diff()).lines().forEach(line -> say("            " + line));
+            Clean.block(file.diff()).lines().forEach(line -> println("            " + line));
         }
         for (Entry.CommandChange command : plan.commands()) {
             detail("run", command.purpose());
@@ -272,18 +272,18 @@ final class HistoryView {
     }
 
     private void command(String text) {
-        Clean.block(text).lines().forEach(line -> say("            # " + line));
+        Clean.block(text).lines().forEach(line -> println("            # " + line));
     }
 
     private void field(String name, String text) {
-        say("%-9s  %s".formatted(name, clean(text)));
+        println("%-9s  %s".formatted(name, clean(text)));
     }
 
     private void detail(String name, String text) {
-        say("  %-8s  %s".formatted(name, clean(text)));
+        println("  %-8s  %s".formatted(name, clean(text)));
     }
 
-    private void say(String line) {
+    private void println(String line) {
         terminal.out().println(line);
     }
 

@@ -2,7 +2,7 @@ package holdfast.cli.history;
 
 import holdfast.drift.Drift;
 import holdfast.report.ReportFormat;
-import holdfast.report.Reported;
+import holdfast.report.ReportModel;
 import holdfast.result.Run;
 import holdfast.result.TrendPoint;
 import holdfast.store.StoreException;
@@ -19,15 +19,15 @@ public final class ReportData {
     private ReportData() {}
 
     /** Returns the report data for a format. JSON contains only the run, so nothing more is loaded for it. */
-    public static Reported of(Archive archive, Run run, Optional<Drift> drift, ReportFormat format) {
+    public static ReportModel of(Archive archive, Run run, Optional<Drift> drift, ReportFormat format) {
         return format == ReportFormat.JSON
-                ? new Reported(run, drift, List.of(), Map.of())
-                : new Reported(run, drift, trend(archive, run), CheckPages.of(run.checks()));
+                ? new ReportModel(run, drift, List.of(), Map.of())
+                : new ReportModel(run, drift, trend(archive, run), CheckPages.of(run.checks()));
     }
 
     /** Returns the report data for a run that was never stored. */
-    public static Reported of(Run run, ReportFormat format) {
-        return new Reported(
+    public static ReportModel of(Run run, ReportFormat format) {
+        return new ReportModel(
                 run, Optional.empty(), List.of(), format == ReportFormat.JSON ? Map.of() : CheckPages.of(run.checks()));
     }
 
@@ -38,7 +38,7 @@ public final class ReportData {
             }
             return archive.store().trend(run.context().series(), Optional.of(run.id()), TREND);
         } catch (StoreException e) {
-            archive.notices().trouble("failed to read the trend: " + e.why());
+            archive.notices().error("failed to read the trend: " + e.why());
             return List.of();
         }
     }

@@ -7,7 +7,7 @@ import holdfast.inventory.Host;
 import holdfast.report.json.JsonReader;
 import holdfast.result.Run;
 import holdfast.store.Approval;
-import holdfast.store.Filter;
+import holdfast.store.RunFilter;
 import holdfast.store.Store;
 import holdfast.store.StoreException;
 import holdfast.store.StoredRun;
@@ -40,11 +40,11 @@ public final class RunLookup {
     }
 
     /** A run to compare with, and a description of how it was selected. */
-    public record Former(Run run, String what) {
+    public record ReferenceRun(Run run, String what) {
 
         /** Restricts the run to a shard's hosts. */
-        public Former only(List<Host> hosts) {
-            return new Former(run.only(hosts.stream().map(Host::name).collect(Collectors.toSet())), what);
+        public ReferenceRun only(List<Host> hosts) {
+            return new ReferenceRun(run.only(hosts.stream().map(Host::name).collect(Collectors.toSet())), what);
         }
     }
 
@@ -56,19 +56,20 @@ public final class RunLookup {
      * @return empty if there is no last run yet
      * @throws UsageError if the run does not exist
      */
-    public Optional<Former> former(String wanted, String series) {
+    public Optional<ReferenceRun> reference(String wanted, String series) {
         try {
             return switch (wanted) {
                 case LAST -> {
                     Optional<StoredRun> last = last(series);
                     yield last.isEmpty()
                             ? Optional.empty()
-                            : Optional.of(
-                                    new Former(archive.store().read(last.get().id()), "the last run"));
+                            : Optional.of(new ReferenceRun(
+                                    archive.store().read(last.get().id()), "the last run"));
                 }
                 case APPROVED ->
-                    Optional.of(new Former(archive.store().read(approved(series).run()), "the approved run"));
-                default -> Optional.of(new Former(named(wanted), ""));
+                    Optional.of(new ReferenceRun(
+                            archive.store().read(approved(series).run()), "the approved run"));
+                default -> Optional.of(new ReferenceRun(named(wanted), ""));
             };
         } catch (StoreException e) {
             throw new UsageError(e.why());
@@ -76,11 +77,11 @@ public final class RunLookup {
     }
 
     /** Returns the last run of the series. A read error is reported but does not fail the scan. */
-    public Optional<Former> lastOf(String series) {
+    public Optional<ReferenceRun> lastOf(String series) {
         try {
-            return former(LAST, series);
+            return reference(LAST, series);
         } catch (UsageError e) {
-            notices.trouble("cannot compare with the last run: " + e.why());
+            notices.error("cannot compare with the last run: " + e.why());
             return Optional.empty();
         }
     }
@@ -100,28 +101,29 @@ public final class RunLookup {
      * The run to compare with: {@code last} is the scan before it, {@code approved} the
      * approved run of its series.
      */
-    public Former comparedWith(String wanted, Run run) {
+    public ReferenceRun comparedWith(String wanted, Run run) {
         return switch (wanted) {
             case LAST ->
                 before(run)
                         .orElseThrow(() -> new UsageError(
                                 "no scan of the same hosts and checks precedes run %s".formatted(run.id())));
-            case APPROVED -> former(wanted, run.context().series()).orElseThrow();
-            default -> new Former(run(wanted), "");
+            case APPROVED -> reference(wanted, run.context().series()).orElseThrow();
+            default -> new ReferenceRun(run(wanted), "");
         };
     }
 
     /** Returns the preceding scan in the same series. */
-    public Optional<Former> before(Run run) {
+    public Optional<ReferenceRun> before(Run run) {
         try {
             if (!isStored(run)) {
                 return Optional.empty();
             }
-            Optional<StoredRun> former =
+            Optional<StoredRun> reference =
                     archive.store().latest(run.context().series(), Optional.of("scan"), Optional.of(run.id()));
-            return former.isEmpty()
+            return reference.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new Former(archive.store().read(former.get().id()), "the previous run"));
+                    : Optional.of(new ReferenceRun(
+                            archive.store().read(reference.get().id()), "the previous run"));
         } catch (StoreException e) {
             throw new UsageError(e.why());
         }
@@ -131,7 +133,7 @@ public final class RunLookup {
     boolean isStored(Run run) throws StoreException {
         return store.isPresent()
                 && run.id().matches("[0-9A-Za-z][0-9A-Za-z-]{0,63}")
-                && store.get().beginning(run.id()).stream()
+                && store.get().findByPrefix(run.id()).stream()
                         .anyMatch(stored -> stored.id().equals(run.id()));
     }
 
@@ -141,7 +143,7 @@ public final class RunLookup {
         if (own.isPresent()) {
             return own.get();
         }
-        String inventory = RunOptions.wholeOf(series);
+        String inventory = RunOptions.fullSeriesOf(series);
         return archive.store()
                 .approved(inventory)
                 .orElseThrow(() -> new UsageError(
@@ -151,7 +153,7 @@ public final class RunLookup {
 
     private Run named(String wanted) throws StoreException {
         if (isFile(wanted)) {
-            return report(Path.of(wanted), new JsonReader.Reports());
+            return report(Path.of(wanted), new JsonReader.BatchReader());
         }
         return archive.store().read(wanted);
     }
@@ -161,12 +163,12 @@ public final class RunLookup {
      *
      * @throws UsageError if the file is not a valid report
      */
-    public static Run report(Path file, JsonReader.Reports reports) {
+    public static Run report(Path file, JsonReader.BatchReader reports) {
         try (Reader text = Files.newBufferedReader(file)) {
             return reports.run(text);
         } catch (IOException e) {
             throw new UsageError("cannot read %s as a JSON report".formatted(file));
-        } catch (JsonReader.NoReport e) {
+        } catch (JsonReader.InvalidReportException e) {
             throw new UsageError("%s is not a valid JSON report: %s".formatted(file, e.why()));
         }
     }
@@ -179,21 +181,21 @@ public final class RunLookup {
     /**
      * Resolves a run in any series.
      *
-     * @param wanted as in {@link #former}; {@code last} is the latest scan of any series
+     * @param wanted as in {@link #reference}; {@code last} is the latest scan of any series
      */
     public Run run(String wanted) {
         try {
             return switch (wanted) {
                 case LAST -> {
                     List<StoredRun> newest =
-                            archive.store().list(Filter.ALL.ofCommand("scan").newest(1));
+                            archive.store().list(RunFilter.ALL.ofCommand("scan").newest(1));
                     if (newest.isEmpty()) {
                         throw new UsageError("no scans are stored yet; run one with: holdfast scan -i INVENTORY");
                     }
                     yield archive.store().read(newest.getLast().id());
                 }
                 case APPROVED -> {
-                    StoredRun approved = archive.store().list(Filter.ALL).stream()
+                    StoredRun approved = archive.store().list(RunFilter.ALL).stream()
                             .filter(run -> run.approval().isPresent())
                             .max(Comparator.comparing(
                                     run -> run.approval().orElseThrow().at()))

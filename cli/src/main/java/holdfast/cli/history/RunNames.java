@@ -5,7 +5,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.options.StoreOptions;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
-import holdfast.store.Filter;
+import holdfast.store.RunFilter;
 import holdfast.store.Store;
 import holdfast.store.StoreAddress;
 import holdfast.store.StoreException;
@@ -19,7 +19,7 @@ import java.util.Optional;
 /** The names of runs, for shell completion. */
 public final class RunNames {
 
-    private static final int MOST = 50;
+    private static final int MAX_RUNS = 50;
 
     private RunNames() {}
 
@@ -78,7 +78,7 @@ public final class RunNames {
                 return List.of();
             }
             try (Store open = store.get()) {
-                return open.list(new Filter(Optional.empty(), Optional.empty(), Optional.empty(), MOST));
+                return open.list(new RunFilter(Optional.empty(), Optional.empty(), Optional.empty(), MAX_RUNS));
             }
         } catch (StoreException | UsageError e) {
             return List.of();

@@ -2,18 +2,18 @@ package holdfast.cli.history;
 
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
-import holdfast.inventory.Division;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.inventory.ShardAssignment;
 import holdfast.memory.KnownClusters;
-import holdfast.result.Merge;
 import holdfast.result.Run;
 import holdfast.result.Shard;
-import holdfast.store.Round;
+import holdfast.result.ShardMerge;
+import holdfast.store.IncompleteRound;
+import holdfast.store.ShardRound;
 import holdfast.store.Shards;
 import holdfast.store.Store;
 import holdfast.store.StoreException;
-import holdfast.store.Unfinished;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
 import java.time.temporal.ChronoUnit;
@@ -44,8 +44,8 @@ public final class ShardedRun {
      *
      * @throws UsageError if the shards cannot agree on one
      */
-    public Division begin(Round round, Shard shard, List<Host> hosts, Inventory inventory) {
-        Function<KnownClusters, Division> made = known -> Division.of(
+    public ShardAssignment begin(ShardRound round, Shard shard, List<Host> hosts, Inventory inventory) {
+        Function<KnownClusters, ShardAssignment> made = known -> ShardAssignment.of(
                 hosts.stream().map(Host::name).toList(), inventory.groups().values(), known, round.shards());
         if (store.isEmpty()) {
             return made.apply(KnownClusters.NONE);
@@ -54,8 +54,8 @@ public final class ShardedRun {
             store.get()
                     .shards()
                     .unfinished(round, notices.environment().now())
-                    .ifPresent(before -> notices.trouble(left(before)));
-            return Division.read(
+                    .ifPresent(before -> notices.error(describeUnfinished(before)));
+            return ShardAssignment.read(
                     store.get()
                             .shards()
                             .begin(
@@ -69,8 +69,8 @@ public final class ShardedRun {
         }
     }
 
-    private static String left(Unfinished before) {
-        Round round = before.round();
+    private static String describeUnfinished(IncompleteRound before) {
+        ShardRound round = before.round();
         List<Integer> missing = IntStream.rangeClosed(1, round.shards())
                 .filter(number -> !before.present().contains(number))
                 .boxed()
@@ -89,21 +89,21 @@ public final class ShardedRun {
     /**
      * The result of storing a shard.
      *
-     * @param whole the merged run, if this shard finished last
-     * @param trouble why the shard was not stored or the merged run is incomplete
+     * @param merged the merged run, if this shard finished last
+     * @param error why the shard was not stored or the merged run is incomplete
      */
-    public record Kept(Optional<Run> whole, Optional<String> trouble) {
+    public record StoreResult(Optional<Run> merged, Optional<String> error) {
 
-        private static final Kept NOTHING_YET = new Kept(Optional.empty(), Optional.empty());
+        private static final StoreResult NOTHING_YET = new StoreResult(Optional.empty(), Optional.empty());
     }
 
     /**
      * Stores a shard's results, and the merged run if this shard finished last. Errors are reported and do not discard
      * the shard's result.
      */
-    public Kept keepPart(Round round, Shard shard, Run part, Merge.Checks checks) {
+    public StoreResult storeShard(ShardRound round, Shard shard, Run part, ShardMerge.Checks checks) {
         if (store.isEmpty()) {
-            return Kept.NOTHING_YET;
+            return StoreResult.NOTHING_YET;
         }
         try {
             Shards shards = store.get().shards();
@@ -112,21 +112,21 @@ public final class ShardedRun {
             if (!missing.isEmpty()) {
                 notices.accept("shard %s stored; the run is still waiting for %s %s"
                         .formatted(shard.label(), Plural.of(missing.size(), "shard", "shards"), ranges(missing)));
-                return Kept.NOTHING_YET;
+                return StoreResult.NOTHING_YET;
             }
             List<String> split = new ArrayList<>();
             List<String> lacking = new ArrayList<>();
             Optional<Shards.Joined> joined = shards.join(
                     round,
                     parts -> {
-                        Merge merge = Merge.of(parts, checks);
+                        ShardMerge merge = ShardMerge.of(parts, checks);
                         split.addAll(merge.split());
                         mismatch(parts).ifPresent(lacking::add);
                         return merge.run();
                     },
                     notices.environment().now());
             if (joined.isEmpty()) {
-                return Kept.NOTHING_YET;
+                return StoreResult.NOTHING_YET;
             }
             Run run = joined.get().run();
             notices.accept("all %d shards finished and were merged into run %s (%s)"
@@ -134,25 +134,25 @@ public final class ShardedRun {
             if (!split.isEmpty()) {
                 // Every shard may have passed, so only this shard's exit code can report the problem.
                 archive.markIncomplete();
-                notices.trouble(apart(split));
+                notices.error(splitClustersWarning(split));
             }
-            joined.get().trouble().ifPresent(trouble -> {
+            joined.get().chainHeadError().ifPresent(error -> {
                 archive.markBroken();
-                notices.trouble(trouble.why());
+                notices.error(error.why());
             });
-            Optional<String> trouble = lacking.stream()
+            Optional<String> error = lacking.stream()
                     .findFirst()
                     .map(why -> "the shards of run %s do not form a complete run: %s".formatted(run.id(), why));
-            trouble.ifPresent(why -> {
+            error.ifPresent(why -> {
                 archive.markIncomplete();
-                notices.trouble(why);
+                notices.error(why);
             });
-            return new Kept(Optional.of(run), trouble);
+            return new StoreResult(Optional.of(run), error);
         } catch (StoreException e) {
             archive.markBroken();
             String why = "failed to store shard %s (run it again): %s".formatted(shard.label(), e.why());
-            notices.trouble(why);
-            return new Kept(Optional.empty(), Optional.of(why));
+            notices.error(why);
+            return new StoreResult(Optional.empty(), Optional.of(why));
         }
     }
 
@@ -160,11 +160,11 @@ public final class ShardedRun {
         Map<String, Run> named = new LinkedHashMap<>();
         parts.forEach(part ->
                 named.put("shard " + part.context().shard().map(Shard::label).orElse("?"), part));
-        return Merge.mismatch(named);
+        return ShardMerge.mismatch(named);
     }
 
     /** Returns the warning for clusters that were not yet known when the hosts were assigned to shards. */
-    public static String apart(List<String> clusters) {
+    public static String splitClustersWarning(List<String> clusters) {
         return ("the members of %s%s were scanned in different shards, so some cluster-wide results are unknown; to keep a cluster in one shard, give it its own inventory group, or use a shared --store that has an earlier run of the same hosts and checks")
                 .formatted(
                         String.join(", ", clusters.stream().limit(5).toList()),

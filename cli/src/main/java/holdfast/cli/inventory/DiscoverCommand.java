@@ -148,43 +148,43 @@ final class DiscoverCommand implements Callable<Integer> {
         String text = found.inventory(
                 now, Version.number(), become, keys.map(key -> key.file().file().toString()));
         // When the inventory goes to standard output, everything else goes to standard error.
-        PrintStream told = inventory.isPresent() ? screen.out() : screen.err();
+        PrintStream messages = inventory.isPresent() ? screen.out() : screen.err();
         if (inventory.isEmpty()) {
             screen.out().print(text);
             screen.out().flush();
         }
         boolean quietly = inventory.isEmpty() && view.quiet;
         if (!quietly) {
-            new DiscoveryView(screen, told).show(found);
+            new DiscoveryView(screen, messages).show(found);
         }
         List<String> conflicts = new ArrayList<>();
         String wrote = keys.map(key -> writeKeys(found, key, now, conflicts)).orElse("");
         inventory.ifPresent(file -> file.write(text, force));
         conflicts.forEach(conflict -> screen.err().println("holdfast: " + Clean.line(conflict, 1000)));
         if (!quietly) {
-            inventory.ifPresent(file -> told.println("wrote " + file.file()));
+            inventory.ifPresent(file -> messages.println("wrote " + file.file()));
             if (!wrote.isEmpty()) {
-                told.println(wrote);
+                messages.println(wrote);
             }
-            next(told, found, keys);
+            next(messages, found, keys);
         }
         int code = found.exitCode();
         return code == 0 && !conflicts.isEmpty() ? 1 : code;
     }
 
-    private void next(PrintStream told, Discovered found, Optional<KeyFile> keys) {
+    private void next(PrintStream messages, Discovered found, Optional<KeyFile> keys) {
         if (step || found.count(KeyCheck.State.VERIFIED) == 0) {
             return;
         }
         if (keys.isEmpty()) {
-            told.println("next: add -o FILE.yml to save the inventory and the verified host keys");
+            messages.println("next: add -o FILE.yml to save the inventory and the verified host keys");
             return;
         }
         if (output != null) {
             List<String> words = new ArrayList<>();
             boolean familiar = found.members().stream()
                     .map(Discovered.Member::check)
-                    .allMatch(check -> check.state() != KeyCheck.State.VERIFIED || check.familiar());
+                    .allMatch(check -> check.state() != KeyCheck.State.VERIFIED || check.alreadyKnown());
             if (!keys.get().adds() && !familiar) {
                 words.add("cat %s >> ~/.ssh/known_hosts  &&"
                         .formatted(word(keys.get().file().file())));
@@ -197,7 +197,7 @@ final class DiscoverCommand implements Callable<Integer> {
             if (ssh.askBecomePassword) {
                 words.add("-K");
             }
-            told.println("next: " + String.join(" ", words));
+            messages.println("next: " + String.join(" ", words));
         }
     }
 
@@ -223,19 +223,19 @@ final class DiscoverCommand implements Callable<Integer> {
                 port = OptionalInt.of(Integer.parseInt(parts.group("port")));
             }
         } else {
-            throw misnamed("expected [USER@]HOST[:PORT]");
+            throw invalidMember("expected [USER@]HOST[:PORT]");
         }
         if (!Names.isHost(host) || (parts.matches() && parts.group("six") != null && !Names.isIpv6(host))) {
-            throw misnamed("'%s' is not a valid host name or IP address".formatted(host));
+            throw invalidMember("'%s' is not a valid host name or IP address".formatted(host));
         }
         if (port.isPresent() && (port.getAsInt() < 1 || port.getAsInt() > 65535)) {
-            throw misnamed("the port must be between 1 and 65535");
+            throw invalidMember("the port must be between 1 and 65535");
         }
         if (user != null && !Names.isLogin(user)) {
-            throw misnamed("'%s' is not a valid user name".formatted(user));
+            throw invalidMember("'%s' is not a valid user name".formatted(user));
         }
         if (user != null && ssh.user != null && !user.equals(ssh.user)) {
-            throw misnamed("the user conflicts with -u %s".formatted(ssh.user));
+            throw invalidMember("the user conflicts with -u %s".formatted(ssh.user));
         }
         return new Target(
                 host,
@@ -247,7 +247,7 @@ final class DiscoverCommand implements Callable<Integer> {
                 false);
     }
 
-    private UsageError misnamed(String why) {
+    private UsageError invalidMember(String why) {
         return new UsageError("invalid cluster member '%s': %s (example: root@pve1.example.com)"
                 .formatted(Clean.line(member, 100), why));
     }
@@ -267,11 +267,11 @@ final class DiscoverCommand implements Callable<Integer> {
             return Optional.of(new KeyFile(file, file.exists()));
         }
         return Optional.ofNullable(output)
-                .map(file -> new OutputFile("--output", beside(file)).check(force))
+                .map(file -> new OutputFile("--output", knownHostsFileFor(file)).check(force))
                 .map(file -> new KeyFile(file, false));
     }
 
-    private static Path beside(Path inventory) {
+    private static Path knownHostsFileFor(Path inventory) {
         String name = String.valueOf(inventory.getFileName()).replaceFirst("\\.(yml|yaml)$", "");
         return inventory.resolveSibling(name + ".known_hosts");
     }
@@ -283,20 +283,21 @@ final class DiscoverCommand implements Callable<Integer> {
             return "wrote %s: %s".formatted(file, Plural.count(found.keyLines().size(), "key"));
         }
         try {
-            KnownKeys there = KnownKeys.read(file);
+            KnownKeys existing = KnownKeys.read(file);
             List<String> added = new ArrayList<>();
             for (String line : found.keyLines()) {
                 String[] words = line.split(" ");
-                HostKey key0 = new HostKey(words[1], words[2]);
-                List<HostKey> known = there.keysOf(words[0]);
-                if (there.revokes(words[0], key0)) {
+                HostKey hostKey = new HostKey(words[1], words[2]);
+                List<HostKey> known = existing.keysOf(words[0]);
+                if (existing.revokes(words[0], hostKey)) {
                     conflicts.add("%s marks the %s key of %s as revoked, so it was not added"
-                            .formatted(file, key0.type(), words[0]));
-                } else if (known.stream().anyMatch(other -> other.type().equals(key0.type()) && !other.equals(key0))) {
+                            .formatted(file, hostKey.type(), words[0]));
+                } else if (known.stream()
+                        .anyMatch(other -> other.type().equals(hostKey.type()) && !other.equals(hostKey))) {
                     conflicts.add(
                             "%s has a different %s key for %s, so the verified key was not added; remove the old key: ssh-keygen -f %s -R '%s'"
-                                    .formatted(file, key0.type(), words[0], file, words[0]));
-                } else if (!known.contains(key0)) {
+                                    .formatted(file, hostKey.type(), words[0], file, words[0]));
+                } else if (!known.contains(hostKey)) {
                     added.add(line);
                 }
             }

@@ -53,9 +53,9 @@ final class DiscoveryView {
                         "added to the inventory; the host key stored in the cluster could not be verified and is written only as a comment");
             }
         }
-        found.roster().doubts().forEach(doubt -> {
+        found.roster().warnings().forEach(warning -> {
             out.println("  " + symbol(KeyCheck.State.UNVERIFIED) + " warning");
-            wrapped(doubt);
+            wrapped(warning);
         });
     }
 
@@ -72,7 +72,7 @@ final class DiscoveryView {
         return switch (state) {
             case VERIFIED -> terminal.paint(terminal.unicode() ? "✓" : "+", "32");
             case MISMATCH -> terminal.paint(terminal.unicode() ? "✗" : "x", "31;1");
-            case UNVERIFIED, UNANSWERED -> terminal.paint("?", Terminal.DOUBT);
+            case UNVERIFIED, UNANSWERED -> terminal.paint("?", Terminal.WARNING_COLOR);
         };
     }
 

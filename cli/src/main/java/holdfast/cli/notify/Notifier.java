@@ -25,7 +25,7 @@ import java.util.Set;
 public final class Notifier {
 
     /** The lock timeout, which is longer than the slowest channel may take. */
-    private static final Duration CLAIM = Duration.ofMinutes(5);
+    private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(5);
 
     private final List<Channel> channels;
     private final Set<Topic> topics;
@@ -38,8 +38,8 @@ public final class Notifier {
     }
 
     /** Computes the notification for one channel from its delivered state. */
-    private interface News {
-        Notification after(Map<String, String> told);
+    private interface NotificationSource {
+        Notification after(Map<String, String> delivered);
     }
 
     /**
@@ -53,13 +53,13 @@ public final class Notifier {
                 archive,
                 run.context().series(),
                 Optional.of(run),
-                told -> Notification.of(run, told, baseline, () -> previous(archive, run), topics));
+                delivered -> Notification.of(run, delivered, baseline, () -> previous(archive, run), topics));
     }
 
     /** An unreadable earlier run must not prevent a notification. */
     private static Optional<Run> previous(Archive archive, Run run) {
         try {
-            return archive.runs().before(run).map(RunLookup.Former::run);
+            return archive.runs().before(run).map(RunLookup.ReferenceRun::run);
         } catch (UsageError e) {
             return Optional.empty();
         }
@@ -71,7 +71,7 @@ public final class Notifier {
             return;
         }
         try (Archive archive = Archive.open(store, true, notices)) {
-            send(archive, series, Optional.empty(), told -> Notification.ofFailure(message, told, topics));
+            send(archive, series, Optional.empty(), delivered -> Notification.ofFailure(message, delivered, topics));
         } catch (UsageError e) {
             // Without the history, it is unknown whether this was already sent. A duplicate is better than no
             // notification.
@@ -84,38 +84,45 @@ public final class Notifier {
         }
     }
 
-    private boolean send(Archive archive, String series, Optional<Run> run, News news) throws InterruptedException {
+    private boolean send(Archive archive, String series, Optional<Run> run, NotificationSource source)
+            throws InterruptedException {
         boolean all = true;
         for (Channel channel : channels) {
             try {
                 // The delivered state depends on the topics, so they are part of the key.
-                String way = channel.id() + " " + topics;
+                String channelKey = channel.id() + " " + topics;
                 if (!archive.store()
                         .notifications()
-                        .claim(series, way, notices.environment().now(), CLAIM)) {
+                        .claim(series, channelKey, notices.environment().now(), LOCK_TIMEOUT)) {
                     notices.accept(
                             "skipped %s because another run is using this channel; the next run will send any remaining events"
                                     .formatted(channel.name()));
                     continue;
                 }
                 try {
-                    all &= send(archive.store(), channel, way, series, run, news);
+                    all &= send(archive.store(), channel, channelKey, series, run, source);
                 } finally {
-                    archive.store().notifications().release(series, way);
+                    archive.store().notifications().release(series, channelKey);
                 }
             } catch (StoreException e) {
                 all = false;
-                notices.trouble("failed to save the notification state, so notifications may be repeated: " + e.why());
+                notices.error("failed to save the notification state, so notifications may be repeated: " + e.why());
             }
         }
         return all;
     }
 
-    private boolean send(Store store, Channel channel, String way, String series, Optional<Run> run, News news)
+    private boolean send(
+            Store store,
+            Channel channel,
+            String channelKey,
+            String series,
+            Optional<Run> run,
+            NotificationSource source)
             throws InterruptedException, StoreException {
-        Map<String, String> before = store.notifications().sent(series, way);
-        Notification notification = news.after(before);
-        if (before.isEmpty() && notification.events().isEmpty() && !leads(channel)) {
+        Map<String, String> before = store.notifications().sent(series, channelKey);
+        Notification notification = source.after(before);
+        if (before.isEmpty() && notification.events().isEmpty() && !isReachable(channel)) {
             // Store nothing, so that the next run treats the channel as new again.
             return false;
         }
@@ -123,7 +130,7 @@ public final class Notifier {
         store.notifications()
                 .recordSent(
                         series,
-                        way,
+                        channelKey,
                         succeeded ? notification.conditions() : notification.withoutEvents(before),
                         notices.environment().now());
         if (notification.events().isEmpty()) {
@@ -140,12 +147,12 @@ public final class Notifier {
     }
 
     /** Tests a new channel before there is anything to send. */
-    private boolean leads(Channel channel) throws InterruptedException {
+    private boolean isReachable(Channel channel) throws InterruptedException {
         try {
-            channel.look();
+            channel.checkConnection();
             return true;
         } catch (NotifyException e) {
-            notices.trouble("notifications cannot be delivered (test again with 'holdfast notify test'): " + e.why());
+            notices.error("notifications cannot be delivered (test again with 'holdfast notify test'): " + e.why());
             return false;
         }
     }
@@ -162,7 +169,7 @@ public final class Notifier {
                     notices.environment().now()));
             return true;
         } catch (NotifyException e) {
-            notices.trouble("failed to deliver the notification (the next run will retry): " + e.why());
+            notices.error("failed to deliver the notification (the next run will retry): " + e.why());
             return false;
         }
     }

@@ -1,8 +1,8 @@
 package holdfast.cli.notify;
 
 import holdfast.cli.console.UsageError;
-import holdfast.cli.settings.Key;
 import holdfast.cli.settings.Setting;
+import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.notify.Channel;
 import holdfast.notify.Topic;
@@ -24,7 +24,7 @@ public final class NotifyOptions {
             paramLabel = "TYPE=TARGET",
             description =
                     "Report changes since the last notification to mail=ADDRESS, webhook=https://… (or webhook=@FILE containing the URL) or command=PROGRAM (JSON on standard input); repeatable. Test with 'holdfast notify test'")
-    private List<String> ways = new ArrayList<>();
+    private List<String> channelSpecs = new ArrayList<>();
 
     @Option(
             names = "--notify-on",
@@ -67,26 +67,26 @@ public final class NotifyOptions {
     private @Nullable Path authorities;
 
     /** Whether any channel is configured. */
-    public boolean asked() {
-        return !ways.isEmpty() || setting(Key.NOTIFY).isPresent();
+    public boolean isConfigured() {
+        return !channelSpecs.isEmpty() || setting(SettingKey.NOTIFY).isPresent();
     }
 
-    private static Optional<Setting> setting(Key key) {
+    private static Optional<Setting> setting(SettingKey key) {
         return Settings.ofProcess().get(key);
     }
 
-    private static Optional<Path> file(@Nullable Path given, Key key) {
+    private static Optional<Path> file(@Nullable Path given, SettingKey key) {
         return Optional.ofNullable(given).or(() -> Settings.ofProcess().file(key));
     }
 
-    private static Optional<String> text(@Nullable String given, Key key) {
+    private static Optional<String> text(@Nullable String given, SettingKey key) {
         return Optional.ofNullable(given).or(() -> setting(key).map(Setting::value));
     }
 
     /** Returns the selected topics; all by default. */
     public Set<Topic> topics() {
         Set<Topic> wanted = EnumSet.noneOf(Topic.class);
-        Optional<Setting> setting = topics.isEmpty() ? setting(Key.NOTIFY_ON) : Optional.empty();
+        Optional<Setting> setting = topics.isEmpty() ? setting(SettingKey.NOTIFY_ON) : Optional.empty();
         for (String label : setting.map(Setting::values).orElse(topics)) {
             wanted.add(Topic.of(label)
                     .orElseThrow(() -> new UsageError("%s accepts %s, not '%s'%s"
@@ -101,21 +101,21 @@ public final class NotifyOptions {
 
     /** Returns the channels. All errors are reported before any server is contacted. */
     public List<Channel> channels() {
-        if (!asked() && !topics.isEmpty()) {
+        if (!isConfigured() && !topics.isEmpty()) {
             throw new UsageError("--notify-on requires a notification channel: add --notify");
         }
         topics();
-        Optional<Setting> setting = ways.isEmpty() ? setting(Key.NOTIFY) : Optional.empty();
-        Ways known = new Ways(
-                text(smtp, Key.NOTIFY_SMTP),
-                file(passwordFile, Key.NOTIFY_PASSWORD),
-                text(from, Key.NOTIFY_FROM),
-                file(secretFile, Key.NOTIFY_SECRET),
-                file(authorities, Key.NOTIFY_CA));
-        return setting.map(Setting::values).orElse(ways).stream()
-                .map(way -> {
+        Optional<Setting> setting = channelSpecs.isEmpty() ? setting(SettingKey.NOTIFY) : Optional.empty();
+        ChannelFactory factory = new ChannelFactory(
+                text(smtp, SettingKey.NOTIFY_SMTP),
+                file(passwordFile, SettingKey.NOTIFY_PASSWORD),
+                text(from, SettingKey.NOTIFY_FROM),
+                file(secretFile, SettingKey.NOTIFY_SECRET),
+                file(authorities, SettingKey.NOTIFY_CA));
+        return setting.map(Setting::values).orElse(channelSpecs).stream()
+                .map(channelSpec -> {
                     try {
-                        return known.channel(way);
+                        return factory.channel(channelSpec);
                     } catch (UsageError e) {
                         throw setting.isEmpty() ? e : new UsageError("%s: %s".formatted(place(setting.get()), e.why()));
                     }

@@ -1,11 +1,11 @@
 package holdfast.cli.options;
 
 import holdfast.ansible.AnsibleConfig;
-import holdfast.ansible.NotOpened;
+import holdfast.ansible.UnreadableValueException;
 import holdfast.ansible.Vault;
 import holdfast.ansible.VaultPassword;
 import holdfast.cli.console.UsageError;
-import holdfast.inventory.Surroundings;
+import holdfast.inventory.InventoryContext;
 import holdfast.node.Secret;
 import holdfast.problem.Problems;
 import holdfast.text.Clean;
@@ -58,7 +58,7 @@ public final class AnsibleOptions {
         return noConfig
                 ? Optional.empty()
                 : Optional.ofNullable(config)
-                        .or(() -> AnsibleConfig.find(here(), home, AnsibleOptions::variable, notices));
+                        .or(() -> AnsibleConfig.find(workingDirectory(), home, AnsibleOptions::variable, notices));
     }
 
     /**
@@ -71,8 +71,8 @@ public final class AnsibleOptions {
                         || variable("ANSIBLE_INVENTORY").isPresent()
                         || variable("ANSIBLE_CONFIG").isPresent()
                         || file(notice -> {})
-                                .map(found ->
-                                        here().equals(found.toAbsolutePath().getParent()))
+                                .map(found -> workingDirectory()
+                                        .equals(found.toAbsolutePath().getParent()))
                                 .orElse(false));
     }
 
@@ -80,14 +80,15 @@ public final class AnsibleOptions {
     public AnsibleConfig configuration() {
         return noConfig
                 ? AnsibleConfig.NONE
-                : AnsibleConfig.read(file(notice -> {}), here(), home, AnsibleOptions::variable, new Problems());
+                : AnsibleConfig.read(
+                        file(notice -> {}), workingDirectory(), home, AnsibleOptions::variable, new Problems());
     }
 
     /** Returns the configuration file if it sets anything and another directory or user would find a different one. */
     public Optional<Path> ownFile() {
         return file(notice -> {})
                 .filter(found -> !found.equals(Path.of("/etc/ansible/ansible.cfg")))
-                .filter(found -> !configuration().isSilent());
+                .filter(found -> !configuration().hasNoConnectionSettings());
     }
 
     /**
@@ -95,12 +96,13 @@ public final class AnsibleOptions {
      *
      * @param forInventory whether the inventory must come from the configuration
      */
-    Surroundings surroundings(boolean forInventory) {
+    InventoryContext inventoryContext(boolean forInventory) {
         Problems problems = new Problems();
         List<String> notices = new ArrayList<>();
         Optional<Path> found = file(notices::add);
-        AnsibleConfig ansible =
-                noConfig ? AnsibleConfig.NONE : AnsibleConfig.read(found, here(), home, this::consult, problems);
+        AnsibleConfig ansible = noConfig
+                ? AnsibleConfig.NONE
+                : AnsibleConfig.read(found, workingDirectory(), home, this::consult, problems);
         problems.throwIfAny();
         if (forInventory && !ansible.inventory().isEmpty()) {
             for (String source : ansible.inventory()) {
@@ -112,14 +114,14 @@ public final class AnsibleOptions {
             notices.add(
                     "using inventory %s from %s".formatted(String.join(", ", ansible.inventory()), ansible.source()));
         }
-        return new Surroundings(home, this::consult, ansible, vault(ansible), project(found), notices, true);
+        return new InventoryContext(home, this::consult, ansible, vault(ansible), project(found), notices, true);
     }
 
     /** Returns the playbook directory, where Ansible also reads group_vars. */
     private Optional<Path> project(Optional<Path> found) {
         return found.map(Path::toAbsolutePath)
                 .map(Path::getParent)
-                .filter(directory -> config != null || directory.equals(here()));
+                .filter(directory -> config != null || directory.equals(workingDirectory()));
     }
 
     private Vault vault(AnsibleConfig ansible) {
@@ -131,22 +133,23 @@ public final class AnsibleOptions {
         for (Path file : vaultPasswordFiles) {
             try {
                 passwords.add(VaultPassword.read(file));
-            } catch (NotOpened e) {
+            } catch (UnreadableValueException e) {
                 throw new UsageError("vault password file %s %s".formatted(file, e.why()));
             }
         }
         return new Vault(passwords);
     }
 
-    private static List<Secret> configured(AnsibleConfig ansible) throws NotOpened {
+    private static List<Secret> configured(AnsibleConfig ansible) throws UnreadableValueException {
         List<Secret> passwords = new ArrayList<>();
         for (AnsibleConfig.VaultId id : ansible.vaultIds()) {
             Path file = id.file();
             try {
                 passwords.add(VaultPassword.read(file, id.label()));
-            } catch (NotOpened e) {
-                throw new NotOpened("is encrypted with ansible-vault, but the password file %s (set in %s) %s"
-                        .formatted(Clean.line(file.toString()), Clean.line(ansible.source()), e.why()));
+            } catch (UnreadableValueException e) {
+                throw new UnreadableValueException(
+                        "is encrypted with ansible-vault, but the password file %s (set in %s) %s"
+                                .formatted(Clean.line(file.toString()), Clean.line(ansible.source()), e.why()));
             }
         }
         return passwords;
@@ -170,7 +173,7 @@ public final class AnsibleOptions {
         return Optional.ofNullable(System.getenv(name));
     }
 
-    private static Path here() {
+    private static Path workingDirectory() {
         return Path.of("").toAbsolutePath();
     }
 
@@ -195,18 +198,18 @@ public final class AnsibleOptions {
     }
 
     /** Returns the options as arguments that work from any directory, with the configuration file made explicit. */
-    List<String> words() {
-        List<String> words = new ArrayList<>();
+    List<String> arguments() {
+        List<String> arguments = new ArrayList<>();
         Optional<Path> found = file(notice -> {});
         if (found.isPresent()) {
-            words.addAll(List.of("--ansible-config", absolute(found.get())));
-        } else if (configuration().isSilent()) {
-            words.add("--no-ansible-config");
+            arguments.addAll(List.of("--ansible-config", absolute(found.get())));
+        } else if (configuration().hasNoConnectionSettings()) {
+            arguments.add("--no-ansible-config");
         } else {
-            words.addAll(List.of("--ansible-config", AnsibleConfig.NO_FILE.toString()));
+            arguments.addAll(List.of("--ansible-config", AnsibleConfig.NO_FILE.toString()));
         }
-        vaultPasswordFiles.forEach(file -> words.addAll(List.of("--vault-password-file", absolute(file))));
-        return words;
+        vaultPasswordFiles.forEach(file -> arguments.addAll(List.of("--vault-password-file", absolute(file))));
+        return arguments;
     }
 
     private static String absolute(Path file) {

@@ -1,7 +1,7 @@
 package holdfast.cli.options;
 
 import holdfast.check.Severity;
-import holdfast.cli.console.Expected;
+import holdfast.cli.console.InvalidOptionValueException;
 import holdfast.node.ssh.HostKeys;
 import holdfast.problem.Problems;
 import holdfast.report.ReportFormat;
@@ -23,7 +23,7 @@ import picocli.CommandLine.ITypeConverter;
  */
 public abstract class Choice<T> implements ITypeConverter<T>, Iterable<String> {
 
-    private final Map<String, T> meanings = new LinkedHashMap<>();
+    private final Map<String, T> valuesByWord = new LinkedHashMap<>();
 
     /**
      * Creates the choice.
@@ -31,32 +31,32 @@ public abstract class Choice<T> implements ITypeConverter<T>, Iterable<String> {
      * @param word returns the lower-case word for a value
      */
     protected Choice(List<T> all, Function<T, String> word) {
-        all.forEach(one -> meanings.put(word.apply(one), one));
+        all.forEach(one -> valuesByWord.put(word.apply(one), one));
     }
 
     @Override
     public T convert(String value) {
         String word = value.toLowerCase(Locale.ROOT);
-        T meaning = meanings.get(word);
-        if (meaning == null) {
-            List<String> words = List.copyOf(meanings.keySet());
+        T parsed = valuesByWord.get(word);
+        if (parsed == null) {
+            List<String> words = List.copyOf(valuesByWord.keySet());
             int last = words.size() - 1;
-            throw new Expected(
+            throw new InvalidOptionValueException(
                     String.join(", ", words.subList(0, last)) + " or " + words.get(last),
                     value,
-                    Problems.hint(value, words) + remark());
+                    Problems.hint(value, words) + extraHint());
         }
-        return meaning;
+        return parsed;
     }
 
     /** Returns an extra hint for an invalid value. */
-    String remark() {
+    String extraHint() {
         return "";
     }
 
     @Override
     public final Iterator<String> iterator() {
-        return List.copyOf(meanings.keySet()).iterator();
+        return List.copyOf(valuesByWord.keySet()).iterator();
     }
 
     /** A choice of plain strings. */
@@ -112,7 +112,7 @@ public abstract class Choice<T> implements ITypeConverter<T>, Iterable<String> {
         }
 
         @Override
-        String remark() {
+        String extraHint() {
             return "; a changed host key is always rejected";
         }
 

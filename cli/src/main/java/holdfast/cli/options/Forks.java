@@ -1,7 +1,7 @@
 package holdfast.cli.options;
 
-import holdfast.cli.console.Expected;
-import holdfast.cli.settings.Key;
+import holdfast.cli.console.InvalidOptionValueException;
+import holdfast.cli.settings.SettingKey;
 import picocli.CommandLine.ITypeConverter;
 
 /** Parses the value of {@code --forks}. */
@@ -9,9 +9,9 @@ public final class Forks implements ITypeConverter<Integer> {
 
     @Override
     public Integer convert(String value) {
-        if (Key.isForks(value)) {
+        if (SettingKey.isForks(value)) {
             return Integer.parseInt(value);
         }
-        throw new Expected(Key.forks(), value, "");
+        throw new InvalidOptionValueException(SettingKey.forks(), value, "");
     }
 }

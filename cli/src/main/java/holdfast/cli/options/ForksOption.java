@@ -1,6 +1,6 @@
 package holdfast.cli.options;
 
-import holdfast.cli.settings.Key;
+import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -10,9 +10,9 @@ import picocli.CommandLine.Option;
 public final class ForksOption {
 
     /** Includes unreachable nodes. The actual concurrency adapts during the run. */
-    private static final int MOST_VISITS = 500;
+    private static final int DEFAULT_READS = 500;
 
-    private static final int USUAL_CHANGES = 50;
+    private static final int DEFAULT_CHANGES = 50;
 
     @Option(
             names = {"-f", "--forks"},
@@ -22,18 +22,18 @@ public final class ForksOption {
     private @Nullable Integer forks;
 
     /** Returns how many nodes may be read in parallel. */
-    public int visits() {
-        return given().orElse(MOST_VISITS);
+    public int reads() {
+        return given().orElse(DEFAULT_READS);
     }
 
     /** Returns how many clusters and standalone nodes may be changed in parallel. */
     public int changes() {
-        return given().orElse(USUAL_CHANGES);
+        return given().orElse(DEFAULT_CHANGES);
     }
 
     /** Returns the option's value, or else the configured one. */
     private Optional<Integer> given() {
         return Optional.ofNullable(forks)
-                .or(() -> Settings.ofProcess().get(Key.FORKS).map(setting -> Integer.valueOf(setting.value())));
+                .or(() -> Settings.ofProcess().get(SettingKey.FORKS).map(setting -> Integer.valueOf(setting.value())));
     }
 }

@@ -1,7 +1,7 @@
 package holdfast.cli.options;
 
 import holdfast.report.Heading;
-import holdfast.report.Reported;
+import holdfast.report.ReportModel;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -19,8 +19,8 @@ public final class HeadingOptions {
     private @Nullable String organisation;
 
     /** Applies the heading to a report. */
-    public Reported on(Reported reported) {
-        return reported.under(new Heading(present(title), present(organisation)));
+    public ReportModel on(ReportModel reported) {
+        return reported.withHeading(new Heading(present(title), present(organisation)));
     }
 
     private static Optional<String> present(@Nullable String text) {

@@ -3,12 +3,12 @@ package holdfast.cli.options;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.settings.Key;
 import holdfast.cli.settings.Setting;
+import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
-import holdfast.inventory.Surroundings;
+import holdfast.inventory.InventoryContext;
 import holdfast.journal.Entry;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
@@ -97,22 +97,22 @@ public final class InventoryOptions {
     }
 
     /** Returns the policy options as arguments with absolute paths. */
-    public List<String> words() {
-        List<String> words = new ArrayList<>();
-        policies.forEach(policy -> words.addAll(
+    public List<String> arguments() {
+        List<String> arguments = new ArrayList<>();
+        policies.forEach(policy -> arguments.addAll(
                 List.of("--policy", policy.toAbsolutePath().normalize().toString())));
         for (String one : extraVars) {
-            words.addAll(List.of(
+            arguments.addAll(List.of(
                     "-e",
                     one.startsWith("@")
                             ? "@" + Path.of(one.substring(1)).toAbsolutePath().normalize()
                             : one));
         }
         if (untrusted) {
-            words.add("--untrusted-inventory");
+            arguments.add("--untrusted-inventory");
         }
-        words.addAll(ansible.words());
-        return words;
+        arguments.addAll(ansible.arguments());
+        return arguments;
     }
 
     /** Returns notes on the inventory and policy that came from settings, with their sources. */
@@ -126,7 +126,7 @@ public final class InventoryOptions {
      */
     public Optional<Setting> inventory(Settings settings) {
         return sources.isEmpty()
-                ? settings.get(Key.INVENTORY)
+                ? settings.get(SettingKey.INVENTORY)
                         .filter(setting -> setting.level() != Setting.Level.USER || !ansible.namesInventoryHere())
                 : Optional.empty();
     }
@@ -138,29 +138,29 @@ public final class InventoryOptions {
     public Inventory load() {
         Settings settings = recorded ? Settings.NONE : Settings.ofProcess();
         Optional<Setting> named = inventory(settings);
-        Optional<Setting> policy = policies.isEmpty() ? settings.get(Key.POLICY) : Optional.empty();
+        Optional<Setting> policy = policies.isEmpty() ? settings.get(SettingKey.POLICY) : Optional.empty();
         named.ifPresent(setting -> sources = setting.sources());
         policy.ifPresent(setting -> policies = setting.files());
         chosen = settings.notices(Stream.concat(named.stream(), policy.stream()).toList());
-        Surroundings surroundings = ansible.surroundings(sources.isEmpty());
+        InventoryContext context = ansible.inventoryContext(sources.isEmpty());
         untrusted = untrusted || named.filter(setting -> !setting.trusted()).isPresent();
         if (untrusted) {
-            surroundings = surroundings.ofStranger();
+            context = context.untrusted();
         }
         if (sources.isEmpty()) {
-            sources = surroundings.ansible().inventory();
+            sources = context.ansible().inventory();
         }
         if (sources.isEmpty()) {
             throw new UsageError(
                     "no inventory specified; use -i FILE or -i pve1,pve2, or add \"inventory: FILE\" to ~/.config/holdfast/config.yml");
         }
-        Inventory inventory = Inventory.load(sources, extraVars, policies, surroundings);
+        Inventory inventory = Inventory.load(sources, extraVars, policies, context);
         return strict ? inventory.strict() : inventory;
     }
 
     /** Returns the selected hosts, or throws with the errors that must be fixed first. */
     public List<Host> select(Inventory inventory) {
-        return limit == null ? inventory.select() : inventory.select(withoutRuns(limit));
+        return limit == null ? inventory.select() : inventory.select(expandFailedRun(limit));
     }
 
     /**
@@ -188,24 +188,24 @@ public final class InventoryOptions {
      * Expands {@code @RUN.failed} to the nodes that the run did not finish. If a file of that name exists, it is read
      * as in Ansible.
      */
-    private String withoutRuns(String limit) {
+    private String expandFailedRun(String limit) {
         Matcher run = FAILED.matcher(limit);
         if (!run.matches() || Files.exists(Path.of(limit.substring(1)))) {
             return limit;
         }
         try {
-            List<String> left = left(environment.runs().read(run.group(1)));
-            if (left.isEmpty()) {
+            List<String> remainingNodes = remainingNodes(environment.runs().read(run.group(1)));
+            if (remainingNodes.isEmpty()) {
                 throw new UsageError("--limit: run %s has no failed or unfinished nodes".formatted(run.group(1)));
             }
-            return String.join(",", left);
+            return String.join(",", remainingNodes);
         } catch (JournalException e) {
             throw new UsageError("--limit: file %s does not exist, and %s".formatted(limit.substring(1), e.why()));
         }
     }
 
     /** Returns the nodes needed to finish a run. A cluster-wide change is verified on all members. */
-    public static List<String> left(RecordedRun run) {
+    public static List<String> remainingNodes(RecordedRun run) {
         List<String> failed = run.failedNodes();
         List<String> members = run.planned().values().stream()
                 .filter(planned -> failed.contains(planned.node()))

@@ -30,16 +30,16 @@ public final class ResultOptions {
     /**
      * Returns the requested format, else the one matching the file extension, else the first.
      *
-     * @param asked the requested format, or empty
+     * @param requested the requested format, or empty
      */
-    public String format(String asked, Iterable<String> formats) {
+    public String format(String requested, Iterable<String> formats) {
         List<String> all = new ArrayList<>();
         formats.forEach(all::add);
-        return asked.isEmpty() ? ending().filter(all::contains).orElse(all.get(0)) : asked;
+        return requested.isEmpty() ? extension().filter(all::contains).orElse(all.get(0)) : requested;
     }
 
     /** Returns the file extension, such as {@code json}. */
-    public Optional<String> ending() {
+    public Optional<String> extension() {
         return Optional.ofNullable(output)
                 .map(Path::getFileName)
                 .map(name -> name.toString().toLowerCase(Locale.ROOT))
@@ -72,7 +72,7 @@ public final class ResultOptions {
     }
 
     /** Renders a view for the terminal or for a file. */
-    public static String shown(Terminal screen, Optional<OutputFile> file, Consumer<Terminal> view) {
+    public static String render(Terminal screen, Optional<OutputFile> file, Consumer<Terminal> view) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         view.accept(new Terminal(

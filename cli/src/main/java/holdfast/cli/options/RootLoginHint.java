@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.checks.sshd.RootLogin;
 import holdfast.journal.Entry;
+import holdfast.journal.JournalDirectory;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
-import holdfast.journal.Runs;
 import holdfast.node.Connection;
 import holdfast.node.Connector;
 import holdfast.node.HostKeyScanner;
@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class RootLoginHint implements Connector {
 
     private final Connector connector;
-    private final Supplier<Runs> history;
+    private final Supplier<JournalDirectory> history;
 
     /** The run that disabled root's login, by node; read at the first refusal. */
     private @Nullable Map<String, String> runs;
 
-    RootLoginHint(Connector connector, Supplier<Runs> history) {
+    RootLoginHint(Connector connector, Supplier<JournalDirectory> history) {
         this.history = history;
         this.connector = connector;
     }
@@ -86,7 +86,7 @@ final class RootLoginHint implements Connector {
         if (runs == null) {
             Map<String, String> found = new HashMap<>();
             try {
-                Runs journals = history.get();
+                JournalDirectory journals = history.get();
                 for (RecordedRun.Summary summary : journals.all(unreadable -> {})) {
                     note(journals.read(summary.id()), found);
                 }

@@ -15,15 +15,15 @@ public record RoutingConnector(Connector ssh, Connector local) implements Connec
 
     @Override
     public Connection open(Target target, Consumer<Phase> progress) throws NodeException {
-        return way(target).open(target, progress);
+        return connectorFor(target).open(target, progress);
     }
 
     @Override
     public Connection openUrgently(Target target, Consumer<Phase> progress) throws NodeException {
-        return way(target).openUrgently(target, progress);
+        return connectorFor(target).openUrgently(target, progress);
     }
 
-    private Connector way(Target target) throws NodeException {
+    private Connector connectorFor(Target target) throws NodeException {
         if (target.unusable().isPresent()) {
             throw new NodeException(Phase.RESOLVE, "%s", target.unusable().get());
         }
@@ -32,7 +32,7 @@ public record RoutingConnector(Connector ssh, Connector local) implements Connec
 
     @Override
     public Optional<KeyLogin> keyLogin(Target target, LoginTest test) throws NodeException {
-        return way(target).keyLogin(target, test);
+        return connectorFor(target).keyLogin(target, test);
     }
 
     @Override

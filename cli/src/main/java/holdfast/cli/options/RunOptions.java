@@ -3,14 +3,14 @@ package holdfast.cli.options;
 import holdfast.check.Severity;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Typed;
+import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.problem.Problems;
 import holdfast.report.ReportFormat;
-import holdfast.report.Reported;
+import holdfast.report.ReportModel;
 import holdfast.result.Run;
 import holdfast.text.Reasons;
 import holdfast.text.Shell;
@@ -115,7 +115,7 @@ public final class RunOptions {
     }
 
     /** Writes a report to standard output. */
-    public static void print(Terminal screen, ReportFormat format, Reported reported) {
+    public static void print(Terminal screen, ReportFormat format, ReportModel reported) {
         format.write(reported, new OutputStreamWriter(screen.out(), StandardCharsets.UTF_8));
     }
 
@@ -125,12 +125,12 @@ public final class RunOptions {
     }
 
     /** Returns the format for a file extension, if it is unambiguous. */
-    public static Optional<ReportFormat> formatOf(String ending) {
-        return switch (ending) {
+    public static Optional<ReportFormat> formatOf(String extension) {
+        return switch (extension) {
             case "htm" -> ReportFormat.of("html");
             case "md" -> ReportFormat.of("markdown");
             case "prom" -> ReportFormat.of("prometheus");
-            default -> ReportFormat.of(ending);
+            default -> ReportFormat.of(extension);
         };
     }
 
@@ -145,7 +145,7 @@ public final class RunOptions {
     }
 
     /** Returns the command line on which next-step hints are based. */
-    public String again(CommandSpec spec) {
+    public String commandLine(CommandSpec spec) {
         if (calledAs != null) {
             return calledAs;
         }
@@ -156,13 +156,13 @@ public final class RunOptions {
     }
 
     /** Returns that command line together with its inventory and connection options. */
-    public Typed typed(CommandSpec spec) {
+    public TypedCommand typed(CommandSpec spec) {
         StringBuilder reach = new StringBuilder();
         ParseResult parsed = spec.commandLine().getParseResult();
         for (OptionSpec option : new LinkedHashSet<>(parsed.matchedOptions())) {
             boolean reaches = !option.hidden()
                     && option.userObject() instanceof Member field
-                    && REACHING.contains(field.getDeclaringClass());
+                    && TARGET_OPTIONS.contains(field.getDeclaringClass());
             if (reaches && option.arity().max() == 0) {
                 reach.append(' ').append(option.shortestName());
             } else if (reaches) {
@@ -175,10 +175,10 @@ public final class RunOptions {
                                 .append(Shell.word(value)));
             }
         }
-        return new Typed(Shell.word(program()), again(spec), reach.toString());
+        return new TypedCommand(Shell.word(program()), commandLine(spec), reach.toString());
     }
 
-    private static final Set<Class<?>> REACHING =
+    private static final Set<Class<?>> TARGET_OPTIONS =
             Set.of(InventoryOptions.class, AnsibleOptions.class, SshOptionGroup.class);
 
     /** Matches variables that look like secrets. */
@@ -212,7 +212,7 @@ public final class RunOptions {
     }
 
     /** Returns the series that covers all hosts and checks of the same inventory. */
-    public static String wholeOf(String series) {
+    public static String fullSeriesOf(String series) {
         return series.replaceFirst(" (-l|--checks|-t|--skip-tags) .*", "");
     }
 
@@ -260,7 +260,7 @@ public final class RunOptions {
      *
      * @param reported supplies the data for each format
      */
-    public static void write(List<ReportFile> files, Function<ReportFormat, Reported> reported) {
+    public static void write(List<ReportFile> files, Function<ReportFormat, ReportModel> reported) {
         for (ReportFile report : files) {
             try {
                 Path temporary = Files.createTempFile(

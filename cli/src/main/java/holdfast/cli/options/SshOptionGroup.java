@@ -6,7 +6,7 @@ import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.settings.Key;
+import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
@@ -125,28 +125,28 @@ public final class SshOptionGroup {
         Login login = login();
         List<Assignment> assignments =
                 hosts.stream().map(host -> host.assignment(login)).toList();
-        overruled(
+        reportOverridden(
                 "-u " + login.user().orElse(""),
                 "ansible_user",
                 login.user(),
                 hosts,
                 host -> host.access().user(),
                 notices);
-        overruled(
+        reportOverridden(
                 "-p " + port,
                 "ansible_port",
                 Optional.ofNullable(port).map(String::valueOf),
                 hosts,
                 host -> host.access().port().stream().mapToObj(String::valueOf).findFirst(),
                 notices);
-        overruled(
+        reportOverridden(
                 askBecomePassword ? "-K" : "-b",
                 "ansible_become",
                 Optional.of("true").filter(become -> login.become()),
                 hosts,
                 host -> host.access().become().map(String::valueOf),
                 notices);
-        overruled(
+        reportOverridden(
                 "--private-key "
                         + login.privateKey().map(SshOptionGroup::absolute).orElse(""),
                 "ansible_ssh_private_key_file",
@@ -154,39 +154,39 @@ public final class SshOptionGroup {
                 hosts,
                 host -> host.access().privateKey().map(SshOptionGroup::absolute),
                 notices);
-        configured(hosts, login, facts);
+        reportAnsibleSettings(hosts, login, facts);
         return assignments;
     }
 
     /** Reports connection parameters that come from Ansible's configuration, and the file that sets them. */
-    private static void configured(List<Host> hosts, Login login, Consumer<String> notices) {
-        Set<String> said = new LinkedHashSet<>();
+    private static void reportAnsibleSettings(List<Host> hosts, Login login, Consumer<String> notices) {
+        Set<String> parameters = new LinkedHashSet<>();
         Set<String> sources = new LinkedHashSet<>();
         for (Host host : hosts) {
             AnsibleConfig ansible = host.ansible();
-            int before = said.size();
+            int before = parameters.size();
             if (host.access().user().or(login::user).isEmpty()) {
-                ansible.remoteUser().ifPresent(user -> said.add("user " + user));
+                ansible.remoteUser().ifPresent(user -> parameters.add("user " + user));
             }
             if (host.access().port().isEmpty() && login.port().isEmpty()) {
-                ansible.remotePort().ifPresent(port -> said.add("port " + port));
+                ansible.remotePort().ifPresent(port -> parameters.add("port " + port));
             }
             if (host.access().privateKey().or(login::privateKey).isEmpty()) {
-                ansible.privateKey().ifPresent(key -> said.add("key " + key));
+                ansible.privateKey().ifPresent(key -> parameters.add("key " + key));
             }
             if (ansible.become() && host.access().become().isEmpty() && !login.become()) {
-                said.add("sudo to become root"
+                parameters.add("sudo to become root"
                         + ansible.otherBecome()
                                 .map(other -> " (%s is not supported)".formatted(other))
                                 .orElse(""));
             }
-            if (said.size() > before) {
+            if (parameters.size() > before) {
                 sources.add(ansible.source());
             }
         }
-        if (!said.isEmpty()) {
+        if (!parameters.isEmpty()) {
             notices.accept("using login settings from %s: %s; use --no-ansible-config to ignore them"
-                    .formatted(String.join(", ", sources), String.join(", ", said)));
+                    .formatted(String.join(", ", sources), String.join(", ", parameters)));
         }
     }
 
@@ -195,7 +195,7 @@ public final class SshOptionGroup {
      *
      * @param option the option as typed
      */
-    private static void overruled(
+    private static void reportOverridden(
             String option,
             String variable,
             Optional<String> given,
@@ -248,7 +248,7 @@ public final class SshOptionGroup {
     /** Returns the SSH configuration file from the option or the settings, which replaces the user's own. */
     public Optional<Path> configuration() {
         return Optional.ofNullable(sshConfig)
-                .or(() -> recorded ? Optional.empty() : Settings.ofProcess().file(Key.SSH_CONFIG));
+                .or(() -> recorded ? Optional.empty() : Settings.ofProcess().file(SettingKey.SSH_CONFIG));
     }
 
     /** Validates the options before any node is contacted. */
@@ -287,40 +287,40 @@ public final class SshOptionGroup {
         if (credential.isPresent()) {
             return credential;
         }
-        char[] answer = environment.terminal().ask("sudo password");
+        char[] answer = environment.terminal().readPassword("sudo password");
         Secret secret = Secret.of(answer);
         Arrays.fill(answer, ' ');
         return Optional.of(secret);
     }
 
     /** Returns the options as arguments with absolute paths. */
-    public List<String> words() {
-        List<String> words = new ArrayList<>();
+    public List<String> arguments() {
+        List<String> arguments = new ArrayList<>();
         if (user != null) {
-            words.addAll(List.of("-u", user));
+            arguments.addAll(List.of("-u", user));
         }
         if (port != null) {
-            words.addAll(List.of("-p", Integer.toString(port)));
+            arguments.addAll(List.of("-p", Integer.toString(port)));
         }
         if (askBecomePassword) {
-            words.add("-K");
+            arguments.add("-K");
         } else if (become) {
-            words.add("-b");
+            arguments.add("-b");
         }
         if (askPassword) {
-            words.add("-k");
+            arguments.add("-k");
         }
         if (privateKey != null) {
-            words.addAll(List.of("--private-key", absolute(privateKey)));
+            arguments.addAll(List.of("--private-key", absolute(privateKey)));
         }
-        configuration().ifPresent(file -> words.addAll(List.of("-F", absolute(file))));
+        configuration().ifPresent(file -> arguments.addAll(List.of("-F", absolute(file))));
         if (hostKeys != HostKeys.STRICT) {
-            words.addAll(List.of("--host-keys", Choice.OfHostKeys.word(hostKeys)));
+            arguments.addAll(List.of("--host-keys", Choice.OfHostKeys.word(hostKeys)));
         }
         if (timeout != TIMEOUT) {
-            words.addAll(List.of("--timeout", Integer.toString(timeout)));
+            arguments.addAll(List.of("--timeout", Integer.toString(timeout)));
         }
-        return words;
+        return arguments;
     }
 
     private static String absolute(Path file) {
@@ -354,7 +354,7 @@ public final class SshOptionGroup {
 
     /** Like {@code on}, with a shorter login timeout, for commands that are used when nodes hang. */
     public <T> T urgentlyOn(List<Host> hosts, Notices notices, Work<T> work) throws InterruptedException {
-        return on(hosts, notices, timeouts().hasty(), work);
+        return on(hosts, notices, timeouts().failFast(), work);
     }
 
     private <T> T on(List<Host> hosts, Notices notices, Timeouts timeouts, Work<T> work) throws InterruptedException {
@@ -390,7 +390,7 @@ public final class SshOptionGroup {
         return new Prompter() {
             @Override
             public Secret password(String login) throws IOException {
-                return ask("password for " + login);
+                return prompt("password for " + login);
             }
 
             @Override
@@ -403,12 +403,12 @@ public final class SshOptionGroup {
                     }
                     return credential.get();
                 }
-                return ask("passphrase for " + keyFile + (attempt > 1 ? " (incorrect, try again)" : ""));
+                return prompt("passphrase for " + keyFile + (attempt > 1 ? " (incorrect, try again)" : ""));
             }
 
-            private Secret ask(String what) throws IOException {
+            private Secret prompt(String what) throws IOException {
                 try {
-                    char[] answer = progress.without(() -> terminal.ask(what));
+                    char[] answer = progress.whileHidden(() -> terminal.readPassword(what));
                     Secret secret = Secret.of(answer);
                     Arrays.fill(answer, ' ');
                     return secret;

@@ -2,8 +2,8 @@ package holdfast.cli.options;
 
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.settings.Key;
 import holdfast.cli.settings.Setting;
+import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.store.Store;
 import holdfast.store.StoreAddress;
@@ -83,7 +83,7 @@ public final class StoreOptions {
     }
 
     /** Returns the option as arguments; empty if it was not given. */
-    public List<String> words() {
+    public List<String> arguments() {
         return store == null ? List.of() : List.of("--store", store);
     }
 
@@ -97,6 +97,6 @@ public final class StoreOptions {
     }
 
     private static Optional<Setting> setting() {
-        return Settings.ofProcess().get(Key.STORE);
+        return Settings.ofProcess().get(SettingKey.STORE);
     }
 }

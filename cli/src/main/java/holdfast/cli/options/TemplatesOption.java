@@ -1,7 +1,7 @@
 package holdfast.cli.options;
 
 import holdfast.checks.TemplatesIndex;
-import holdfast.cli.settings.Key;
+import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.template.Templates;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ public final class TemplatesOption {
     }
 
     /** Returns the option as arguments with an absolute path. */
-    public List<String> words() {
+    public List<String> arguments() {
         return chosen().map(found -> List.of(
                         "--templates", found.toAbsolutePath().normalize().toString()))
                 .orElse(List.of());
@@ -44,7 +44,7 @@ public final class TemplatesOption {
     /** Returns the option's value, or else the configured one. */
     private Optional<Path> chosen() {
         return Optional.ofNullable(directory)
-                .or(() -> recorded ? Optional.empty() : Settings.ofProcess().file(Key.TEMPLATES));
+                .or(() -> recorded ? Optional.empty() : Settings.ofProcess().file(SettingKey.TEMPLATES));
     }
 
     /**

@@ -6,18 +6,18 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
+import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
-import holdfast.cli.options.Time;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.poll.CephPoll;
 import holdfast.poll.QuorumPoll;
 import holdfast.poll.QuorumRun;
-import holdfast.quorum.Answer;
+import holdfast.quorum.QuorumDecision;
 import holdfast.report.QuorumReport;
 import holdfast.text.Names;
 import java.time.Duration;
@@ -93,7 +93,7 @@ public final class QuorumCommand implements Callable<Integer> {
             names = "--wait",
             paramLabel = "TIME",
             description = "Retry until the result is GO, for at most this long: 90s, 10m, 2h",
-            converter = Time.OfWaiting.class)
+            converter = DurationConverter.OfWaiting.class)
     @Nullable
     private Duration wait;
 
@@ -120,7 +120,7 @@ public final class QuorumCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Terminal screen = view.on(terminal);
-        Optional<Duration> patience = Optional.ofNullable(wait);
+        Optional<Duration> maxWait = Optional.ofNullable(wait);
         // Keep empty names so that they are rejected. Dropping an unset shell variable would change the query.
         without = lists.stream().flatMap(list -> Stream.of(list.split(",", -1))).toList();
         validate();
@@ -128,9 +128,9 @@ public final class QuorumCommand implements Callable<Integer> {
         Notices notices = new Notices(environment, view.quiet);
         List<Host> hosts = inventory.selectMembers(notices);
         QuorumRun run = ssh.urgentlyOn(hosts, notices, (sessions, nodes, progress) -> {
-            QuorumPoll poll = new QuorumPoll(sessions, forks.visits(), ssh.askPassword, progress);
+            QuorumPoll poll = new QuorumPoll(sessions, forks.reads(), ssh.askPassword, progress);
             CephPoll ceph = new CephPoll(sessions, nodes);
-            return patience.isPresent() ? untilGo(poll, ceph, nodes, patience.get(), notices) : ask(poll, ceph, nodes);
+            return maxWait.isPresent() ? untilGo(poll, ceph, nodes, maxWait.get(), notices) : query(poll, ceph, nodes);
         });
         if (format.json()) {
             screen.out().print(QuorumReport.render(run));
@@ -145,28 +145,27 @@ public final class QuorumCommand implements Callable<Integer> {
         return run.exitCode();
     }
 
-    private QuorumRun ask(QuorumPoll poll, CephPoll ceph, List<Assignment> nodes) throws InterruptedException {
-        Instant askedAt = environment.now();
+    private QuorumRun query(QuorumPoll poll, CephPoll ceph, List<Assignment> nodes) throws InterruptedException {
+        Instant queriedAt = environment.now();
         long start = System.nanoTime();
-        QuorumPoll.Result polled = poll.ask(nodes);
-        return ceph.ask(QuorumRun.of(
-                askedAt,
+        QuorumPoll.Result polled = poll.query(nodes);
+        return ceph.query(QuorumRun.of(
+                queriedAt,
                 Duration.ofNanos(System.nanoTime() - start).toMillis(),
                 new QuorumRun.Request(without, allPresent, plan, guests),
                 polled));
     }
 
     /** Polls until the result is GO or the time is up, and returns the last result. */
-    private QuorumRun untilGo(
-            QuorumPoll poll, CephPoll ceph, List<Assignment> nodes, Duration patience, Notices notices)
+    private QuorumRun untilGo(QuorumPoll poll, CephPoll ceph, List<Assignment> nodes, Duration maxWait, Notices notices)
             throws InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
+        long end = System.nanoTime() + maxWait.toNanos();
         while (true) {
-            QuorumRun run = ask(poll, ceph, nodes);
+            QuorumRun run = query(poll, ceph, nodes);
             long left = end - System.nanoTime();
             // If all members responded and none knows a name, waiting will not help.
             boolean hopeless = !run.unknown().isEmpty() && run.complete();
-            if (run.decision() == Answer.Decision.GO || left <= 0 || hopeless) {
+            if (run.decision() == QuorumDecision.Decision.GO || left <= 0 || hopeless) {
                 return run;
             }
             // Each state is printed once; the progress line shows that polling continues.

@@ -1,16 +1,16 @@
 package holdfast.cli.quorum;
 
-import holdfast.cli.console.Steps;
+import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.cli.console.Typed;
+import holdfast.cli.console.TypedCommand;
 import holdfast.poll.QuorumRun;
 import holdfast.probe.Reading;
 import holdfast.proxmox.Guest;
 import holdfast.proxmox.HighAvailability;
-import holdfast.quorum.Answer;
-import holdfast.quorum.Answer.Decision;
-import holdfast.quorum.Order;
+import holdfast.quorum.MaintenanceOrder;
+import holdfast.quorum.QuorumDecision;
+import holdfast.quorum.QuorumDecision.Decision;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
 import java.io.PrintStream;
@@ -50,8 +50,8 @@ final class QuorumView {
                 || !run.unknown().isEmpty()) {
             out.println();
         }
-        for (QuorumRun.Answered answered : run.clusters()) {
-            cluster(answered);
+        for (QuorumRun.ClusterQuorum result : run.clusters()) {
+            cluster(result);
             out.println();
         }
         out.println("%s   %s, %s s"
@@ -75,50 +75,53 @@ final class QuorumView {
                 .orElse("");
     }
 
-    private void cluster(QuorumRun.Answered answered) {
-        Answer answer = answered.answer();
-        String head = line(answered.decision(), clean(answered.cluster().name()));
-        List<String> reasons = answer.reasons();
+    private void cluster(QuorumRun.ClusterQuorum result) {
+        QuorumDecision assessment = result.answer();
+        String head = line(result.decision(), clean(result.cluster().name()));
+        List<String> reasons = assessment.reasons();
         for (int i = 0; i < reasons.size(); i++) {
             wrapped(i == 0 ? head : indent(), clean(reasons.get(i)));
         }
-        Steps next = new Steps(terminal, out, indent() + terminal.bold("next: "), Typed.NOTHING);
-        answer.next().forEach(step -> next.print(clean(step)));
-        members(answer);
-        answer.device().ifPresent(this::device);
-        answer.losses().forEach(this::loss);
-        answered.order().ifPresent(order -> {
+        StepPrinter next = new StepPrinter(terminal, out, indent() + terminal.bold("next: "), TypedCommand.NOTHING);
+        assessment.next().forEach(step -> next.print(clean(step)));
+        members(assessment);
+        assessment.device().ifPresent(this::device);
+        assessment.losses().forEach(this::loss);
+        result.order().ifPresent(order -> {
             switch (order) {
-                case Reading.Unknown<Order>(var why) -> wrapped(indent(), "no plan: " + clean(why));
-                case Reading.Known<Order>(var known) -> plan(known);
+                case Reading.Unknown<MaintenanceOrder>(var why) -> wrapped(indent(), "no plan: " + clean(why));
+                case Reading.Known<MaintenanceOrder>(var known) -> plan(known);
             }
         });
-        answer.notes().forEach(note -> wrapped(indent() + terminal.paint("! ", Terminal.DOUBT), clean(note)));
+        assessment
+                .notes()
+                .forEach(note -> wrapped(indent() + terminal.paint("! ", Terminal.WARNING_COLOR), clean(note)));
     }
 
-    private void members(Answer answer) {
-        int width = answer.members().stream()
+    private void members(QuorumDecision assessment) {
+        int width = assessment.members().stream()
                 .mapToInt(member -> label(member).length())
                 .max()
                 .orElse(4);
-        for (Answer.Member member : answer.members()) {
+        for (QuorumDecision.Member member : assessment.members()) {
             String name = indent() + Text.pad(label(member), width) + "  ";
             switch (member.view()) {
-                case Answer.View.NotAsked none -> out.println(name + "not queried" + seen(member));
-                case Answer.View.Silent(var why, var reached) ->
+                case QuorumDecision.View.NotQueried none -> out.println(name + "not queried" + seen(member));
+                case QuorumDecision.View.NoResponse(var why, var reached) ->
                     wrapped(
                             name,
                             (reached
-                                            ? terminal.paint(clean(why), Terminal.DOUBT)
-                                            : terminal.paint("no response", Terminal.DOUBT) + "  " + clean(why))
+                                            ? terminal.paint(clean(why), Terminal.WARNING_COLOR)
+                                            : terminal.paint("no response", Terminal.WARNING_COLOR) + "  " + clean(why))
                                     + seen(member));
-                case Answer.View.Told told -> out.println(name + told(told, terminal.columns() - Text.width(name)));
+                case QuorumDecision.View.Reported status ->
+                    out.println(name + status(status, terminal.columns() - Text.width(name)));
             }
         }
     }
 
     /** Returns the member's name, followed by its inventory name if that differs. */
-    private static String label(Answer.Member member) {
+    private static String label(QuorumDecision.Member member) {
         String name = clean(member.name());
         return member.node()
                 .filter(node -> !node.equals(member.name()))
@@ -126,29 +129,30 @@ final class QuorumView {
                 .orElse(name);
     }
 
-    private static String seen(Answer.Member member) {
+    private static String seen(QuorumDecision.Member member) {
         return member.present()
                 .map(present -> present ? "; corosync sees it as online" : "; corosync sees it as offline")
                 .orElse("");
     }
 
     /** Returns the member's status, shortened if it does not fit. */
-    private String told(Answer.View.Told told, int width) {
+    private String status(QuorumDecision.View.Reported status, int width) {
         List<String> words = new ArrayList<>();
-        words.add(told.quorate() ? terminal.paint("quorate    ", "32") : terminal.paint("NOT QUORATE", "31"));
-        words.add("%d of %d votes".formatted(told.present(), told.expected()));
+        words.add(status.quorate() ? terminal.paint("quorate    ", "32") : terminal.paint("NOT QUORATE", "31"));
+        words.add("%d of %d votes".formatted(status.present(), status.expected()));
         List<String> more = new ArrayList<>(words);
-        more.add("ring " + clean(told.ringId()));
-        told.links().ifPresent(links -> more.add(Plural.count(links, "link")));
-        told.configVersion().ifPresent(version -> more.add("config " + version));
-        String files = told.files().isEmpty() ? "/etc/pve ok" : terminal.paint("/etc/pve not ok", Terminal.DOUBT);
+        more.add("ring " + clean(status.ringId()));
+        status.links().ifPresent(links -> more.add(Plural.count(links, "link")));
+        status.configVersion().ifPresent(version -> more.add("config " + version));
+        String files =
+                status.files().isEmpty() ? "/etc/pve ok" : terminal.paint("/etc/pve not ok", Terminal.WARNING_COLOR);
         words.add(files);
         more.add(files);
-        String whole = String.join("  ", more);
-        return Text.width(whole) <= width ? whole : String.join("  ", words);
+        String full = String.join("  ", more);
+        return Text.width(full) <= width ? full : String.join("  ", words);
     }
 
-    private void device(Answer.DeviceView device) {
+    private void device(QuorumDecision.DeviceView device) {
         out.println(indent()
                 + "QDevice  %s, %s on %s: %s"
                         .formatted(
@@ -156,13 +160,13 @@ final class QuorumView {
                                 clean(device.algorithm()),
                                 clean(device.host()),
                                 device.counting().isEmpty()
-                                        ? terminal.paint("not counted by any member", Terminal.DOUBT)
-                                        : device.deaf().isEmpty()
+                                        ? terminal.paint("not counted by any member", Terminal.WARNING_COLOR)
+                                        : device.notCounting().isEmpty()
                                                 ? "counted by all members"
                                                 : "counted by " + clean(String.join(", ", device.counting()))));
     }
 
-    private void loss(Answer.Loss loss) {
+    private void loss(QuorumDecision.Loss loss) {
         List<String> words = new ArrayList<>();
         if (!loss.present()) {
             words.add("currently offline");
@@ -207,7 +211,7 @@ final class QuorumView {
                 : String.join(", ", all.subList(0, 12)) + ", … %d more".formatted(all.size() - 12);
     }
 
-    private void plan(Order order) {
+    private void plan(MaintenanceOrder order) {
         out.println(indent()
                 + "plan: take down one node at a time; wait until it rejoins and the result is GO before continuing");
         int width = order.steps().stream()
@@ -215,7 +219,7 @@ final class QuorumView {
                 .max()
                 .orElse(4);
         int number = 0;
-        for (Order.Step step : order.steps()) {
+        for (MaintenanceOrder.Step step : order.steps()) {
             number++;
             String load = Stream.of(
                             step.guests()
@@ -259,7 +263,7 @@ final class QuorumView {
         return switch (decision) {
             case GO -> terminal.paint(decision.label(), "32");
             case NO_GO -> terminal.paint(decision.label(), "31");
-            case CANNOT_TELL -> terminal.paint(decision.label(), Terminal.DOUBT);
+            case CANNOT_TELL -> terminal.paint(decision.label(), Terminal.WARNING_COLOR);
         };
     }
 

@@ -87,8 +87,8 @@ final class ReportDiffCommand implements Callable<Integer> {
         Terminal screen = view.on(terminal);
         try (Archive archive = Archive.existing(options, new Notices(environment, view.quiet), earlier, later)) {
             Run after = archive.runs().run(later);
-            RunLookup.Former former = archive.runs().comparedWith(earlier, after);
-            Drift drift = Drift.between(former.run(), after, former.what());
+            RunLookup.ReferenceRun reference = archive.runs().comparedWith(earlier, after);
+            Drift drift = Drift.between(reference.run(), after, reference.what());
             if (format.json()) {
                 screen.out().print(DriftReport.render(after.id(), drift));
             } else {

@@ -5,7 +5,7 @@ import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Typed;
+import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.ReportData;
@@ -17,10 +17,10 @@ import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.scan.ConsoleView;
 import holdfast.cli.scan.ShardOptions;
 import holdfast.report.ReportFormat;
-import holdfast.report.Reported;
+import holdfast.report.ReportModel;
 import holdfast.report.json.JsonReader;
-import holdfast.result.Merge;
 import holdfast.result.Run;
+import holdfast.result.ShardMerge;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -66,7 +66,7 @@ final class ReportMergeCommand implements Callable<Integer> {
                     "Output format: console, json, html, junit, sarif, csv, markdown, prometheus or oscal (default: by file extension, otherwise console)",
             converter = ReportShowCommand.Formats.class,
             completionCandidates = ReportShowCommand.Formats.class)
-    private String asked = "";
+    private String requestedFormat = "";
 
     @Option(names = "--all", description = "Show every check on every node, not just failures")
     private boolean all;
@@ -96,37 +96,37 @@ final class ReportMergeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Terminal screen = view.on(terminal);
-        String format = ReportShowCommand.format(result, asked);
+        String format = ReportShowCommand.format(result, requestedFormat);
         Optional<OutputFile> file = result.file();
         Map<String, Run> parts = new LinkedHashMap<>();
-        JsonReader.Reports reports = new JsonReader.Reports();
+        JsonReader.BatchReader reports = new JsonReader.BatchReader();
         for (Path part : files) {
             if (parts.put(part.toString(), RunLookup.report(part, reports)) != null) {
                 throw new UsageError("%s is specified twice".formatted(part));
             }
         }
-        Merge.mismatch(parts).ifPresent(why -> {
+        ShardMerge.mismatch(parts).ifPresent(why -> {
             throw new UsageError("cannot merge these reports: " + why);
         });
-        Merge merge = Merge.of(List.copyOf(parts.values()), ShardOptions.checks());
+        ShardMerge merge = ShardMerge.of(List.copyOf(parts.values()), ShardOptions.checks());
         Duration span = Duration.between(merge.run().startedAt(), merge.run().finishedAt());
         if (span.toHours() >= 6) {
             new Notices(environment, view.quiet)
-                    .trouble(
+                    .error(
                             "these reports were created up to %d hours apart; check that they belong to the same run, and use the same --round for all shards"
                                     .formatted(span.toHours()));
         }
-        int shown = 0;
+        int exitCode = 0;
         if (!merge.split().isEmpty()) {
-            new Notices(environment, view.quiet).trouble(ShardedRun.apart(merge.split()));
-            shown = 3;
+            new Notices(environment, view.quiet).error(ShardedRun.splitClustersWarning(merge.split()));
+            exitCode = 3;
         }
-        Optional<ReportFormat> made = ReportFormat.of(format);
-        if (made.isEmpty()) {
-            new ConsoleView(screen, verbose, all, Typed.NOTHING).show(merge.run());
-            return shown;
+        Optional<ReportFormat> reportFormat = ReportFormat.of(format);
+        if (reportFormat.isEmpty()) {
+            new ConsoleView(screen, verbose, all, TypedCommand.NOTHING).show(merge.run());
+            return exitCode;
         }
-        Reported reported = heading.on(ReportData.of(merge.run(), made.get()));
-        return result.put(screen, file, made.get().render(reported)) ? shown : 1;
+        ReportModel reported = heading.on(ReportData.of(merge.run(), reportFormat.get()));
+        return result.put(screen, file, reportFormat.get().render(reported)) ? exitCode : 1;
     }
 }

@@ -5,7 +5,7 @@ import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Typed;
+import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
@@ -71,7 +71,7 @@ final class ReportShowCommand implements Callable<Integer> {
                     "Output format: console, json, html, junit, sarif, csv, markdown, prometheus or oscal (default: by file extension, otherwise console)",
             converter = Formats.class,
             completionCandidates = Formats.class)
-    private String asked = "";
+    private String requestedFormat = "";
 
     @Option(
             names = "--since",
@@ -111,40 +111,40 @@ final class ReportShowCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Terminal screen = view.on(terminal);
-        String format = format(result, asked);
+        String format = format(result, requestedFormat);
         Optional<OutputFile> file = result.file();
         try (Archive archive = Archive.existing(options, new Notices(environment, view.quiet), wanted)) {
             Run run = archive.runs().run(wanted);
-            Optional<RunLookup.Former> former = former(archive, run, format);
-            Optional<Drift> drift = former.map(found -> Drift.between(found.run(), run, found.what()));
+            Optional<RunLookup.ReferenceRun> reference = reference(archive, run, format);
+            Optional<Drift> drift = reference.map(found -> Drift.between(found.run(), run, found.what()));
             if (format.equals(CONSOLE)) {
                 // A report file may not be in the history.
                 String shown = RunLookup.isFile(wanted) ? Shell.word(wanted) : run.id() + options.typed();
-                new ConsoleView(screen, verbose, all, Typed.of(RunOptions.program(), "report show " + shown))
+                new ConsoleView(screen, verbose, all, TypedCommand.of(RunOptions.program(), "report show " + shown))
                         .show(run, drift);
                 return 0;
             }
-            ReportFormat made = ReportFormat.of(format).orElseThrow();
-            String text = made.render(heading.on(ReportData.of(archive, run, drift, made)));
+            ReportFormat reportFormat = ReportFormat.of(format).orElseThrow();
+            String text = reportFormat.render(heading.on(ReportData.of(archive, run, drift, reportFormat)));
             return result.put(screen, file, text) ? 0 : 1;
         }
     }
 
     /** Returns the requested format, else the one matching the file extension, else console. */
-    static String format(ResultOptions result, String asked) {
-        String ending = result.ending()
+    static String format(ResultOptions result, String requestedFormat) {
+        String extension = result.extension()
                 .flatMap(RunOptions::formatOf)
                 .map(ReportFormat::label)
                 .orElse("");
-        String format = result.format(asked.isEmpty() ? ending : asked, new Formats());
-        if (format.equals(CONSOLE) && result.ending().isPresent()) {
+        String format = result.format(requestedFormat.isEmpty() ? extension : requestedFormat, new Formats());
+        if (format.equals(CONSOLE) && result.extension().isPresent()) {
             throw new UsageError("--output: cannot determine the report format; use --format with one of: %s"
                     .formatted(String.join(", ", new Formats())));
         }
         return format;
     }
 
-    private Optional<RunLookup.Former> former(Archive archive, Run run, String format) {
+    private Optional<RunLookup.ReferenceRun> reference(Archive archive, Run run, String format) {
         if (since != null) {
             return Optional.of(archive.runs().comparedWith(since, run));
         }

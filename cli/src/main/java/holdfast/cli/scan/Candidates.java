@@ -2,11 +2,11 @@ package holdfast.cli.scan;
 
 import holdfast.discovery.Comparison.Candidate;
 import holdfast.discovery.Comparison.Inside;
-import holdfast.discovery.Comparison.NotAsked;
+import holdfast.discovery.Comparison.MembershipStatus;
+import holdfast.discovery.Comparison.NotSelected;
 import holdfast.discovery.Comparison.Outside;
-import holdfast.discovery.Comparison.Silent;
-import holdfast.discovery.Comparison.Standing;
 import holdfast.discovery.Comparison.Unclear;
+import holdfast.discovery.Comparison.Unreachable;
 import holdfast.inventory.Host;
 import holdfast.probe.Reading;
 import holdfast.proxmox.CorosyncConf;
@@ -47,7 +47,7 @@ final class Candidates {
                             host.name(),
                             addresses,
                             host.groups(),
-                            standing(
+                            membershipStatus(
                                     Optional.ofNullable(node),
                                     Optional.ofNullable(seen.get(host.name())),
                                     Optional.ofNullable(clusters.get(host.name()))));
@@ -55,13 +55,13 @@ final class Candidates {
                 .toList();
     }
 
-    private static Standing standing(
+    private static MembershipStatus membershipStatus(
             Optional<NodeResult> node, Optional<Scan.Seen> seen, Optional<ClusterResult> cluster) {
         if (node.isEmpty() || seen.isEmpty()) {
-            return new NotAsked();
+            return new NotSelected();
         }
         if (node.get().state() != NodeResult.State.OK) {
-            return new Silent();
+            return new Unreachable();
         }
         return switch (seen.get().membership()) {
             case Reading.Unknown<Membership>(var why) -> new Unclear(why);

@@ -3,7 +3,7 @@ package holdfast.cli.scan;
 import holdfast.check.Severity;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.cli.console.Typed;
+import holdfast.cli.console.TypedCommand;
 import holdfast.discovery.Comparison;
 import holdfast.drift.Drift;
 import holdfast.result.ClusterResult;
@@ -32,10 +32,10 @@ public final class ConsoleView {
 
     private final Terminal terminal;
     private final PrintStream out;
-    private final Signs signs;
+    private final StatusSymbols symbols;
     private final boolean verbose;
     private final boolean all;
-    private final Typed typed;
+    private final TypedCommand typed;
 
     /**
      * Creates the view.
@@ -44,10 +44,10 @@ public final class ConsoleView {
      * @param all whether to show every check on every node; implied by {@code verbose}
      * @param typed the run's command line, for next-step hints
      */
-    public ConsoleView(Terminal terminal, boolean verbose, boolean all, Typed typed) {
+    public ConsoleView(Terminal terminal, boolean verbose, boolean all, TypedCommand typed) {
         this.terminal = terminal;
         this.out = terminal.out();
-        this.signs = new Signs(terminal);
+        this.symbols = new StatusSymbols(terminal);
         this.verbose = verbose;
         this.all = all || verbose;
         this.typed = typed;
@@ -96,7 +96,7 @@ public final class ConsoleView {
                 boolean expired = review.state() == WaiverReview.State.EXPIRED;
                 out.println("  %s %s  waiver %s"
                         .formatted(
-                                signs.of(expired ? Finding.Status.FAIL : Finding.Status.UNKNOWN),
+                                symbols.of(expired ? Finding.Status.FAIL : Finding.Status.UNKNOWN),
                                 terminal.bold(Clean.line(review.waiver().check(), 80)),
                                 review.state().label()));
                 wrapped("for %s by %s (%s): %s"
@@ -144,7 +144,7 @@ public final class ConsoleView {
         }
         for (Row row : rows) {
             StringBuilder line = new StringBuilder("  ")
-                    .append(signs.column(row.severity()))
+                    .append(symbols.column(row.severity()))
                     .append(Text.pad(row.check(), idWidth + 2));
             if (columns) {
                 if (titles) {
@@ -153,7 +153,8 @@ public final class ConsoleView {
                 for (int i = 0; i < run.nodes().size(); i++) {
                     int width = Math.max(3, run.nodes().get(i).name().length()) + 2;
                     Optional<Finding> cell = row.cells().get(i);
-                    line.append(cell.map(finding -> signs.of(finding.status())).orElse(" "))
+                    line.append(cell.map(finding -> symbols.of(finding.status()))
+                                    .orElse(" "))
                             .append(" ".repeat(width - 1));
                 }
             } else {
@@ -199,7 +200,7 @@ public final class ConsoleView {
                     .filter(finding -> finding.status() == status)
                     .count();
             if (count > 0) {
-                text.append(signs.of(status)).append(' ').append(Text.pad(Long.toString(count), 5));
+                text.append(symbols.of(status)).append(' ').append(Text.pad(Long.toString(count), 5));
             }
         }
         return text.toString();
@@ -208,26 +209,26 @@ public final class ConsoleView {
     private String legend() {
         return "%s pass   %s fail   %s unknown   %s not applicable   %s waived"
                 .formatted(
-                        signs.of(Finding.Status.PASS),
-                        signs.of(Finding.Status.FAIL),
-                        signs.of(Finding.Status.UNKNOWN),
-                        signs.of(Finding.Status.SKIP),
-                        signs.of(Finding.Status.WAIVED));
+                        symbols.of(Finding.Status.PASS),
+                        symbols.of(Finding.Status.FAIL),
+                        symbols.of(Finding.Status.UNKNOWN),
+                        symbols.of(Finding.Status.SKIP),
+                        symbols.of(Finding.Status.WAIVED));
     }
 
     // ------------------------------------------------------------------ details
 
     private void reasons(Run run) {
-        Reason.of(run, verbose).forEach(this::reason);
+        FindingGroup.of(run, verbose).forEach(this::reason);
         for (NodeResult node : run.nodes()) {
-            if (isForeign(node)) {
-                out.println("  %s %s".formatted(signs.of(Finding.Status.SKIP), terminal.bold(node.name())));
+            if (isNotProxmox(node)) {
+                out.println("  %s %s".formatted(symbols.of(Finding.Status.SKIP), terminal.bold(node.name())));
                 wrapped("not a Proxmox VE node (pve-manager is not installed): most checks do not apply");
             }
             node.error().ifPresent(error -> {
                 out.println("  %s %s  %s"
                         .formatted(
-                                signs.of(Finding.Status.UNKNOWN),
+                                symbols.of(Finding.Status.UNKNOWN),
                                 terminal.bold(node.name()),
                                 error.phase().label()));
                 wrapped(error.message()
@@ -237,13 +238,13 @@ public final class ConsoleView {
         }
     }
 
-    private void reason(Reason reason) {
+    private void reason(FindingGroup reason) {
         Finding finding = reason.finding();
         String rank = finding.status() == Finding.Status.FAIL
                 ? "  " + finding.severity().label()
                 : "";
         out.println("  %s %s  %s%s"
-                .formatted(signs.of(finding.status()), terminal.bold(reason.names(8)), finding.check(), rank));
+                .formatted(symbols.of(finding.status()), terminal.bold(reason.names(8)), finding.check(), rank));
         wrapped(finding.message());
         if (finding.status() == Finding.Status.FAIL || finding.status() == Finding.Status.WAIVED) {
             if (!finding.expected().isEmpty()) {
@@ -288,7 +289,7 @@ public final class ConsoleView {
 
     /** Prints a step without wrapping its command, so that it can be copied. */
     private void step(String label, String step) {
-        String copy = Advice.of(step).copy();
+        String copy = Advice.of(step).command();
         String head = " ".repeat(INDENT) + Text.pad(label.isEmpty() ? "" : label + ":", 10);
         Text.wrap(head, step.substring(0, step.length() - copy.length()) + copy.replace(' ', '\0'), terminal.columns())
                 .forEach(line -> out.println(line.replace('\0', ' ')));
@@ -310,14 +311,14 @@ public final class ConsoleView {
     private static final int CLUSTERS = 5;
 
     private void clusters(Run run) {
-        List<ClusterResult> told = all || run.clusters().size() < CLUSTERS
+        List<ClusterResult> listed = all || run.clusters().size() < CLUSTERS
                 ? run.clusters()
                 : run.clusters().stream()
                         .filter(cluster -> cluster.count()
                                 .filter(count -> count.margin() > 0)
                                 .isEmpty())
                         .toList();
-        told.stream()
+        listed.stream()
                 .limit(DIFFERENCES)
                 .forEach(cluster -> out.println("  cluster %s: %s"
                         .formatted(
@@ -332,11 +333,11 @@ public final class ConsoleView {
                                                                 ? "can lose " + count.margin()
                                                                 : "needs %d more".formatted(-count.margin())))
                                         .orElse("quorum status unknown"))));
-        more(told.size());
-        int well = run.clusters().size() - told.size();
-        if (well > 0) {
+        more(listed.size());
+        int healthy = run.clusters().size() - listed.size();
+        if (healthy > 0) {
             out.println("  %s: quorate, with at least one spare vote"
-                    .formatted(Plural.count(well, told.isEmpty() ? "cluster" : "other cluster")));
+                    .formatted(Plural.count(healthy, listed.isEmpty() ? "cluster" : "other cluster")));
         }
     }
 
@@ -354,33 +355,33 @@ public final class ConsoleView {
         out.println("  discovery: the inventory does not match the membership of %s".formatted(count));
         found.missing().stream().limit(DIFFERENCES).forEach(member -> {
             out.println("  %s %s  not in the inventory"
-                    .formatted(signs.of(Finding.Status.FAIL), terminal.bold(Clean.line(member.member(), 80))));
+                    .formatted(symbols.of(Finding.Status.FAIL), terminal.bold(Clean.line(member.member(), 80))));
             wrapped("member of cluster %s%s, according to %s"
                     .formatted(
                             Clean.line(member.cluster(), 80),
                             member.addresses().isEmpty()
                                     ? ""
                                     : " at " + Clean.line(String.join(", ", member.addresses()), 200),
-                            few(member.toldBy())));
+                            few(member.reportedBy())));
         });
         more(found.missing().size());
-        found.strangers().stream().limit(DIFFERENCES).forEach(stranger -> {
+        found.notInCluster().stream().limit(DIFFERENCES).forEach(mismatch -> {
             out.println("  %s %s  %s"
                     .formatted(
-                            signs.of(Finding.Status.FAIL),
-                            terminal.bold(stranger.host()),
-                            switch (stranger.reason()) {
+                            symbols.of(Finding.Status.FAIL),
+                            terminal.bold(mismatch.host()),
+                            switch (mismatch.reason()) {
                                 case UNLISTED -> "not listed by any cluster";
                                 case STANDALONE -> "standalone node";
                                 case OTHER_CLUSTER -> "in another cluster";
                                 case REMOVED -> "no longer a member";
                             }));
-            wrapped(Clean.line(stranger.message(), 1000));
+            wrapped(Clean.line(mismatch.message(), 1000));
         });
-        more(found.strangers().size());
+        more(found.notInCluster().size());
         found.unknown().stream().limit(DIFFERENCES).forEach(host -> {
             out.println("  %s %s  cluster membership unknown"
-                    .formatted(signs.of(Finding.Status.UNKNOWN), terminal.bold(host.host())));
+                    .formatted(symbols.of(Finding.Status.UNKNOWN), terminal.bold(host.host())));
             wrapped(Clean.line(host.why(), 600));
         });
         more(found.unknown().size());
@@ -400,28 +401,28 @@ public final class ConsoleView {
         long failing = run.nodes().stream()
                 .filter(node -> node.findings().stream().anyMatch(finding -> finding.status() == Finding.Status.FAIL))
                 .count();
-        long unread = run.nodes().stream()
+        long unreadable = run.nodes().stream()
                 .filter(node -> node.state() != NodeResult.State.OK)
                 .count();
-        long unsure = run.nodes().stream()
+        long unknown = run.nodes().stream()
                 .filter(node -> node.state() == NodeResult.State.OK
                         && node.findings().stream().anyMatch(finding -> finding.status() == Finding.Status.UNKNOWN)
                         && node.findings().stream().noneMatch(finding -> finding.status() == Finding.Status.FAIL))
                 .count();
-        long foreign = run.nodes().stream()
-                .filter(ConsoleView::isForeign)
+        long notProxmox = run.nodes().stream()
+                .filter(ConsoleView::isNotProxmox)
                 .filter(node -> node.findings().stream()
                         .noneMatch(finding ->
                                 finding.status() == Finding.Status.FAIL || finding.status() == Finding.Status.UNKNOWN))
                 .count();
-        long clean = run.nodes().size() - failing - unread - unsure - foreign;
+        long clean = run.nodes().size() - failing - unreadable - unknown - notProxmox;
         List<String> parts = new ArrayList<>();
         parts.add(clean + " clean");
         if (failing > 0) {
             parts.add(failing + " with failures");
         }
-        if (unsure > 0) {
-            parts.add(unsure + " with unknown results");
+        if (unknown > 0) {
+            parts.add(unknown + " with unknown results");
         }
         long clusters = run.clusters().stream()
                 .filter(cluster ->
@@ -430,11 +431,11 @@ public final class ConsoleView {
         if (clusters > 0) {
             parts.add(Plural.count(clusters, "cluster") + " with failures");
         }
-        if (foreign > 0) {
-            parts.add(foreign + " not Proxmox VE");
+        if (notProxmox > 0) {
+            parts.add(notProxmox + " not Proxmox VE");
         }
-        if (unread > 0) {
-            parts.add(unread + " unreadable");
+        if (unreadable > 0) {
+            parts.add(unreadable + " unreadable");
         }
         double seconds = Duration.between(run.startedAt(), run.finishedAt()).toMillis() / 1000.0;
         out.println("  %s: %s, %s s"
@@ -452,13 +453,13 @@ public final class ConsoleView {
     /**
      * Prints the suggested next command.
      *
-     * @param mendable whether a fix may have something to do
+     * @param fixable whether a fix may have something to do
      */
-    public void next(Run run, boolean mendable) {
-        new Onward(typed, verbose, all).lines(run, mendable).forEach(line -> out.println("  " + line));
+    public void next(Run run, boolean fixable) {
+        new NextSteps(typed, verbose, all).lines(run, fixable).forEach(line -> out.println("  " + line));
     }
 
-    static boolean isForeign(NodeResult node) {
+    static boolean isNotProxmox(NodeResult node) {
         return node.facts().isPresent() && !node.facts().get().isProxmox();
     }
 }

@@ -36,7 +36,7 @@ public final class DriftView {
     }
 
     /** A difference that is identical on several nodes and is printed once. */
-    private record Told(Difference difference, List<String> where) {}
+    private record DifferenceGroup(Difference difference, List<String> where) {}
 
     public void show(Drift drift) {
         String since = "%s%s (%s)"
@@ -53,10 +53,11 @@ public final class DriftView {
                                 "note: " + Clean.line(remark, 600), Math.max(40, terminal.columns() - INDENT))
                         .forEach(line -> out.println(" ".repeat(INDENT) + line)));
         for (Difference.Kind kind : Difference.Kind.values()) {
-            List<Told> told = told(drift, kind);
-            told.stream().limit(verbose ? Integer.MAX_VALUE : SHOWN).forEach(this::line);
-            if (!verbose && told.size() > SHOWN) {
-                out.println("    and %d more %s; use -v to show all".formatted(told.size() - SHOWN, kind.words()));
+            List<DifferenceGroup> grouped = grouped(drift, kind);
+            grouped.stream().limit(verbose ? Integer.MAX_VALUE : SHOWN).forEach(this::line);
+            if (!verbose && grouped.size() > SHOWN) {
+                out.println(
+                        "    and %d more %s; use -v to show all".formatted(grouped.size() - SHOWN, kind.displayName()));
             }
         }
     }
@@ -69,38 +70,39 @@ public final class DriftView {
                 text.append(text.isEmpty() ? "" : ", ")
                         .append(count)
                         .append(' ')
-                        .append(kind.words());
+                        .append(kind.displayName());
             }
         }
         return text.toString();
     }
 
-    private static List<Told> told(Drift drift, Difference.Kind kind) {
-        Map<String, Told> told = new LinkedHashMap<>();
+    private static List<DifferenceGroup> grouped(Drift drift, Difference.Kind kind) {
+        Map<String, DifferenceGroup> grouped = new LinkedHashMap<>();
         drift.differences().stream()
                 .filter(difference -> difference.kind() == kind)
-                .forEach(difference -> told.computeIfAbsent(
+                .forEach(difference -> grouped.computeIfAbsent(
                                 difference.check().orElse("") + "\0" + difference.severity() + "\0"
                                         + difference.message(),
-                                unused -> new Told(difference, new ArrayList<>()))
+                                unused -> new DifferenceGroup(difference, new ArrayList<>()))
                         .where()
                         .add(difference.where()));
-        return List.copyOf(told.values());
+        return List.copyOf(grouped.values());
     }
 
-    private void line(Told told) {
-        Difference difference = told.difference();
+    private void line(DifferenceGroup grouped) {
+        Difference difference = grouped.difference();
         String names = Clean.line(
                 String.join(
                         ", ",
-                        told.where().subList(0, Math.min(NAMES, told.where().size()))),
+                        grouped.where()
+                                .subList(0, Math.min(NAMES, grouped.where().size()))),
                 300);
-        String more = Plural.more(told.where().size(), NAMES);
+        String more = Plural.more(grouped.where().size(), NAMES);
         out.println("    %s %s  %s%s%s"
                 .formatted(
                         sign(difference.kind()),
                         names + more,
-                        difference.kind().words(),
+                        difference.kind().displayName(),
                         difference
                                 .check()
                                 .map(check -> "  " + Clean.line(check, 80))
@@ -116,7 +118,7 @@ public final class DriftView {
     private String sign(Difference.Kind kind) {
         return switch (kind) {
             case FAILING, LOST, GONE -> terminal.paint("-", "31;1");
-            case CHANGED, UNTOLD -> terminal.paint("~", Terminal.DOUBT);
+            case CHANGED, UNTOLD -> terminal.paint("~", Terminal.WARNING_COLOR);
             case NEW, FIXED, ACCEPTED, BACK, TOLD -> terminal.paint("+", "32");
         };
     }

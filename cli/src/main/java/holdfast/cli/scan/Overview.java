@@ -4,10 +4,10 @@ import holdfast.check.Check;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.checks.Catalogue;
-import holdfast.cli.console.Steps;
+import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.cli.console.Typed;
+import holdfast.cli.console.TypedCommand;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
@@ -33,13 +33,13 @@ final class Overview {
     static final int IN_FULL = 10;
 
     /** How many distinct messages are shown per check. */
-    private static final int SENTENCES = 3;
+    private static final int MAX_MESSAGES = 3;
 
     /** How many causes of unknown results are shown. */
-    private static final int DOUBTS = 5;
+    private static final int MAX_UNKNOWN_CAUSES = 5;
 
     private static final int NAMES = 6;
-    private static final int SILENT = 5;
+    private static final int MAX_UNREACHABLE = 5;
 
     /** With more nodes than this, the most affected ones are listed. */
     private static final int MANY = 20;
@@ -49,8 +49,8 @@ final class Overview {
 
     private final Terminal terminal;
     private final PrintStream out;
-    private final Signs signs;
-    private final Steps steps;
+    private final StatusSymbols symbols;
+    private final StepPrinter steps;
     private final int inFull;
 
     /**
@@ -58,12 +58,12 @@ final class Overview {
      *
      * @param inFull how many failing checks are shown with fix steps
      */
-    Overview(Terminal terminal, Typed typed, int inFull) {
+    Overview(Terminal terminal, TypedCommand typed, int inFull) {
         this.terminal = terminal;
         this.out = terminal.out();
-        this.signs = new Signs(terminal);
+        this.symbols = new StatusSymbols(terminal);
         this.inFull = inFull;
-        this.steps = new Steps(terminal, out, INDENT + Steps.bullet(terminal), typed);
+        this.steps = new StepPrinter(terminal, out, INDENT + StepPrinter.bullet(terminal), typed);
     }
 
     /** The message suffix of a cluster result that covers only some members. */
@@ -74,14 +74,14 @@ final class Overview {
      *
      * @param reasons the findings, most severe first
      */
-    private record Topic(String headline, List<Reason> reasons) {
+    private record CheckGroup(String headline, List<FindingGroup> reasons) {
 
         Severity severity() {
             return reasons.get(0).finding().severity();
         }
 
-        Reason everywhere() {
-            return new Reason(
+        FindingGroup everywhere() {
+            return new FindingGroup(
                     reasons.get(0).finding(),
                     reasons.stream()
                             .flatMap(reason -> reason.where().stream())
@@ -91,8 +91,8 @@ final class Overview {
     }
 
     void show(Run run) {
-        List<Reason> reasons = Reason.of(run, false);
-        List<Topic> failing = failing(reasons);
+        List<FindingGroup> reasons = FindingGroup.of(run, false);
+        List<CheckGroup> failing = failing(reasons);
         failing.stream().limit(inFull).forEach(this::failure);
         failing.stream().skip(inFull).forEach(this::brief);
         if (failing.size() > inFull) {
@@ -101,18 +101,18 @@ final class Overview {
             }
             out.println();
         }
-        List<List<Reason>> doubts = doubts(reasons);
-        doubts.stream().limit(DOUBTS).forEach(this::doubt);
-        if (doubts.size() > DOUBTS) {
+        List<List<FindingGroup>> unknownsByCause = unknownsByCause(reasons);
+        unknownsByCause.stream().limit(MAX_UNKNOWN_CAUSES).forEach(this::unknown);
+        if (unknownsByCause.size() > MAX_UNKNOWN_CAUSES) {
             wrapped("and %s of unknown results; use --all to list them"
-                    .formatted(Plural.count(doubts.size() - DOUBTS, "more cause")));
+                    .formatted(Plural.count(unknownsByCause.size() - MAX_UNKNOWN_CAUSES, "more cause")));
             out.println();
         }
         notes(run);
-        silent(run);
-        foreign(run);
-        if (isWell(run, reasons)) {
-            out.println("  " + signs.of(Finding.Status.PASS) + " " + terminal.bold("no problems found")
+        unreachable(run);
+        notProxmox(run);
+        if (isClean(run, reasons)) {
+            out.println("  " + symbols.of(Finding.Status.PASS) + " " + terminal.bold("no problems found")
                     + (run.checks().size() < Catalogue.ALL.size()
                             ? " (%s selected)"
                                     .formatted(Plural.count(run.checks().size(), "check"))
@@ -122,7 +122,7 @@ final class Overview {
         passed(run);
     }
 
-    private static boolean isWell(Run run, List<Reason> reasons) {
+    private static boolean isClean(Run run, List<FindingGroup> reasons) {
         return run.nodes().stream().allMatch(node -> node.error().isEmpty())
                 && reasons.stream().allMatch(reason -> reason.finding().status() == Finding.Status.WAIVED)
                 && run.findings().anyMatch(finding -> finding.status() == Finding.Status.PASS)
@@ -133,20 +133,20 @@ final class Overview {
     // ------------------------------------------------------------------ failures
 
     /** Groups the failures by check, most severe first. Nodes that fail a check differently share one headline. */
-    private static List<Topic> failing(List<Reason> reasons) {
-        Map<String, List<Reason>> byCheck = new LinkedHashMap<>();
+    private static List<CheckGroup> failing(List<FindingGroup> reasons) {
+        Map<String, List<FindingGroup>> byCheck = new LinkedHashMap<>();
         reasons.stream()
                 .filter(reason -> reason.finding().status() == Finding.Status.FAIL)
                 .forEach(reason -> byCheck.computeIfAbsent(reason.finding().check(), check -> new ArrayList<>())
                         .add(reason));
         return byCheck.entrySet().stream()
-                .map(check -> new Topic(problem(check.getKey(), check.getValue()), check.getValue()))
-                .sorted(Comparator.comparing(Topic::severity).reversed())
+                .map(check -> new CheckGroup(problem(check.getKey(), check.getValue()), check.getValue()))
+                .sorted(Comparator.comparing(CheckGroup::severity).reversed())
                 .toList();
     }
 
     /** Returns the catalog's problem statement, or the finding's message for a check that this version lacks. */
-    private static String problem(String id, List<Reason> reasons) {
+    private static String problem(String id, List<FindingGroup> reasons) {
         return Catalogue.ALL.stream()
                 .filter(check -> check.id().equals(id))
                 .findFirst()
@@ -159,51 +159,51 @@ final class Overview {
     private void headline(Finding.Status status, String headline) {
         List<String> lines = Text.wrap(headline, terminal.columns() - INDENT.length());
         for (int i = 0; i < lines.size(); i++) {
-            out.println((i == 0 ? "  " + signs.of(status) + " " : INDENT) + terminal.bold(lines.get(i)));
+            out.println((i == 0 ? "  " + symbols.of(status) + " " : INDENT) + terminal.bold(lines.get(i)));
         }
     }
 
-    private void failure(Topic topic) {
-        headline(Finding.Status.FAIL, topic.headline());
+    private void failure(CheckGroup group) {
+        headline(Finding.Status.FAIL, group.headline());
         wrapped("%s  %s  on %s"
                 .formatted(
-                        signs.of(topic.severity()),
-                        Clean.line(topic.reasons().get(0).finding().check(), 80),
-                        topic.everywhere().names(NAMES)));
-        List<Reason> told =
-                topic.reasons().subList(0, Math.min(SENTENCES, topic.reasons().size()));
-        boolean alike = topic.reasons().stream()
+                        symbols.of(group.severity()),
+                        Clean.line(group.reasons().get(0).finding().check(), 80),
+                        group.everywhere().names(NAMES)));
+        List<FindingGroup> shown = group.reasons()
+                .subList(0, Math.min(MAX_MESSAGES, group.reasons().size()));
+        boolean sameAdvice = group.reasons().stream()
                         .map(reason -> reason.finding().advice())
                         .distinct()
                         .count()
                 == 1;
-        for (Reason reason : told) {
+        for (FindingGroup reason : shown) {
             String message = Clean.line(reason.finding().message());
-            wrapped(topic.reasons().size() == 1 ? message : "%s: %s".formatted(reason.names(NAMES), message));
-            if (!alike) {
+            wrapped(group.reasons().size() == 1 ? message : "%s: %s".formatted(reason.names(NAMES), message));
+            if (!sameAdvice) {
                 steps(reason.finding());
             }
         }
-        if (topic.reasons().size() > told.size()) {
+        if (group.reasons().size() > shown.size()) {
             wrapped("and %s; use --all to see everything"
-                    .formatted(Plural.count(topic.reasons().size() - told.size(), "other message")));
+                    .formatted(Plural.count(group.reasons().size() - shown.size(), "other message")));
         }
-        if (alike) {
-            steps(topic.reasons().get(0).finding());
+        if (sameAdvice) {
+            steps(group.reasons().get(0).finding());
         }
         out.println();
     }
 
-    private void brief(Topic topic) {
+    private void brief(CheckGroup group) {
         Text.wrap(
-                        "  " + signs.of(Finding.Status.FAIL) + " ",
+                        "  " + symbols.of(Finding.Status.FAIL) + " ",
                         "%s  (%s, %s, on %s)"
                                 .formatted(
-                                        terminal.bold(topic.headline()),
-                                        topic.severity().label(),
+                                        terminal.bold(group.headline()),
+                                        group.severity().label(),
                                         Clean.line(
-                                                topic.reasons().get(0).finding().check(), 80),
-                                        topic.everywhere().names(2)),
+                                                group.reasons().get(0).finding().check(), 80),
+                                        group.everywhere().names(2)),
                         terminal.columns())
                 .forEach(out::println);
     }
@@ -228,8 +228,8 @@ final class Overview {
     // ------------------------------------------------------------------ unknown results
 
     /** Groups unknown results by cause, so that a cause affecting many checks is shown once. */
-    private static List<List<Reason>> doubts(List<Reason> reasons) {
-        Map<String, List<Reason>> byCause = new LinkedHashMap<>();
+    private static List<List<FindingGroup>> unknownsByCause(List<FindingGroup> reasons) {
+        Map<String, List<FindingGroup>> byCause = new LinkedHashMap<>();
         reasons.stream()
                 .filter(reason -> reason.finding().status() == Finding.Status.UNKNOWN)
                 .forEach(reason -> byCause.computeIfAbsent(reason.finding().message(), cause -> new ArrayList<>())
@@ -237,8 +237,8 @@ final class Overview {
         return List.copyOf(byCause.values());
     }
 
-    private void doubt(List<Reason> same) {
-        Topic topic = new Topic("", same);
+    private void unknown(List<FindingGroup> same) {
+        CheckGroup group = new CheckGroup("", same);
         String message = Clean.line(same.get(0).finding().message());
         List<String> checks = same.stream()
                 .map(reason -> reason.finding().check())
@@ -251,11 +251,11 @@ final class Overview {
                         ? "Unknown: " + Clean.line(same.get(0).finding().title())
                         : "Unknown: %d checks with the same cause".formatted(checks.size()));
         wrapped("unknown  %s  on %s"
-                .formatted(Plural.list(checks, SENTENCES), topic.everywhere().names(NAMES)));
+                .formatted(Plural.list(checks, MAX_MESSAGES), group.everywhere().names(NAMES)));
         wrapped(message);
         List<String> evidence = same.get(0).finding().evidence();
         // The message quotes the first line.
-        evidence.stream().skip(1).limit(SENTENCES).map(Clean::line).forEach(this::wrapped);
+        evidence.stream().skip(1).limit(MAX_MESSAGES).map(Clean::line).forEach(this::wrapped);
         out.println();
     }
 
@@ -266,10 +266,10 @@ final class Overview {
                         run.nodes().stream().flatMap(node -> node.findings().stream()))
                 .flatMap(finding -> note(finding).stream())
                 .distinct()
-                .limit(DOUBTS)
+                .limit(MAX_UNKNOWN_CAUSES)
                 .toList();
         lines.forEach(
-                line -> Text.wrap("  " + signs.of(Finding.Status.SKIP) + " ", Clean.line(line), terminal.columns())
+                line -> Text.wrap("  " + symbols.of(Finding.Status.SKIP) + " ", Clean.line(line), terminal.columns())
                         .forEach(out::println));
         if (!lines.isEmpty()) {
             out.println();
@@ -291,34 +291,35 @@ final class Overview {
                 : Optional.empty();
     }
 
-    private void silent(Run run) {
-        List<NodeResult> silent =
+    private void unreachable(Run run) {
+        List<NodeResult> unreachable =
                 run.nodes().stream().filter(node -> node.error().isPresent()).toList();
-        for (NodeResult node : silent.subList(0, Math.min(SILENT, silent.size()))) {
-            new Steps(terminal, out, "  " + signs.of(Finding.Status.UNKNOWN) + " ", Typed.NOTHING)
+        for (NodeResult node : unreachable.subList(0, Math.min(MAX_UNREACHABLE, unreachable.size()))) {
+            new StepPrinter(terminal, out, "  " + symbols.of(Finding.Status.UNKNOWN) + " ", TypedCommand.NOTHING)
                     .print("%s could not be read: %s"
                             .formatted(
                                     terminal.bold(node.name()),
                                     Clean.line(node.error()
-                                            .map(NodeResult.Trouble::message)
+                                            .map(NodeResult.NodeError::message)
                                             .orElse(""))));
         }
-        if (silent.size() > SILENT) {
-            wrapped("and %s; use --all for the full list".formatted(Plural.count(silent.size() - SILENT, "more node")));
+        if (unreachable.size() > MAX_UNREACHABLE) {
+            wrapped("and %s; use --all for the full list"
+                    .formatted(Plural.count(unreachable.size() - MAX_UNREACHABLE, "more node")));
         }
-        if (!silent.isEmpty()) {
+        if (!unreachable.isEmpty()) {
             out.println();
         }
     }
 
-    private void foreign(Run run) {
+    private void notProxmox(Run run) {
         List<String> names = run.nodes().stream()
-                .filter(ConsoleView::isForeign)
+                .filter(ConsoleView::isNotProxmox)
                 .map(NodeResult::name)
                 .toList();
         if (!names.isEmpty()) {
             Text.wrap(
-                            "  " + signs.of(Finding.Status.SKIP) + " ",
+                            "  " + symbols.of(Finding.Status.SKIP) + " ",
                             "not Proxmox VE, so most checks do not apply: %s".formatted(Plural.list(names, NAMES)),
                             terminal.columns())
                     .forEach(out::println);
@@ -383,7 +384,7 @@ final class Overview {
                 .toList();
         if (!words.isEmpty()) {
             Text.wrap(
-                            "  " + signs.of(Finding.Status.PASS) + " ",
+                            "  " + symbols.of(Finding.Status.PASS) + " ",
                             "checks passed: " + String.join(", ", words),
                             terminal.columns())
                     .forEach(out::println);
@@ -396,9 +397,9 @@ final class Overview {
 
     /** Summarizes the most severe failure for the end of the output. */
     static Optional<String> worstFailure(Run run) {
-        return failing(Reason.of(run, false)).stream()
+        return failing(FindingGroup.of(run, false)).stream()
                 .findFirst()
-                .map(topic ->
-                        "%s (%s)".formatted(topic.headline(), topic.everywhere().names(3)));
+                .map(group ->
+                        "%s (%s)".formatted(group.headline(), group.everywhere().names(3)));
     }
 }

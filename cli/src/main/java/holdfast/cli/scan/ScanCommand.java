@@ -4,7 +4,6 @@ import holdfast.access.ApiUse;
 import holdfast.check.Check;
 import holdfast.check.Severity;
 import holdfast.checks.Catalogue;
-import holdfast.cli.console.Awaited;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.LiveProgress;
@@ -12,12 +11,13 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.OnInterrupt;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.console.UsageErrorListener;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.ReportData;
 import holdfast.cli.history.RunLookup;
 import holdfast.cli.history.ShardedRun;
-import holdfast.cli.history.StoredPast;
+import holdfast.cli.history.StoredScanCache;
 import holdfast.cli.notify.Notifier;
 import holdfast.cli.notify.NotifyOptions;
 import holdfast.cli.options.CheckSelection;
@@ -33,7 +33,7 @@ import holdfast.inventory.Inventory;
 import holdfast.notify.Channel;
 import holdfast.problem.ProblemsException;
 import holdfast.report.ReportFormat;
-import holdfast.report.Reported;
+import holdfast.report.ReportModel;
 import holdfast.result.Run;
 import holdfast.result.Shard;
 import holdfast.run.Alias;
@@ -79,7 +79,7 @@ import picocli.CommandLine.Spec;
             "  holdfast scan -i fleet.yml --since approved --fail-on-drift --report html=fleet.html",
             "  holdfast scan -i fleet.yml --notify mail=ops@example.com --notify-on critical,waiver"
         })
-public final class ScanCommand implements Callable<Integer>, Awaited {
+public final class ScanCommand implements Callable<Integer>, UsageErrorListener {
 
     @Mixin
     private InventoryOptions inventory;
@@ -140,12 +140,12 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
     }
 
     @Override
-    public void misused(String why) throws InterruptedException {
+    public void onUsageError(String why) throws InterruptedException {
         Notices notices = new Notices(environment, options.screen.quiet);
         try {
             new Notifier(notify.channels(), notify.topics(), notices).failed(store, series(), why);
         } catch (UsageError | ProblemsException e) {
-            notices.trouble("the failure notification could not be sent: " + e.getMessage());
+            notices.error("the failure notification could not be sent: " + e.getMessage());
         }
     }
 
@@ -166,10 +166,10 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
         Consumer<String> facts = notices.once(options.verbose());
         inventory.chosen().forEach(facts);
         loaded.notices(selected).forEach(facts);
-        Run.Context whole = options.context(inventory, selected, selection.words());
-        Optional<Shard> shard = shards.shard().map(part -> part.among(selected.size()));
-        Run.Context context = shard.map(whole::of).orElse(whole);
-        try (Archive archive = Archive.open(store, since.since != null || notify.asked(), notices)) {
+        Run.Context fullContext = options.context(inventory, selected, selection.words());
+        Optional<Shard> shard = shards.shard().map(part -> part.withHosts(selected.size()));
+        Run.Context context = shard.map(fullContext::of).orElse(fullContext);
+        try (Archive archive = Archive.open(store, since.since != null || notify.isConfigured(), notices)) {
             List<Host> hosts = shard.map(part -> archive.shards()
                             .begin(shards.round(part, context.series()), part, selected, loaded)
                             .of(part.number(), selected))
@@ -179,16 +179,17 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
                         "shard %s has no hosts: all were assigned to other shards, because clusters are never split"
                                 .formatted(shard.get().label()));
             }
-            Optional<RunLookup.Former> earlier = Optional.ofNullable(since.since)
-                    .flatMap(wanted -> archive.runs().former(wanted, context.series()));
-            Optional<RunLookup.Former> former = earlier.map(found -> shard.isEmpty() ? found : found.only(hosts));
-            if (since.since != null && former.isEmpty()) {
-                notices.trouble(
+            Optional<RunLookup.ReferenceRun> earlier = Optional.ofNullable(since.since)
+                    .flatMap(wanted -> archive.runs().reference(wanted, context.series()));
+            Optional<RunLookup.ReferenceRun> reference =
+                    earlier.map(found -> shard.isEmpty() ? found : found.only(hosts));
+            if (since.since != null && reference.isEmpty()) {
+                notices.error(
                         "no earlier run of the same hosts and checks to compare with; later scans can compare with this one");
             }
-            Visit scanned = visit(notices, archive, checks, loaded, hosts, context);
+            ScanResult scanned = collect(notices, archive, checks, loaded, hosts, context);
             Run run = scanned.run();
-            Optional<Drift> drift = former.map(found -> Drift.between(found.run(), run, found.what()));
+            Optional<Drift> drift = reference.map(found -> Drift.between(found.run(), run, found.what()));
             // Look up the last run before this one is stored.
             Optional<Drift> compared = drift.or(() ->
                     Stream.concat(files.stream().map(RunOptions.ReportFile::format), options.printed().stream())
@@ -198,16 +199,17 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
                                     .map(last -> shard.isEmpty() ? last : last.only(hosts))
                                     .map(last -> Drift.between(last.run(), run, last.what()))
                             : Optional.empty());
-            ShardedRun.Kept kept;
+            ShardedRun.StoreResult stored;
             if (shard.isPresent()) {
-                kept = archive.shards()
-                        .keepPart(shards.round(shard.get(), context.series()), shard.get(), run, ShardOptions.checks());
+                stored = archive.shards()
+                        .storeShard(
+                                shards.round(shard.get(), context.series()), shard.get(), run, ShardOptions.checks());
             } else {
-                archive.keep(run, Optional.empty());
-                kept = new ShardedRun.Kept(Optional.of(run), Optional.empty());
+                archive.save(run, Optional.empty());
+                stored = new ShardedRun.StoreResult(Optional.of(run), Optional.empty());
             }
-            archive.remember(scanned.uses());
-            Function<ReportFormat, Reported> reported = format -> options.heading.on(
+            archive.saveApiUsage(scanned.uses());
+            Function<ReportFormat, ReportModel> reported = format -> options.heading.on(
                     ReportData.of(archive, run, format == ReportFormat.JSON ? drift : compared, format));
             if (options.printed().isPresent()) {
                 ReportFormat format = options.printed().get();
@@ -216,10 +218,10 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
                 new ConsoleView(screen, options.verbose(), options.all, options.typed(spec)).show(run, drift);
             }
             // The shard that finishes last sends the notifications for the entire run.
-            boolean told = kept.whole().isEmpty()
-                    || notifier.send(archive, kept.whole().get(), earlier.map(RunLookup.Former::run));
-            if (kept.trouble().isPresent()) {
-                notifier.failed(store, context.series(), kept.trouble().get());
+            boolean notified = stored.merged().isEmpty()
+                    || notifier.send(archive, stored.merged().get(), earlier.map(RunLookup.ReferenceRun::run));
+            if (stored.error().isPresent()) {
+                notifier.failed(store, context.series(), stored.error().get());
             }
             // Write the reports last, so that a write failure suppresses neither the result nor the notifications.
             RunOptions.write(files, reported);
@@ -227,15 +229,15 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
             int code = since.threshold().isPresent() && drift.isPresent()
                     ? run.exitCodeByDrift(since.threshold().get().reached(drift.get()))
                     : run.exitCode(threshold);
-            return told && !archive.broken() ? code : Math.max(code, 3);
+            return notified && !archive.broken() ? code : Math.max(code, 3);
         }
     }
 
     /** The run and the API usage of its clusters. */
-    private record Visit(Run run, Map<String, ApiUse> uses) {}
+    private record ScanResult(Run run, Map<String, ApiUse> uses) {}
 
     @SuppressWarnings("try") // the interrupt hook is only opened and closed
-    private Visit visit(
+    private ScanResult collect(
             Notices notices,
             Archive archive,
             List<Check<?>> checks,
@@ -246,22 +248,22 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
         LiveProgress progress = notices.progress();
         // Ctrl-C exits with 130. Reassure the user that the nodes are unaffected.
         try (Sessions sessions = ssh.sessions(notices);
-                OnInterrupt interrupted = OnInterrupt.saying(() ->
+                OnInterrupt interrupted = OnInterrupt.printing(() ->
                         progress.interrupt("holdfast: interrupted; scans are read-only, so nothing was changed"));
                 LiveProgress live = progress.start(hosts.size())) {
             Instant started = environment.now();
-            StoredPast past = archive.past(deep);
+            StoredScanCache past = archive.past(deep);
             Scan scan = new Scan(
                             sessions,
                             checks,
-                            options.forks.visits(),
+                            options.forks.reads(),
                             live,
                             new Templates(Catalogue.class.getClassLoader()))
                     .remembering(past);
             List<Assignment> assignments = ssh.assignments(hosts, notices, notices.once(options.verbose()));
             Scan.Result result = scan.run(assignments);
             past.finish();
-            Alias.words(result.aliases()).ifPresent(notices);
+            Alias.describe(result.aliases()).ifPresent(notices);
             Run run = new Run(
                             RunOptions.runId(started),
                             "scan",
@@ -275,7 +277,7 @@ public final class ScanCommand implements Callable<Integer>, Awaited {
             if (discover) {
                 run = run.withDiscovery(Comparison.of(Candidates.of(loaded.hosts(), result)));
             }
-            return new Visit(run, result.uses());
+            return new ScanResult(run, result.uses());
         }
     }
 }

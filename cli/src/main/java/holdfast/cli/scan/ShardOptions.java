@@ -2,11 +2,11 @@ package holdfast.cli.scan;
 
 import holdfast.check.Check;
 import holdfast.checks.Catalogue;
-import holdfast.cli.console.Expected;
+import holdfast.cli.console.InvalidOptionValueException;
 import holdfast.cli.console.UsageError;
-import holdfast.result.Merge;
 import holdfast.result.Shard;
-import holdfast.store.Round;
+import holdfast.result.ShardMerge;
+import holdfast.store.ShardRound;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +20,8 @@ public final class ShardOptions {
         @Override
         public Shard convert(String value) {
             return Shard.of(value.strip(), 0)
-                    .orElseThrow(() -> new Expected(
-                            "I/N with I from 1 to N and N at most %d, such as 3/8".formatted(Shard.MOST),
+                    .orElseThrow(() -> new InvalidOptionValueException(
+                            "I/N with I from 1 to N and N at most %d, such as 3/8".formatted(Shard.MAX_COUNT),
                             value,
                             value.strip().startsWith("0/")
                                     ? "; shards are numbered from 1, so add 1 to a zero-based index such as Kubernetes' JOB_COMPLETION_INDEX"
@@ -56,12 +56,12 @@ public final class ShardOptions {
     }
 
     Optional<Shard> shard() {
-        return Optional.ofNullable(shard).map(part -> part.in(round == null ? "" : round));
+        return Optional.ofNullable(shard).map(part -> part.withRound(round == null ? "" : round));
     }
 
     /** Returns the round that this run's shards share. */
-    Round round(Shard part, String series) {
-        return new Round(series, round == null ? "" : round, part.count());
+    ShardRound round(Shard part, String series) {
+        return new ShardRound(series, round == null ? "" : round, part.count());
     }
 
     /**
@@ -75,8 +75,8 @@ public final class ShardOptions {
      * Returns what merging needs to know about the checks. Users and permissions are stored in files that all members
      * share.
      */
-    public static Merge.Checks checks() {
-        return new Merge.Checks(
+    public static ShardMerge.Checks checks() {
+        return new ShardMerge.Checks(
                 Catalogue.ALL.stream().map(Check::id).toList(),
                 check -> check.startsWith("access.") && !check.equals("access.consistency"),
                 OF_EACH_MEMBER::contains);

@@ -24,7 +24,7 @@ public final class Waivers {
                 assignments,
                 result.nodes(),
                 result.clusters(),
-                new WaiverReview.Known(
+                new WaiverReview.KnownNames(
                         Catalogue.ALL.stream().map(Check::id).toList(),
                         inventory.hosts().stream().map(Host::name).toList()),
                 LocalDate.ofInstant(now, ZoneOffset.UTC));

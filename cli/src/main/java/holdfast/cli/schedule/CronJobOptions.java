@@ -50,7 +50,7 @@ final class CronJobOptions {
             put(secrets, credential.id(), credential.file());
         }
         List<UnitArgument> arguments = planned.scan().mapped(file -> switch (file.use()) {
-            case INVENTORY -> CronJob.CONFIGURATION.resolve(key(configuration, alone(file.file())));
+            case INVENTORY -> CronJob.CONFIGURATION.resolve(key(configuration, requireSelfContained(file.file())));
             case CONFIGURATION -> CronJob.CONFIGURATION.resolve(key(configuration, file.file()));
             case SECRET -> CronJob.SECRETS.resolve(key(secrets, file.file()));
             case REPORT -> CronJob.REPORTS.resolve(name(file.file()));
@@ -78,7 +78,7 @@ final class CronJobOptions {
     }
 
     /** Requires an inventory file that contains all its variables. */
-    private static Path alone(Path file) {
+    private static Path requireSelfContained(Path file) {
         for (String beside : List.of("group_vars", "host_vars")) {
             if (Files.isDirectory(file.resolveSibling(beside))) {
                 throw new UsageError(

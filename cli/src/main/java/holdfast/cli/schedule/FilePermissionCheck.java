@@ -28,7 +28,7 @@ record FilePermissionCheck(String who, int user, Set<Integer> groups) {
     }
 
     /** Returns a check for a user that owns nothing and is in no group. */
-    static FilePermissionCheck nobody(String who) {
+    static FilePermissionCheck anonymous(String who) {
         return new FilePermissionCheck(who, -1, Set.of());
     }
 

@@ -13,8 +13,8 @@ import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.scan.ScanCommand;
 import holdfast.cli.scan.SinceOptions;
-import holdfast.cli.settings.Key;
 import holdfast.cli.settings.Setting;
+import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.Login;
@@ -43,7 +43,7 @@ import picocli.CommandLine.ParseResult;
  * The arguments of an unattended scan: parsed like those of {@code scan}, with absolute paths, and without anything
  * that would prompt.
  */
-record ScanArguments(List<ScanArguments.Word> words) {
+record ScanArguments(List<ScanArguments.Argument> words) {
 
     private static final String CREDENTIAL = "%d/";
     private static final Pattern FAILED = Pattern.compile("@[0-9A-Za-z][0-9A-Za-z-]{0,63}\\.failed");
@@ -67,16 +67,16 @@ record ScanArguments(List<ScanArguments.Word> words) {
     }
 
     /** One command-line argument. */
-    sealed interface Word {
+    sealed interface Argument {
 
         /** A literal argument. */
-        record Text(String text) implements Word {}
+        record Text(String text) implements Argument {}
 
         /** An absolute file path with a prefix, such as {@code html=}. */
-        record Named(FileUse use, String before, Path file) implements Word {}
+        record Named(FileUse use, String before, Path file) implements Argument {}
 
         /** A credential path with a prefix. */
-        record Credential(String before, String id) implements Word {}
+        record Credential(String before, String id) implements Argument {}
     }
 
     /**
@@ -96,7 +96,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
             throw new UsageError(
                     "a scan with --help or --version cannot be scheduled; for help on schedule, put --help before --");
         }
-        List<Word> all = new ArrayList<>();
+        List<Argument> all = new ArrayList<>();
         for (OptionSpec option : new LinkedHashSet<>(parsed.matchedOptions())) {
             add(all, option);
         }
@@ -105,19 +105,19 @@ record ScanArguments(List<ScanArguments.Word> words) {
         AnsibleOptions ansible = inventory.ansible;
         // A timer does not read the user's settings, so make the effective ones explicit.
         Settings settings = Settings.ofProcess();
-        List<Key> wanted = new ArrayList<>(List.of(Key.POLICY, Key.SSH_CONFIG, Key.FORKS));
-        if (parsed.hasMatchedOption(Key.NOTIFY.option())
-                || settings.get(Key.NOTIFY).isPresent()) {
+        List<SettingKey> wanted = new ArrayList<>(List.of(SettingKey.POLICY, SettingKey.SSH_CONFIG, SettingKey.FORKS));
+        if (parsed.hasMatchedOption(SettingKey.NOTIFY.option())
+                || settings.get(SettingKey.NOTIFY).isPresent()) {
             wanted.addAll(List.of(
-                    Key.NOTIFY,
-                    Key.NOTIFY_ON,
-                    Key.NOTIFY_SMTP,
-                    Key.NOTIFY_PASSWORD,
-                    Key.NOTIFY_FROM,
-                    Key.NOTIFY_SECRET,
-                    Key.NOTIFY_CA));
+                    SettingKey.NOTIFY,
+                    SettingKey.NOTIFY_ON,
+                    SettingKey.NOTIFY_SMTP,
+                    SettingKey.NOTIFY_PASSWORD,
+                    SettingKey.NOTIFY_FROM,
+                    SettingKey.NOTIFY_SECRET,
+                    SettingKey.NOTIFY_CA));
         }
-        for (Key key : wanted) {
+        for (SettingKey key : wanted) {
             if (!parsed.hasMatchedOption(key.option())) {
                 settings.get(key).ifPresent(setting -> add(all, parsed, setting));
             }
@@ -133,23 +133,23 @@ record ScanArguments(List<ScanArguments.Word> words) {
         } else if (inventory.sources.isEmpty()) {
             // ANSIBLE_INVENTORY is not set for the timer.
             ansible.configuration().inventory().forEach(source -> {
-                all.add(new Word.Text("-i"));
+                all.add(new Argument.Text("-i"));
                 all.add(file(FileUse.INVENTORY, "", source));
             });
         }
         if (ansible.config == null && !ansible.noConfig) {
             ansible.ownFile().ifPresent(found -> {
-                all.add(new Word.Text("--ansible-config"));
+                all.add(new Argument.Text("--ansible-config"));
                 all.add(file(FileUse.CONFIGURATION, "", found.toString()));
             });
         }
         return new ScanArguments(all);
     }
 
-    private static void add(List<Word> all, ParseResult parsed, Setting setting) {
+    private static void add(List<Argument> all, ParseResult parsed, Setting setting) {
         String option = setting.key().option();
         for (String value : setting.values()) {
-            all.add(new Word.Text(name(parsed.commandSpec().findOption(option))));
+            all.add(new Argument.Text(name(parsed.commandSpec().findOption(option))));
             all.add(word(option, value));
         }
     }
@@ -173,7 +173,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
         }
     }
 
-    private static void add(List<Word> all, OptionSpec option) {
+    private static void add(List<Argument> all, OptionSpec option) {
         String name = name(option);
         List<String> values = option.originalStringValues();
         if (option.longestName().equals("--called-as")) {
@@ -183,20 +183,20 @@ record ScanArguments(List<ScanArguments.Word> words) {
             int times = option.getValue() instanceof boolean[] each
                     ? each.length
                     : Boolean.FALSE.equals(option.getValue()) ? 0 : 1;
-            all.addAll(Collections.nCopies(times, new Word.Text(name)));
+            all.addAll(Collections.nCopies(times, new Argument.Text(name)));
         } else if (option.arity().min() == 0) {
-            values.forEach(value -> all.add(new Word.Text(value.isEmpty() ? name : name + "=" + value)));
+            values.forEach(value -> all.add(new Argument.Text(value.isEmpty() ? name : name + "=" + value)));
         } else {
             for (String value : values) {
-                all.add(new Word.Text(name));
+                all.add(new Argument.Text(name));
                 all.add(word(option.longestName(), value));
             }
         }
     }
 
-    private static Word word(String option, String value) {
+    private static Argument word(String option, String value) {
         return switch (option) {
-            case "--inventory" -> value.contains(",") ? new Word.Text(value) : file(FileUse.INVENTORY, "", value);
+            case "--inventory" -> value.contains(",") ? new Argument.Text(value) : file(FileUse.INVENTORY, "", value);
             case "--policy", "--ssh-config", "--notify-ca", "--ansible-config" ->
                 file(FileUse.CONFIGURATION, "", value);
             case "--private-key", "--notify-secret", "--notify-password", "--vault-password-file" ->
@@ -205,14 +205,14 @@ record ScanArguments(List<ScanArguments.Word> words) {
             case "--limit" ->
                 value.startsWith("@") && !FAILED.matcher(value).matches()
                         ? file(FileUse.CONFIGURATION, "@", value.substring(1))
-                        : new Word.Text(value);
+                        : new Argument.Text(value);
             case "--since" ->
                 value.contains("/") || value.endsWith(".json")
                         ? file(FileUse.CONFIGURATION, "", value)
-                        : new Word.Text(value);
+                        : new Argument.Text(value);
             case "--store" ->
                 value.startsWith("jdbc:") || value.equals("none")
-                        ? new Word.Text(value)
+                        ? new Argument.Text(value)
                         : file(FileUse.STORE, "", value);
             case "--report" -> {
                 RunOptions.ReportFile report = RunOptions.named(value);
@@ -221,12 +221,12 @@ record ScanArguments(List<ScanArguments.Word> words) {
                         report.format().label() + "=",
                         report.file().toString());
             }
-            case "--notify" -> notice(value);
-            default -> new Word.Text(value);
+            case "--notify" -> notifyArgument(value);
+            default -> new Argument.Text(value);
         };
     }
 
-    private static Word variables(String value) {
+    private static Argument variables(String value) {
         if (value.startsWith("@")) {
             return file(FileUse.CONFIGURATION, "@", value.substring(1));
         }
@@ -235,10 +235,10 @@ record ScanArguments(List<ScanArguments.Word> words) {
             throw new UsageError(
                     "-e appears to contain a secret, but unit files are world-readable; put it in a file that only the scan's user can read, and use -e @FILE");
         }
-        return new Word.Text(value);
+        return new Argument.Text(value);
     }
 
-    private static Word notice(String value) {
+    private static Argument notifyArgument(String value) {
         if (value.startsWith("webhook=@")) {
             return file(FileUse.SECRET, "webhook=@", value.substring("webhook=@".length()));
         }
@@ -254,15 +254,16 @@ record ScanArguments(List<ScanArguments.Word> words) {
                                 .formatted(program));
             }
         }
-        return new Word.Text(value);
+        return new Argument.Text(value);
     }
 
-    private static Word file(FileUse use, String before, String value) {
+    private static Argument file(FileUse use, String before, String value) {
         if (value.startsWith(CREDENTIAL)) {
-            return new Word.Credential(before, value.substring(CREDENTIAL.length()));
+            return new Argument.Credential(before, value.substring(CREDENTIAL.length()));
         }
         try {
-            return new Word.Named(use, before, Path.of(value).toAbsolutePath().normalize());
+            return new Argument.Named(
+                    use, before, Path.of(value).toAbsolutePath().normalize());
         } catch (InvalidPathException e) {
             throw new UsageError("'%s' is not a valid path".formatted(Clean.line(value, 200)));
         }
@@ -272,7 +273,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
 
     /** Returns the arguments for a unit file. */
     List<UnitArgument> forUnit() {
-        return mapped(Word.Named::file);
+        return mapped(Argument.Named::file);
     }
 
     /**
@@ -280,27 +281,27 @@ record ScanArguments(List<ScanArguments.Word> words) {
      *
      * @throws IllegalArgumentException for an argument that a unit cannot contain
      */
-    List<UnitArgument> mapped(Function<Word.Named, Path> names) {
+    List<UnitArgument> mapped(Function<Argument.Named, Path> names) {
         return words.stream()
                 .map(word -> switch (word) {
-                    case Word.Text(String text) -> new UnitArgument(text);
-                    case Word.Named named -> new UnitArgument(named.before() + names.apply(named));
-                    case Word.Credential(String before, String id) -> new UnitArgument(before, Optional.of(id));
+                    case Argument.Text(String text) -> new UnitArgument(text);
+                    case Argument.Named named -> new UnitArgument(named.before() + names.apply(named));
+                    case Argument.Credential(String before, String id) -> new UnitArgument(before, Optional.of(id));
                 })
                 .toList();
     }
 
     /** Returns the files that the arguments refer to. */
-    List<Word.Named> files() {
+    List<Argument.Named> files() {
         return words.stream()
-                .filter(Word.Named.class::isInstance)
-                .map(Word.Named.class::cast)
+                .filter(Argument.Named.class::isInstance)
+                .map(Argument.Named.class::cast)
                 .toList();
     }
 
     /** Whether the arguments include an option. */
     boolean has(String option) {
-        return words.contains(new Word.Text(option));
+        return words.contains(new Argument.Text(option));
     }
 
     /** Whether the arguments specify an SSH configuration. */
@@ -316,7 +317,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
      * @throws UsageError for the first error
      * @throws holdfast.problem.ProblemsException for errors in the inventory and policy
      */
-    Needs check(Environment environment, List<Schedule.Credential> credentials) {
+    Requirements check(Environment environment, List<Schedule.Credential> credentials) {
         if (has("-k")) {
             throw new UsageError("a scheduled scan cannot prompt for a password (-k); use an SSH key");
         }
@@ -325,14 +326,14 @@ record ScanArguments(List<ScanArguments.Word> words) {
                     "a scheduled scan cannot prompt for the sudo password (-K); pass it with --encrypted-credential %s=FILE, or use -b with passwordless sudo"
                             .formatted(Credentials.SUDO_PASSWORD));
         }
-        for (Word word : words) {
-            if (word instanceof Word.Credential(String before, String id)
+        for (Argument word : words) {
+            if (word instanceof Argument.Credential(String before, String id)
                     && credentials.stream().noneMatch(one -> one.id().equals(id))) {
                 throw new UsageError("%s%%d/%s: no such credential; add --credential %s=FILE"
                         .formatted(before, Clean.line(id, 60), Clean.line(id, 60)));
             }
         }
-        ParseResult parsed = parse(environment, trial(credentials));
+        ParseResult parsed = parse(environment, forValidation(credentials));
         RunOptions options = mixin(parsed, "options", RunOptions.class);
         options.validate();
         SinceOptions since = mixin(parsed, "since", SinceOptions.class);
@@ -344,7 +345,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
         StoreOptions store = mixin(parsed, "store", StoreOptions.class);
         if (!store.none()) {
             store.address();
-        } else if (since.since != null || notify.asked()) {
+        } else if (since.since != null || notify.isConfigured()) {
             throw new UsageError("--since and --notify require earlier runs, but --store none disables the history");
         }
         InventoryOptions inventory = mixin(parsed, "inventory", InventoryOptions.class);
@@ -354,7 +355,7 @@ record ScanArguments(List<ScanArguments.Word> words) {
                 .flatMap(target -> Stream.concat(target.privateKey().stream(), filesAmong(target.sshArguments())))
                 .distinct()
                 .toList();
-        return new Needs(files, inventory.ansible.consulted());
+        return new Requirements(files, inventory.ansible.consulted());
     }
 
     /**
@@ -363,8 +364,8 @@ record ScanArguments(List<ScanArguments.Word> words) {
      * @param files keys and SSH configurations from the inventory or ansible.cfg
      * @param variables environment variables, which a timer does not have
      */
-    record Needs(List<Path> files, Set<String> variables) {
-        Needs {
+    record Requirements(List<Path> files, Set<String> variables) {
+        Requirements {
             files = List.copyOf(files);
             variables = Set.copyOf(variables);
         }
@@ -382,27 +383,27 @@ record ScanArguments(List<ScanArguments.Word> words) {
      * Returns the arguments for local validation. Credentials are replaced by their source files, or omitted if
      * encrypted.
      */
-    private List<String> trial(List<Schedule.Credential> credentials) {
-        List<String> trial = new ArrayList<>();
-        for (Word word : words) {
+    private List<String> forValidation(List<Schedule.Credential> credentials) {
+        List<String> forValidation = new ArrayList<>();
+        for (Argument word : words) {
             switch (word) {
-                case Word.Text(String text) -> trial.add(text);
-                case Word.Named named -> trial.add(named.before() + named.file());
-                case Word.Credential(String before, String id) -> {
+                case Argument.Text(String text) -> forValidation.add(text);
+                case Argument.Named named -> forValidation.add(named.before() + named.file());
+                case Argument.Credential(String before, String id) -> {
                     Optional<Path> plain = credentials.stream()
                             .filter(one -> one.id().equals(id) && !one.encrypted())
                             .map(Schedule.Credential::file)
                             .filter(Files::isReadable)
                             .findFirst();
                     if (plain.isPresent()) {
-                        trial.add(before + plain.get());
+                        forValidation.add(before + plain.get());
                     } else {
-                        trial.removeLast();
+                        forValidation.removeLast();
                     }
                 }
             }
         }
-        return trial;
+        return forValidation;
     }
 
     private static <T> T mixin(ParseResult parsed, String name, Class<T> type) {

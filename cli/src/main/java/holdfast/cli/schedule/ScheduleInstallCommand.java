@@ -62,17 +62,17 @@ final class ScheduleInstallCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         ScheduleOptions.Planned planned = options.planned(environment);
         Schedule schedule = planned.schedule();
-        Systemd systemd = Systemd.of(options.own);
-        List<String> troubles = ScheduleOptions.troubles(planned);
-        if (!troubles.isEmpty()) {
-            troubles.forEach(trouble -> terminal.err().println("holdfast: " + trouble));
+        Systemd systemd = Systemd.of(options.userUnit);
+        List<String> errors = ScheduleOptions.errors(planned);
+        if (!errors.isEmpty()) {
+            errors.forEach(error -> terminal.err().println("holdfast: " + error));
             throw new UsageError("the scheduled scan would fail because of the errors above; nothing was installed");
         }
         Units units = new Units(new Templates(Units.class.getClassLoader()));
         Map<Path, String> wanted = new LinkedHashMap<>();
         wanted.put(systemd.file(schedule.service()), units.service(schedule));
         wanted.put(systemd.file(schedule.timer()), units.timer(schedule));
-        if (options.own) {
+        if (options.userUnit) {
             Files.createDirectories(systemd.units());
         }
         if (!Files.isWritable(systemd.units())) {
@@ -88,20 +88,21 @@ final class ScheduleInstallCommand implements Callable<Integer> {
         for (Path file : wanted.keySet()) {
             before.put(file, Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty());
         }
-        Map<Path, String> former = options.own ? Map.of() : FormerScheduleState.services(systemd, wanted.keySet());
-        if (!options.own && (FormerScheduleState.ofThisMachine().isThere() || !former.isEmpty())) {
-            leaveTheDirectoryOfFixes(systemd, former);
+        Map<Path, String> legacyServices =
+                options.userUnit ? Map.of() : LegacyScheduleState.services(systemd, wanted.keySet());
+        if (!options.userUnit && (LegacyScheduleState.ofThisMachine().isPresent() || !legacyServices.isEmpty())) {
+            migrateLegacyState(systemd, legacyServices);
             before.replaceAll(
-                    (file, text) -> text.map(old -> UnitFile.of(old) == UnitFile.OURS ? Units.moved(old) : old));
+                    (file, text) -> text.map(old -> UnitFile.of(old) == UnitFile.UNMODIFIED ? Units.moved(old) : old));
         }
         boolean done = false;
         try {
             wanted.forEach(this::write);
-            switchOn(systemd, schedule);
+            enable(systemd, schedule);
             done = true;
         } finally {
             if (!done) {
-                putBack(systemd, schedule, before);
+                restore(systemd, schedule, before);
             }
         }
         Map<String, String> timer = systemd.properties(schedule.timer(), "NextElapseUSecRealtime");
@@ -111,11 +112,11 @@ final class ScheduleInstallCommand implements Callable<Integer> {
         terminal.out()
                 .println("to run it now: systemctl%s start %s; to check it: %s schedule status%s"
                         .formatted(
-                                options.own ? " --user" : "",
+                                options.userUnit ? " --user" : "",
                                 schedule.service(),
                                 RunOptions.program(),
-                                options.own ? " --user-unit" : ""));
-        if (options.own) {
+                                options.userUnit ? " --user-unit" : ""));
+        if (options.userUnit) {
             terminal.out()
                     .println("the timer runs only while you are logged in; to keep it running: loginctl enable-linger");
         }
@@ -123,20 +124,20 @@ final class ScheduleInstallCommand implements Callable<Integer> {
     }
 
     /** Other schedules share the history and are migrated with it. */
-    private void leaveTheDirectoryOfFixes(Systemd systemd, Map<Path, String> services) throws IOException {
+    private void migrateLegacyState(Systemd systemd, Map<Path, String> services) throws IOException {
         for (String name : systemd.schedules()) {
-            must(systemd.ask("stop", Schedule.service(name)), "failed to stop a running scan");
+            requireSuccess(systemd.systemctl("stop", Schedule.service(name)), "failed to stop a running scan");
         }
         try {
             // If a migration was interrupted at the very end, only the services remain to be updated.
-            if (FormerScheduleState.ofThisMachine().isThere()) {
-                FormerScheduleState.ofThisMachine().move();
+            if (LegacyScheduleState.ofThisMachine().isPresent()) {
+                LegacyScheduleState.ofThisMachine().move();
             }
         } catch (StoreException e) {
             throw new UsageError(e.why());
         }
         services.forEach((file, text) -> new OutputFile("install", file).write(text, true));
-        must(systemd.ask("daemon-reload"), "systemctl daemon-reload failed");
+        requireSuccess(systemd.systemctl("daemon-reload"), "systemctl daemon-reload failed");
         terminal.out()
                 .println("moved the history and reports of scheduled scans from %s (reserved for fixes) to %s"
                         .formatted(Schedule.FIXES, Schedule.OWN_STATE));
@@ -150,7 +151,7 @@ final class ScheduleInstallCommand implements Callable<Integer> {
             throw new UsageError("%s is not a regular file; remove it first".formatted(file));
         }
         switch (UnitFile.of(Files.readString(file))) {
-            case OURS -> {}
+            case UNMODIFIED -> {}
             case CHANGED -> {
                 if (!force) {
                     throw new UsageError(
@@ -174,8 +175,8 @@ final class ScheduleInstallCommand implements Callable<Integer> {
         new OutputFile("install", file).write(text, true);
     }
 
-    private static void switchOn(Systemd systemd, Schedule schedule) {
-        must(systemd.ask("daemon-reload"), "systemctl daemon-reload failed");
+    private static void enable(Systemd systemd, Schedule schedule) {
+        requireSuccess(systemd.systemctl("daemon-reload"), "systemctl daemon-reload failed");
         for (String unit : List.of(schedule.service(), schedule.timer())) {
             Map<String, String> properties = systemd.properties(unit, "LoadState", "LoadError");
             if (!"loaded".equals(properties.get("LoadState"))) {
@@ -183,9 +184,9 @@ final class ScheduleInstallCommand implements Callable<Integer> {
                         .formatted(unit, properties.get("LoadState"), properties.get("LoadError")));
             }
         }
-        must(systemd.ask("enable", schedule.timer()), "failed to enable the timer");
+        requireSuccess(systemd.systemctl("enable", schedule.timer()), "failed to enable the timer");
         // An active timer recalculates its next run only when it is restarted.
-        must(systemd.ask("restart", schedule.timer()), "failed to start the timer");
+        requireSuccess(systemd.systemctl("restart", schedule.timer()), "failed to start the timer");
         Map<String, String> timer = systemd.properties(schedule.timer(), "ActiveState", "NextElapseUSecRealtime");
         if (!"active".equals(timer.get("ActiveState"))
                 || timer.getOrDefault("NextElapseUSecRealtime", "").isEmpty()) {
@@ -194,18 +195,18 @@ final class ScheduleInstallCommand implements Callable<Integer> {
         }
     }
 
-    private static void must(Systemd.Ran ran, String otherwise) {
-        if (!ran.well()) {
-            throw new UsageError("%s: %s; nothing was installed".formatted(otherwise, ran.why()));
+    private static void requireSuccess(Systemd.CommandOutcome result, String failure) {
+        if (!result.succeeded()) {
+            throw new UsageError("%s: %s; nothing was installed".formatted(failure, result.why()));
         }
     }
 
     /** Restores the previous units after a failed installation. */
-    private void putBack(Systemd systemd, Schedule schedule, Map<Path, Optional<String>> before) {
+    private void restore(Systemd systemd, Schedule schedule, Map<Path, Optional<String>> before) {
         boolean fresh = before.values().stream().allMatch(Optional::isEmpty);
         try {
             if (fresh) {
-                systemd.ask("disable", "--now", schedule.timer());
+                systemd.systemctl("disable", "--now", schedule.timer());
             }
             for (Map.Entry<Path, Optional<String>> file : before.entrySet()) {
                 if (file.getValue().isPresent()) {
@@ -215,9 +216,9 @@ final class ScheduleInstallCommand implements Callable<Integer> {
                     Files.deleteIfExists(file.getKey());
                 }
             }
-            systemd.ask("daemon-reload");
+            systemd.systemctl("daemon-reload");
             if (!fresh) {
-                systemd.ask("restart", schedule.timer());
+                systemd.systemctl("restart", schedule.timer());
             }
         } catch (IOException | UsageError e) {
             terminal.err()

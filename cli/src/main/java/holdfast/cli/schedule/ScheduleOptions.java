@@ -3,7 +3,7 @@ package holdfast.cli.schedule;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.options.Time;
+import holdfast.cli.options.DurationConverter;
 import holdfast.schedule.Schedule;
 import holdfast.schedule.TimerSpec;
 import holdfast.schedule.Units;
@@ -32,9 +32,9 @@ final class ScheduleOptions {
     private static final Duration DEADLINE = Duration.ofSeconds(20);
 
     /** The maximum depth at which an inventory directory is checked. */
-    private static final int DEEP = 6;
+    private static final int MAX_DEPTH = 6;
 
-    private static final int MANY = 5000;
+    private static final int MAX_FILES = 5000;
 
     @Option(
             names = "--name",
@@ -54,7 +54,7 @@ final class ScheduleOptions {
             paramLabel = "TIME",
             description = "Maximum random start delay, such as 90s, 30m or 2h (default: ${DEFAULT-VALUE})",
             defaultValue = "30m",
-            converter = Time.class)
+            converter = DurationConverter.class)
     private Duration delay = Duration.ofMinutes(30);
 
     @Option(
@@ -62,7 +62,7 @@ final class ScheduleOptions {
             paramLabel = "TIME",
             description = "Stop a scan that runs longer than this (default: ${DEFAULT-VALUE})",
             defaultValue = "2h",
-            converter = Time.class)
+            converter = DurationConverter.class)
     private Duration limit = Duration.ofHours(2);
 
     @Option(
@@ -73,7 +73,7 @@ final class ScheduleOptions {
     private String user;
 
     @Option(names = "--user-unit", description = "Use a systemd user unit instead of a system unit")
-    boolean own;
+    boolean userUnit;
 
     @Option(
             names = "--credential",
@@ -107,7 +107,7 @@ final class ScheduleOptions {
      *
      * @param needs the scan's additional requirements
      */
-    record Planned(Schedule schedule, ScanArguments scan, ScanArguments.Needs needs) {}
+    record Planned(Schedule schedule, ScanArguments scan, ScanArguments.Requirements needs) {}
 
     /**
      * Builds and validates the schedule before anything is written.
@@ -124,21 +124,21 @@ final class ScheduleOptions {
             if (given.stream().map(Schedule.Credential::id).distinct().count() < given.size()) {
                 throw new UsageError("two credentials have the same name");
             }
-            if (own && user != null) {
+            if (userUnit && user != null) {
                 throw new UsageError("--user cannot be combined with --user-unit, which always runs as you");
             }
             ScanArguments scan = ScanArguments.of(environment, arguments);
-            ScanArguments.Needs needs = scan.check(environment, given);
+            ScanArguments.Requirements needs = scan.check(environment, given);
             return new Planned(
                     new Schedule(
                             name,
                             program(),
                             javaHome(),
-                            own ? scan.forUnit() : writingToOwnState(scan),
+                            userUnit ? scan.forUnit() : writingToOwnState(scan),
                             timerSpec,
                             delay,
                             limit,
-                            own
+                            userUnit
                                     ? new Schedule.Runner.Self()
                                     : user == null
                                             ? new Schedule.Runner.Dynamic()
@@ -157,9 +157,9 @@ final class ScheduleOptions {
     private TimerSpec timerSpec() {
         TimerSpec timerSpec = TimerSpec.of(when);
         if (timerSpec instanceof TimerSpec.Other(var event)) {
-            Systemd.Ran ran = Systemd.run(List.of("systemd-analyze", "calendar", event.text()), DEADLINE);
-            if (!ran.well()) {
-                throw new UsageError("--on-calendar '%s': %s".formatted(event.text(), ran.why()));
+            Systemd.CommandOutcome result = Systemd.run(List.of("systemd-analyze", "calendar", event.text()), DEADLINE);
+            if (!result.succeeded()) {
+                throw new UsageError("--on-calendar '%s': %s".formatted(event.text(), result.why()));
             }
         }
         return timerSpec;
@@ -227,7 +227,7 @@ final class ScheduleOptions {
     private static Stream<Path> writes(ScanArguments scan) {
         return scan.files().stream()
                 .filter(file -> file.use() == ScanArguments.FileUse.REPORT || file.use() == ScanArguments.FileUse.STORE)
-                .map(ScanArguments.Word.Named::file);
+                .map(ScanArguments.Argument.Named::file);
     }
 
     /** Redirects outputs below the fix state directory to the schedule's own directory. Inputs are unchanged. */
@@ -257,12 +257,12 @@ final class ScheduleOptions {
     // ------------------------------------------------------------------ preflight checks
 
     /** Returns the problems that would make the service fail, based on this machine's files. */
-    static List<String> troubles(Planned planned) {
+    static List<String> errors(Planned planned) {
         Schedule schedule = planned.schedule();
-        List<String> troubles = new ArrayList<>();
+        List<String> errors = new ArrayList<>();
         Optional<FilePermissionCheck> reader = switch (schedule.runner()) {
             case Schedule.Runner.Dynamic ignored ->
-                Optional.of(FilePermissionCheck.nobody("the service's dynamic user"));
+                Optional.of(FilePermissionCheck.anonymous("the service's dynamic user"));
             case Schedule.Runner.Named(UserName named) -> Systemd.account(named.text());
             case Schedule.Runner.Self ignored -> Systemd.account(Operator.name());
         };
@@ -271,22 +271,22 @@ final class ScheduleOptions {
         }
         boolean system = !(schedule.runner() instanceof Schedule.Runner.Self);
         FilePermissionCheck who = reader.get();
-        who.reading(schedule.program()).ifPresent(troubles::add);
+        who.reading(schedule.program()).ifPresent(errors::add);
         schedule.javaHome()
                 .flatMap(home -> who.reading(home.resolve("bin/java")))
-                .ifPresent(troubles::add);
-        for (ScanArguments.Word.Named file : planned.scan().files()) {
+                .ifPresent(errors::add);
+        for (ScanArguments.Argument.Named file : planned.scan().files()) {
             switch (file.use()) {
-                case CONFIGURATION, INVENTORY -> readable(who, file.file(), troubles);
+                case CONFIGURATION, INVENTORY -> readable(who, file.file(), errors);
                 case SECRET ->
                     who.reading(file.file())
                             .map(why -> why + ", or pass it with --credential NAME=" + file.file()
                                     + " and refer to it as %d/NAME")
-                            .ifPresent(troubles::add);
+                            .ifPresent(errors::add);
                 case REPORT, STORE -> {
                     Path directory = directoryOf(system ? Units.inOwnState(file.file()) : file.file());
                     if (system && (directory.startsWith("/tmp") || directory.startsWith("/var/tmp"))) {
-                        troubles.add(
+                        errors.add(
                                 "%s would be written to the service's private /tmp and lost; choose another directory"
                                         .formatted(file.file()));
                     } else if (!system || !directory.startsWith(Schedule.OWN_STATE)) {
@@ -296,7 +296,7 @@ final class ScheduleOptions {
                                                 + "; write to %s instead, or choose a --user with write access"
                                                         .formatted(Schedule.OWN_STATE)
                                         : why)
-                                .ifPresent(troubles::add);
+                                .ifPresent(errors::add);
                     }
                 }
             }
@@ -305,9 +305,9 @@ final class ScheduleOptions {
                 .files()
                 .forEach(file -> who.reading(file)
                         .map(why -> why + "; the file is referenced by the inventory or ansible.cfg")
-                        .ifPresent(troubles::add));
+                        .ifPresent(errors::add));
         if (!planned.needs().variables().isEmpty()) {
-            troubles.add(
+            errors.add(
                     "the inventory or Ansible configuration reads %s from the environment, which a timer does not inherit; set the values in the files instead"
                             .formatted(planned.needs().variables().stream()
                                     .sorted()
@@ -315,26 +315,26 @@ final class ScheduleOptions {
         }
         for (Schedule.Credential credential : schedule.credentials()) {
             if (!Files.exists(credential.file())) {
-                troubles.add("credential %s: %s does not exist".formatted(credential.id(), credential.file()));
+                errors.add("credential %s: %s does not exist".formatted(credential.id(), credential.file()));
             }
         }
-        return troubles;
+        return errors;
     }
 
-    private static void readable(FilePermissionCheck who, Path file, List<String> troubles) {
+    private static void readable(FilePermissionCheck who, Path file, List<String> errors) {
         Optional<String> why = who.reading(file);
-        why.ifPresent(troubles::add);
+        why.ifPresent(errors::add);
         if (why.isPresent() || !Files.isDirectory(file)) {
             return;
         }
-        try (Stream<Path> files = Files.walk(file, DEEP)) {
-            files.limit(MANY)
+        try (Stream<Path> files = Files.walk(file, MAX_DEPTH)) {
+            files.limit(MAX_FILES)
                     .filter(one -> !one.equals(file))
                     .flatMap(one -> who.reading(one).stream())
                     .limit(3)
-                    .forEach(troubles::add);
+                    .forEach(errors::add);
         } catch (IOException | java.io.UncheckedIOException e) {
-            troubles.add("cannot list %s: %s".formatted(file, Reasons.of(e)));
+            errors.add("cannot list %s: %s".formatted(file, Reasons.of(e)));
         }
     }
 
@@ -362,7 +362,7 @@ final class ScheduleOptions {
         return notes;
     }
 
-    private static boolean isMail(ScanArguments.Word word) {
-        return word instanceof ScanArguments.Word.Text(String text) && text.startsWith("mail=");
+    private static boolean isMail(ScanArguments.Argument word) {
+        return word instanceof ScanArguments.Argument.Text(String text) && text.startsWith("mail=");
     }
 }

@@ -69,8 +69,8 @@ final class SchedulePrintCommand implements Callable<Integer> {
                 case "cron" -> terminal.out().print(units.cron(schedule));
                 case "kubernetes" -> terminal.out().print(cronJob.yaml(planned));
                 default -> {
-                    Systemd systemd = Systemd.of(options.own);
-                    ScheduleOptions.troubles(planned).forEach(this::note);
+                    Systemd systemd = Systemd.of(options.userUnit);
+                    ScheduleOptions.errors(planned).forEach(this::note);
                     ScheduleOptions.notes(planned).forEach(this::note);
                     terminal.out().println("# " + systemd.file(schedule.service()));
                     terminal.out().println(units.service(schedule));

@@ -40,7 +40,7 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
     private String name = "scan";
 
     @Option(names = "--user-unit", description = "Remove a systemd user unit instead of a system unit")
-    private boolean own;
+    private boolean userUnit;
 
     @Option(names = "--force", description = "Also remove units that were edited manually or not written by holdfast")
     private boolean force;
@@ -55,7 +55,7 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Systemd systemd = Systemd.of(own);
+        Systemd systemd = Systemd.of(userUnit);
         ScheduleStatusCommand.checked(systemd, name);
         String timer = Schedule.timer(name);
         String service = Schedule.service(name);
@@ -66,7 +66,7 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
                 continue;
             }
             UnitFile state = UnitFile.of(Files.readString(file));
-            if (state != UnitFile.OURS && !force) {
+            if (state != UnitFile.UNMODIFIED && !force) {
                 throw new UsageError("%s %s, so nothing was removed; use --force to remove it anyway"
                         .formatted(
                                 file,
@@ -76,21 +76,22 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
         }
         if (!Files.isWritable(systemd.units())) {
             throw new UsageError("%s is not writable; run as root%s"
-                    .formatted(systemd.units(), own ? "" : ", or use --user-unit for a user timer"));
+                    .formatted(systemd.units(), userUnit ? "" : ", or use --user-unit for a user timer"));
         }
         systemd.require();
         String dropIns = systemd.properties(service, "DropInPaths").getOrDefault("DropInPaths", "");
-        must(systemd.ask("disable", "--now", timer), "failed to stop the timer");
-        must(systemd.ask("stop", service), "failed to stop the running scan");
+        requireSuccess(systemd.systemctl("disable", "--now", timer), "failed to stop the timer");
+        requireSuccess(systemd.systemctl("stop", service), "failed to stop the running scan");
         // Removes only the timer's last-run timestamp, not any service state.
-        systemd.ask("clean", "--what=state", timer);
+        systemd.systemctl("clean", "--what=state", timer);
         for (Path file : files) {
             Files.deleteIfExists(file);
             terminal.out().println("removed " + file);
         }
-        must(systemd.ask("daemon-reload"), "the units were removed, but systemctl daemon-reload failed");
+        requireSuccess(
+                systemd.systemctl("daemon-reload"), "the units were removed, but systemctl daemon-reload failed");
         // This fails harmlessly if the service is not in a failed state.
-        systemd.ask("reset-failed", service);
+        systemd.systemctl("reset-failed", service);
         if (!"not-found".equals(systemd.properties(timer, "LoadState").get("LoadState"))) {
             throw new UsageError("%s is still loaded; check it with: systemctl status %s".formatted(timer, timer));
         }
@@ -103,9 +104,9 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static void must(Systemd.Ran ran, String otherwise) {
-        if (!ran.well()) {
-            throw new UsageError("%s: %s".formatted(otherwise, ran.why()));
+    private static void requireSuccess(Systemd.CommandOutcome result, String failure) {
+        if (!result.succeeded()) {
+            throw new UsageError("%s: %s".formatted(failure, result.why()));
         }
     }
 }

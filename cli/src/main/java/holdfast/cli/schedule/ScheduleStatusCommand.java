@@ -41,7 +41,7 @@ final class ScheduleStatusCommand implements Callable<Integer> {
     private String name;
 
     @Option(names = "--user-unit", description = "Show systemd user units instead of system units")
-    private boolean own;
+    private boolean userUnit;
 
     private final Environment environment;
     private final Terminal terminal;
@@ -53,7 +53,7 @@ final class ScheduleStatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Systemd systemd = Systemd.of(own);
+        Systemd systemd = Systemd.of(userUnit);
         List<String> names = name == null ? systemd.schedules() : List.of(checked(systemd, name));
         if (names.isEmpty()) {
             terminal.out()
@@ -62,11 +62,11 @@ final class ScheduleStatusCommand implements Callable<Integer> {
             return 0;
         }
         systemd.require();
-        boolean well = true;
+        boolean healthy = true;
         for (String one : names) {
-            well &= show(systemd, one);
+            healthy &= show(systemd, one);
         }
-        return well ? 0 : 1;
+        return healthy ? 0 : 1;
     }
 
     /**
@@ -105,7 +105,7 @@ final class ScheduleStatusCommand implements Callable<Integer> {
                 "ExecMainStartTimestamp",
                 "ExecMainExitTimestamp",
                 "DropInPaths");
-        boolean waits = "active".equals(timer.get("ActiveState"));
+        boolean active = "active".equals(timer.get("ActiveState"));
         boolean enabled = "enabled".equals(timer.get("UnitFileState"));
         boolean failed = "failed".equals(service.get("ActiveState"));
         PrintStream out = terminal.out();
@@ -117,7 +117,7 @@ final class ScheduleStatusCommand implements Callable<Integer> {
             Path file = systemd.file(unit);
             String text = Files.exists(file) ? Files.readString(file) : "";
             switch (UnitFile.of(text)) {
-                case OURS -> {}
+                case UNMODIFIED -> {}
                 case CHANGED -> out.println("  modified    %s was edited manually".formatted(file));
                 case FOREIGN ->
                     out.println("  unmanaged   %s is missing or was not written by holdfast".formatted(file));
@@ -130,12 +130,12 @@ final class ScheduleStatusCommand implements Callable<Integer> {
             }
         }
         out.println("  history     %s; for the last run's output: journalctl%s -u %s"
-                .formatted(systemd.state(environment).resolve("history.db"), own ? " --user" : "", serviceUnit));
+                .formatted(systemd.state(environment).resolve("history.db"), userUnit ? " --user" : "", serviceUnit));
         if (!enabled) {
             out.println("  action      enable the timer: systemctl%s enable --now %s"
-                    .formatted(own ? " --user" : "", timerUnit));
+                    .formatted(userUnit ? " --user" : "", timerUnit));
         }
-        return waits && enabled && !failed;
+        return active && enabled && !failed;
     }
 
     private static String last(Map<String, String> service) {

@@ -57,17 +57,17 @@ record Systemd(boolean user, Path units) {
     }
 
     /** A command's exit code and output. */
-    record Ran(int exit, String said) {
-        boolean well() {
+    record CommandOutcome(int exit, String output) {
+        boolean succeeded() {
             return exit == 0;
         }
 
         /** Returns the last line of output, for an error message. */
         String why() {
-            return said.isBlank()
+            return output.isBlank()
                     ? "exit code " + exit
                     : Clean.line(
-                            said.strip().lines().reduce((one, later) -> later).orElse(""), 300);
+                            output.strip().lines().reduce((one, later) -> later).orElse(""), 300);
         }
     }
 
@@ -76,7 +76,7 @@ record Systemd(boolean user, Path units) {
      *
      * @throws UsageError if it is missing or times out
      */
-    Ran ask(String... words) {
+    CommandOutcome systemctl(String... words) {
         List<String> command = new ArrayList<>();
         command.add(System.getProperty("holdfast.systemctl", "systemctl"));
         if (user) {
@@ -92,7 +92,7 @@ record Systemd(boolean user, Path units) {
      *
      * @throws UsageError if it is missing or times out
      */
-    static Ran run(List<String> command, Duration deadline) {
+    static CommandOutcome run(List<String> command, Duration deadline) {
         String shown = String.join(" ", command);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -100,7 +100,7 @@ record Systemd(boolean user, Path units) {
         builder.environment().put("LC_ALL", "C");
         try (Subprocess process = Subprocess.start(builder)) {
             Subprocess.Capture output = process.captureOutput();
-            return new Ran(process.waitFor(deadline), output.text());
+            return new CommandOutcome(process.waitFor(deadline), output.text());
         } catch (TimeoutException e) {
             throw new UsageError("'%s' timed out after %d s; check the state of systemd on this machine"
                     .formatted(shown, deadline.toSeconds()));
@@ -118,24 +118,24 @@ record Systemd(boolean user, Path units) {
      * @throws UsageError if it is not running
      */
     void require() {
-        Ran ran = ask("show", "--property=Version");
-        if (!ran.well()) {
+        CommandOutcome result = systemctl("show", "--property=Version");
+        if (!result.succeeded()) {
             throw new UsageError(
                     user
                             ? "cannot connect to your systemd user instance (%s); log in again, or enable lingering: loginctl enable-linger"
-                                    .formatted(ran.why())
+                                    .formatted(result.why())
                             : "cannot connect to systemd (%s); on a machine without systemd, use: holdfast schedule print --format cron"
-                                    .formatted(ran.why()));
+                                    .formatted(result.why()));
         }
     }
 
     /** Returns the requested properties of a unit, including empty ones. */
     Map<String, String> properties(String unit, String... names) {
-        Ran ran = ask("show", "--timestamp=utc", "--property=" + String.join(",", names), unit);
+        CommandOutcome result = systemctl("show", "--timestamp=utc", "--property=" + String.join(",", names), unit);
         Map<String, String> properties = new LinkedHashMap<>();
         Arrays.stream(names).forEach(name -> properties.put(name, ""));
-        if (ran.well()) {
-            ran.said()
+        if (result.succeeded()) {
+            result.output()
                     .lines()
                     .filter(line -> line.indexOf('=') > 0)
                     .forEach(line -> properties.put(
@@ -168,16 +168,16 @@ record Systemd(boolean user, Path units) {
 
     /** Looks up a local user's UID and groups. */
     static Optional<FilePermissionCheck> account(String name) {
-        Ran number = run(List.of("id", "-u", name), DEADLINE);
-        Ran groups = run(List.of("id", "-G", name), DEADLINE);
-        if (!number.well() || !groups.well()) {
+        CommandOutcome number = run(List.of("id", "-u", name), DEADLINE);
+        CommandOutcome groups = run(List.of("id", "-G", name), DEADLINE);
+        if (!number.succeeded() || !groups.succeeded()) {
             return Optional.empty();
         }
-        Set<Integer> numbers = Arrays.stream(groups.said().strip().split("\\s+"))
+        Set<Integer> numbers = Arrays.stream(groups.output().strip().split("\\s+"))
                 .map(Integer::valueOf)
                 .collect(Collectors.toSet());
         return Optional.of(new FilePermissionCheck(
-                "user " + name, Integer.parseInt(number.said().strip()), numbers));
+                "user " + name, Integer.parseInt(number.output().strip()), numbers));
     }
 
     /** Returns the state directory of scheduled scans. */

@@ -12,7 +12,7 @@ import java.util.List;
  * @param source the file and line, or the variable
  * @param trusted whether the source may cause programs to run
  */
-public record Setting(Key key, List<String> values, Level level, String source, boolean trusted) {
+public record Setting(SettingKey key, List<String> values, Level level, String source, boolean trusted) {
 
     /** The source of a setting, highest precedence first. */
     public enum Level {

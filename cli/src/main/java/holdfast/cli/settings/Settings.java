@@ -20,34 +20,34 @@ public final class Settings {
     public static final Settings NONE =
             new Settings(Map.of(), Optional.empty(), Optional.empty(), List.of(), new Problems(), false);
 
-    private final Map<Key, Setting> inForce;
-    private final Optional<Path> own;
+    private final Map<SettingKey, Setting> effective;
+    private final Optional<Path> userFile;
     private final Optional<Path> project;
     private final List<String> ignored;
-    private final Problems mistakes;
+    private final Problems errors;
     private final boolean trusted;
 
     /**
      * Creates the settings.
      *
-     * @param own the user's file, whether or not it exists
+     * @param userFile the user's file, whether or not it exists
      * @param project the project's file
      * @param ignored what was found but ignored, and why
-     * @param mistakes the errors in the project's file
+     * @param errors the errors in the project's file
      * @param trusted whether that file may set any key
      */
     Settings(
-            Map<Key, Setting> inForce,
-            Optional<Path> own,
+            Map<SettingKey, Setting> effective,
+            Optional<Path> userFile,
             Optional<Path> project,
             List<String> ignored,
-            Problems mistakes,
+            Problems errors,
             boolean trusted) {
-        this.inForce = inForce.isEmpty() ? Map.of() : new EnumMap<>(inForce);
-        this.own = own;
+        this.effective = effective.isEmpty() ? Map.of() : new EnumMap<>(effective);
+        this.userFile = userFile;
         this.project = project;
         this.ignored = List.copyOf(ignored);
-        this.mistakes = mistakes;
+        this.errors = errors;
         this.trusted = trusted;
     }
 
@@ -59,7 +59,7 @@ public final class Settings {
     public static Settings ofProcess() {
         return System.getProperty(PROPERTY, "").equals("none")
                 ? NONE
-                : new SettingsReader(Surroundings.ofProcess()).read();
+                : new SettingsReader(SettingsLocations.ofProcess()).read();
     }
 
     /**
@@ -68,23 +68,23 @@ public final class Settings {
      * @throws holdfast.problem.ProblemsException with all errors in the project's file, if that file could affect the
      *     key
      */
-    public Optional<Setting> get(Key key) {
-        Optional<Setting> setting = Optional.ofNullable(inForce.get(key));
+    public Optional<Setting> get(SettingKey key) {
+        Optional<Setting> setting = Optional.ofNullable(effective.get(key));
         if ((trusted || key.isHarmless())
                 && setting.filter(found -> found.level() == Setting.Level.VARIABLE)
                         .isEmpty()) {
-            mistakes.throwIfAny();
+            errors.throwIfAny();
         }
         return setting;
     }
 
     /** Returns a setting whose value is a single file. */
-    public Optional<Path> file(Key key) {
+    public Optional<Path> file(SettingKey key) {
         return get(key).map(setting -> setting.files().getFirst());
     }
 
-    public Optional<Path> own() {
-        return own;
+    public Optional<Path> userFile() {
+        return userFile;
     }
 
     public Optional<Path> project() {
@@ -103,7 +103,8 @@ public final class Settings {
                     .add("%s %s".formatted(setting.key().label(), String.join(", ", setting.values())));
         }
         List<String> notices = new ArrayList<>();
-        bySource.forEach((source, said) -> notices.add("using %s from %s".formatted(String.join(", ", said), source)));
+        bySource.forEach((source, descriptions) ->
+                notices.add("using %s from %s".formatted(String.join(", ", descriptions), source)));
         notices.addAll(ignored);
         return notices;
     }

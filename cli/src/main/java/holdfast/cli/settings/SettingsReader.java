@@ -2,7 +2,7 @@ package holdfast.cli.settings;
 
 import holdfast.cli.settings.Setting.Level;
 import holdfast.problem.Problems;
-import holdfast.problem.Where;
+import holdfast.problem.SourceLocation;
 import holdfast.text.Clean;
 import holdfast.yaml.TextFile;
 import holdfast.yaml.Value;
@@ -31,12 +31,12 @@ final class SettingsReader {
     private static final String PROJECT = "holdfast.yml";
     private static final Pattern TOP_KEY = Pattern.compile("(?m)^['\"]?([\\w-]+)['\"]?\\s*:");
 
-    private final Surroundings around;
+    private final SettingsLocations locations;
     private final Problems problems = new Problems();
     private final List<String> ignored = new ArrayList<>();
 
-    SettingsReader(Surroundings around) {
-        this.around = around;
+    SettingsReader(SettingsLocations locations) {
+        this.locations = locations;
     }
 
     /**
@@ -45,46 +45,50 @@ final class SettingsReader {
      * @throws holdfast.problem.ProblemsException with all errors
      */
     Settings read() {
-        Map<Key, Setting> own =
-                around.own().filter(Files::exists).map(this::own).orElseGet(() -> new EnumMap<>(Key.class));
-        Map<Key, Setting> inForce = variables();
+        Map<SettingKey, Setting> userSettings = locations
+                .userFile()
+                .filter(Files::exists)
+                .map(this::userSettings)
+                .orElseGet(() -> new EnumMap<>(SettingKey.class));
+        Map<SettingKey, Setting> effective = variables();
         problems.throwIfAny();
         Optional<Path> project = project();
-        boolean trusted = project.isPresent() && isTrusted(project.get(), own.get(Key.TRUST));
-        project.ifPresent(file -> project(file, trusted).forEach(inForce::putIfAbsent));
-        own.forEach(inForce::putIfAbsent);
-        return new Settings(inForce, around.own(), project, ignored, problems, trusted);
+        boolean trusted = project.isPresent() && isTrusted(project.get(), userSettings.get(SettingKey.TRUST));
+        project.ifPresent(file -> project(file, trusted).forEach(effective::putIfAbsent));
+        userSettings.forEach(effective::putIfAbsent);
+        return new Settings(effective, locations.userFile(), project, ignored, problems, trusted);
     }
 
     /** Reads the user's file. As with ssh, it is ignored if others can write it, because it can run programs. */
-    private Map<Key, Setting> own(Path file) {
-        if (!isOwn(file)) {
+    private Map<SettingKey, Setting> userSettings(Path file) {
+        if (!hasSafeOwnership(file)) {
             ignored.add(
                     "ignoring %s: it is owned by another user, or it or its directory is writable by others (chmod go-w)"
                             .formatted(file));
-            return new EnumMap<>(Key.class);
+            return new EnumMap<>(SettingKey.class);
         }
         return file(file, Level.USER, true);
     }
 
-    private Map<Key, Setting> variables() {
-        Map<Key, Setting> settings = new EnumMap<>(Key.class);
-        for (Key key : Key.values()) {
-            String text = around.environment().getOrDefault(key.variable(), "");
+    private Map<SettingKey, Setting> variables() {
+        Map<SettingKey, Setting> settings = new EnumMap<>(SettingKey.class);
+        for (SettingKey key : SettingKey.values()) {
+            String text = locations.environment().getOrDefault(key.variable(), "");
             // Trust can be granted only in a file: a variable may come from the directory itself (direnv).
-            if (text.isBlank() || key == Key.TRUST) {
+            if (text.isBlank() || key == SettingKey.TRUST) {
                 continue;
             }
-            if (key == Key.FORKS && !Key.isForks(text)) {
+            if (key == SettingKey.FORKS && !SettingKey.isForks(text)) {
                 problems.add(
-                        Where.in(key.variable()),
+                        SourceLocation.in(key.variable()),
                         "expects %s, not \"%s\"".formatted(key.form().wanted(), Clean.line(text, 80)));
                 continue;
             }
             settings.put(key, new Setting(key, List.of(text), Level.VARIABLE, key.variable(), true));
         }
-        List<String> known = Arrays.stream(Key.values()).map(Key::variable).toList();
-        around.environment().keySet().stream()
+        List<String> known =
+                Arrays.stream(SettingKey.values()).map(SettingKey::variable).toList();
+        locations.environment().keySet().stream()
                 .filter(name -> name.startsWith("HOLDFAST_") && !known.contains(name))
                 .sorted()
                 // Other variables belong to the launcher or are passed to notification commands.
@@ -103,7 +107,7 @@ final class SettingsReader {
      * link.
      */
     private Optional<Path> project() {
-        for (Path at = around.here(); at != null; at = at.getParent()) {
+        for (Path at = locations.workingDirectory(); at != null; at = at.getParent()) {
             Path file = at.resolve(PROJECT);
             if (Files.isRegularFile(file)) {
                 try {
@@ -118,27 +122,29 @@ final class SettingsReader {
     }
 
     private static boolean isTrusted(Path file, @Nullable Setting trust) {
-        return trust != null && trust.values().stream().anyMatch(directory -> lies(file, directory));
+        return trust != null && trust.values().stream().anyMatch(directory -> isBelow(file, directory));
     }
 
-    private Map<Key, Setting> project(Path file, boolean trusted) {
+    private Map<SettingKey, Setting> project(Path file, boolean trusted) {
         String remedy = "to trust it, add \"trust: %s\" to %s"
-                .formatted(file.getParent(), around.own().map(Path::toString).orElse("~/.config/holdfast/config.yml"));
-        if (!trusted && !isOwn(file)) {
+                .formatted(
+                        file.getParent(),
+                        locations.userFile().map(Path::toString).orElse("~/.config/holdfast/config.yml"));
+        if (!trusted && !hasSafeOwnership(file)) {
             ignored.add(
                     "ignoring %s: it is owned by another user, or it or its directory is writable by others (chmod go-w); %s"
                             .formatted(file, remedy));
             return Map.of();
         }
         if (!holdsSettings(file)) {
-            ignored.add(
-                    "ignoring %s: it contains no known settings (%s)".formatted(file, String.join(", ", Key.labels())));
+            ignored.add("ignoring %s: it contains no known settings (%s)"
+                    .formatted(file, String.join(", ", SettingKey.labels())));
             return Map.of();
         }
-        Map<Key, Setting> settings = file(file, Level.PROJECT, trusted);
+        Map<SettingKey, Setting> settings = file(file, Level.PROJECT, trusted);
         List<String> refused = settings.keySet().stream()
                 .filter(key -> !trusted && !key.isHarmless())
-                .map(Key::label)
+                .map(SettingKey::label)
                 .toList();
         if (!refused.isEmpty()) {
             ignored.add("%s is not trusted and cannot set %s; %s".formatted(file, String.join(", ", refused), remedy));
@@ -151,14 +157,14 @@ final class SettingsReader {
     private static boolean holdsSettings(Path file) {
         return TextFile.read(file, new Problems())
                 .map(text -> TOP_KEY.matcher(text).results().map(found -> found.group(1)))
-                .map(keys -> keys.anyMatch(key -> Key.of(key).isPresent()
-                        || !Problems.hint(key, Key.labels()).isEmpty()))
+                .map(keys -> keys.anyMatch(key -> SettingKey.of(key).isPresent()
+                        || !Problems.hint(key, SettingKey.labels()).isEmpty()))
                 // An unreadable file is reported as an error.
                 .orElse(true);
     }
 
     /** Whether a file is below a directory, after resolving links. */
-    private static boolean lies(Path file, String directory) {
+    private static boolean isBelow(Path file, String directory) {
         try {
             Path parent = file.toRealPath().getParent();
             return parent != null && parent.startsWith(Path.of(directory).toRealPath());
@@ -168,24 +174,24 @@ final class SettingsReader {
     }
 
     /** Whether only the user and root can have written the file. */
-    private static boolean isOwn(Path file) {
+    private static boolean hasSafeOwnership(Path file) {
         try {
             Path directory = file.toRealPath().getParent();
-            return directory != null && isOwnEntry(file.toRealPath()) && isOwnEntry(directory);
+            return directory != null && isSafeEntry(file.toRealPath()) && isSafeEntry(directory);
         } catch (IOException e) {
             return false;
         }
     }
 
-    private static boolean isOwnEntry(Path path) throws IOException {
+    private static boolean isSafeEntry(Path path) throws IOException {
         Path self = Path.of("/proc/self");
         Object owner = Files.getAttribute(path, "unix:uid");
         return (owner.equals(0) || !Files.exists(self) || owner.equals(Files.getAttribute(self, "unix:uid")))
                 && !Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_WRITE);
     }
 
-    private Map<Key, Setting> file(Path file, Level level, boolean trusted) {
-        Map<Key, Setting> settings = new EnumMap<>(Key.class);
+    private Map<SettingKey, Setting> file(Path file, Level level, boolean trusted) {
+        Map<SettingKey, Setting> settings = new EnumMap<>(SettingKey.class);
         Optional<Value> document =
                 TextFile.read(file, problems).flatMap(text -> Yaml.read(file.toString(), text, problems));
         if (document.isEmpty() || document.get().isNull()) {
@@ -199,18 +205,18 @@ final class SettingsReader {
             return settings;
         }
         map.entries().forEach((label, entry) -> {
-            Optional<Key> key = Key.of(label);
+            Optional<SettingKey> key = SettingKey.of(label);
             if (key.isEmpty()) {
-                String hint = Problems.hint(label, Key.labels());
+                String hint = Problems.hint(label, SettingKey.labels());
                 problems.add(
                         entry.where(),
                         "unknown setting \"%s\"%s"
                                 .formatted(
                                         Clean.line(label, 80),
                                         hint.isEmpty()
-                                                ? "; valid settings: " + String.join(", ", Key.labels())
+                                                ? "; valid settings: " + String.join(", ", SettingKey.labels())
                                                 : hint));
-            } else if (key.get() == Key.TRUST && level == Level.PROJECT) {
+            } else if (key.get() == SettingKey.TRUST && level == Level.PROJECT) {
                 problems.add(entry.where(), "a project cannot trust itself; set trust in your own config.yml");
             } else {
                 List<String> values = values(key.get(), entry.value(), file);
@@ -223,7 +229,7 @@ final class SettingsReader {
         return settings;
     }
 
-    private List<String> values(Key key, Value value, Path file) {
+    private List<String> values(SettingKey key, Value value, Path file) {
         List<Value> items = value instanceof Sequence list && key.form().several() ? list.items() : List.of(value);
         List<String> values = new ArrayList<>();
         for (Value item : items) {
@@ -231,7 +237,7 @@ final class SettingsReader {
                     && !scalar.text().isBlank()
                     && scalar.kind() != Kind.NULL
                     && scalar.kind() != Kind.VAULT
-                    && (key != Key.FORKS || Key.isForks(scalar.text()))) {
+                    && (key != SettingKey.FORKS || SettingKey.isForks(scalar.text()))) {
                 found(key, scalar, file).ifPresent(values::add);
             } else {
                 String what = item instanceof Scalar scalar && !scalar.isNull() && scalar.kind() != Kind.VAULT
@@ -247,7 +253,7 @@ final class SettingsReader {
     }
 
     /** Resolves paths relative to the file that contains them. */
-    private Optional<String> found(Key key, Scalar scalar, Path file) {
+    private Optional<String> found(SettingKey key, Scalar scalar, Path file) {
         String text = scalar.text().strip();
         try {
             return Optional.of(
@@ -255,7 +261,7 @@ final class SettingsReader {
                         case FILE, FILES -> path(text, file);
                         case SOURCES -> text.contains(",") ? text : path(text, file);
                         case STORE -> text.startsWith("jdbc:") || text.equals("none") ? text : path(text, file);
-                        case WAYS -> way(text, file);
+                        case CHANNELS -> channel(text, file);
                         case FORKS, TEXT, TEXTS -> text;
                     });
         } catch (InvalidPathException e) {
@@ -264,7 +270,7 @@ final class SettingsReader {
         }
     }
 
-    private String way(String text, Path file) {
+    private String channel(String text, Path file) {
         for (String before : List.of("webhook=@", "command=")) {
             String to = text.startsWith(before) ? text.substring(before.length()) : "";
             // A program without a slash is looked up in PATH.
@@ -281,7 +287,7 @@ final class SettingsReader {
 
     private String path(String text, Path file) {
         if (text.equals("~") || text.startsWith("~/")) {
-            return around.home().map(home -> home + text.substring(1)).orElse(text);
+            return locations.home().map(home -> home + text.substring(1)).orElse(text);
         }
         return file.toAbsolutePath().resolveSibling(text).normalize().toString();
     }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
  */
 final class SecretSink {
 
-    private static final int PATIENCE_SECONDS = 60;
+    private static final int TIMEOUT_SECONDS = 60;
 
     @Option(
             names = "--secret-file",
@@ -71,7 +71,7 @@ final class SecretSink {
      *
      * @throws IOException if delivery failed
      */
-    void hand(Terminal screen, Principal token, Secret secret) throws IOException {
+    void deliver(Terminal screen, Principal token, Secret secret) throws IOException {
         if (file != null) {
             write(file, secret);
         } else if (command != null) {
@@ -85,7 +85,7 @@ final class SecretSink {
     }
 
     /** Describes where the secret was delivered. */
-    String place() {
+    String destination() {
         return file != null
                 ? "written to " + file + ", which only you can read"
                 : command != null ? "piped to the command" : "shown above and is not stored anywhere";
@@ -111,12 +111,12 @@ final class SecretSink {
         builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).redirectError(ProcessBuilder.Redirect.INHERIT);
         try (Subprocess process = Subprocess.start(builder)) {
             process.write(secret.reveal() + "\n");
-            int status = process.waitFor(Duration.ofSeconds(PATIENCE_SECONDS));
+            int status = process.waitFor(Duration.ofSeconds(TIMEOUT_SECONDS));
             if (status != 0) {
                 throw new IOException("--secret-command exited with status %d".formatted(status));
             }
         } catch (TimeoutException e) {
-            throw new IOException("--secret-command timed out after %d s".formatted(PATIENCE_SECONDS), e);
+            throw new IOException("--secret-command timed out after %d s".formatted(TIMEOUT_SECONDS), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

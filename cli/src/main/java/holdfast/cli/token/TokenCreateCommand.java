@@ -77,7 +77,7 @@ final class TokenCreateCommand implements Callable<Integer> {
     private List<String> paths = new ArrayList<>();
 
     @Option(names = "--no-propagate", description = "Do not propagate the roles below their paths")
-    private boolean here;
+    private boolean noPropagate;
 
     @Option(
             names = "--expires",
@@ -101,7 +101,7 @@ final class TokenCreateCommand implements Callable<Integer> {
             names = "--no-privilege-separation",
             description =
                     "Give the token all of its user's permissions (not recommended; cannot be combined with --role)")
-    private boolean whole;
+    private boolean noPrivilegeSeparation;
 
     @Mixin
     private SecretSink sink = new SecretSink();
@@ -127,7 +127,7 @@ final class TokenCreateCommand implements Callable<Integer> {
         if (roles.isEmpty() != paths.isEmpty()) {
             throw new UsageError("--role and --path must be used together");
         }
-        if (whole && !roles.isEmpty()) {
+        if (noPrivilegeSeparation && !roles.isEmpty()) {
             throw new UsageError(
                     "--role cannot be combined with --no-privilege-separation: the token would inherit its user's permissions");
         }
@@ -142,9 +142,9 @@ final class TokenCreateCommand implements Callable<Integer> {
             }
         }
         sink.validate(options.access.screen.on(terminal));
-        return options.run(terminal, way -> {
-            AccessPoll.OfCluster cluster = way.one(way.ask(List.of()));
-            return options.operate(way, spec, "token create", cluster, (operator, of, access) -> {
+        return options.run(terminal, context -> {
+            AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of()));
+            return options.operate(context, spec, "token create", cluster, (operator, of, access) -> {
                 Instant now = environment.now();
                 TokenRequest request = new TokenRequest(
                         token,
@@ -153,8 +153,8 @@ final class TokenCreateCommand implements Callable<Integer> {
                                 of.policy().access().tokenMaxDays(),
                                 now,
                                 access.files().knownTokenPolicy(),
-                                way.notices()),
-                        !whole,
+                                context.notices()),
+                        !noPrivilegeSeparation,
                         new TokenNote(
                                 Optional.of(owner),
                                 Optional.of(purpose),
@@ -162,12 +162,12 @@ final class TokenCreateCommand implements Callable<Integer> {
                                 Optional.empty(),
                                 Optional.empty()),
                         grants(token, paths));
-                TokenCreator.Made made = new TokenCreator(operator)
-                        .make(
+                TokenCreator.CreatedToken created = new TokenCreator(operator)
+                        .create(
                                 config -> request,
                                 of.policy().pveproxy().port(),
-                                (subject, secret) -> sink.hand(way.screen(), subject, secret));
-                new TokenView(way.screen()).made(made, request, sink.place(), operator.unreached());
+                                (subject, secret) -> sink.deliver(context.screen(), subject, secret));
+                new TokenView(context.screen()).created(created, request, sink.destination(), operator.unreachable());
                 return 0;
             });
         });
@@ -177,7 +177,7 @@ final class TokenCreateCommand implements Callable<Integer> {
         List<UserConfig.Grant> grants = new ArrayList<>();
         for (String path : where) {
             for (String role : roles) {
-                grants.add(TokenRequest.grant(path, token, role, !here));
+                grants.add(TokenRequest.grant(path, token, role, !noPropagate));
             }
         }
         return grants;

@@ -113,26 +113,25 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
         if (privilege != null && path == null) {
             throw new UsageError("--privilege requires --path");
         }
-        Diagnosis.Question question =
-                new Diagnosis.Question(token, Optional.ofNullable(privilege), Optional.ofNullable(path));
+        Diagnosis.Query query = new Diagnosis.Query(token, Optional.ofNullable(privilege), Optional.ofNullable(path));
         Optional<Secret> secret = Optional.ofNullable(secretFrom).map(TokenDiagnoseCommand::secret);
-        return options.run(terminal, way -> {
+        return options.run(terminal, context -> {
             // The port comes from the policy, which is normally the same for all members.
-            int port = way.hosts().get(0).policy().pveproxy().port();
-            List<Probe<?>> probes = Diagnosis.probes(question, port);
-            AccessPoll.OfCluster cluster = way.one(way.ask(probes));
+            int port = context.hosts().get(0).policy().pveproxy().port();
+            List<Probe<?>> probes = Diagnosis.probes(query, port);
+            AccessPoll.OfCluster cluster = context.singleCluster(context.query(probes));
             Map<String, Reading<ApiCall.Status>> called =
-                    secret.isPresent() ? called(way, cluster, token, secret.get(), port) : Map.of();
-            Map<String, Diagnosis.Told> told = new LinkedHashMap<>();
+                    secret.isPresent() ? called(context, cluster, token, secret.get(), port) : Map.of();
+            Map<String, Diagnosis.MemberData> memberData = new LinkedHashMap<>();
             cluster.sources()
-                    .forEach((node, source) ->
-                            told.put(node, new Diagnosis.Told(source, Optional.ofNullable(called.get(node)))));
+                    .forEach((node, source) -> memberData.put(
+                            node, new Diagnosis.MemberData(source, Optional.ofNullable(called.get(node)))));
             List<Diagnosis.Step> steps =
-                    Diagnosis.of(question, cluster.access(), told, cluster.ownAddresses(), port, environment.now());
+                    Diagnosis.of(query, cluster.access(), memberData, cluster.ownAddresses(), port, environment.now());
             if (format.json()) {
-                way.screen().out().print(TokenReport.diagnosis(token, cluster, steps));
+                context.screen().out().print(TokenReport.diagnosis(token, cluster, steps));
             } else {
-                new TokenView(way.screen()).diagnosis(token, cluster, steps);
+                new TokenView(context.screen()).diagnosis(token, cluster, steps);
             }
             return steps.stream().anyMatch(step -> step.state() == Diagnosis.State.WRONG)
                     ? 1
@@ -141,16 +140,16 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
     }
 
     private Map<String, Reading<ApiCall.Status>> called(
-            TokenOptions.ClusterContext way, AccessPoll.OfCluster cluster, Principal token, Secret secret, int port)
+            TokenOptions.ClusterContext context, AccessPoll.OfCluster cluster, Principal token, Secret secret, int port)
             throws InterruptedException {
         try (TokenOperator operator = TokenOperator.open(
-                way.sessions(), cluster.name(), cluster.assignments(), way.progress(), entry -> {})) {
+                context.sessions(), cluster.name(), cluster.assignments(), context.progress(), entry -> {})) {
             Principal own = cluster.access() instanceof Reading.Known<ClusterAccess>(var access)
-                    ? access.files().config().own(token)
+                    ? access.files().config().nativeForm(token)
                     : token;
             return operator.call(own, secret, ApiCall.VERSION, port);
         } catch (TokenException e) {
-            way.notices().accept(e.why());
+            context.notices().accept(e.why());
             return Map.of();
         }
     }

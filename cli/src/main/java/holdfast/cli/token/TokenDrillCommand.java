@@ -59,7 +59,7 @@ import picocli.CommandLine.Spec;
         })
 final class TokenDrillCommand implements Callable<Integer> {
 
-    private static final Duration LONGEST = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Option(
             names = "--of",
@@ -88,9 +88,9 @@ final class TokenDrillCommand implements Callable<Integer> {
         if (!Principal.isUser(user)) {
             throw new UsageError("--of must be a user such as root@pam, not '%s'".formatted(user));
         }
-        return options.run(terminal, way -> {
-            AccessPoll.OfCluster cluster = way.one(way.ask(List.of()));
-            return options.operate(way, spec, "token drill", cluster, (operator, of, access) -> {
+        return options.run(terminal, context -> {
+            AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of()));
+            return options.operate(context, spec, "token drill", cluster, (operator, of, access) -> {
                 Instant now = environment.now();
                 int port = of.policy().pveproxy().port();
                 Principal token = Principal.token(user + "!holdfast-drill-" + now.getEpochSecond());
@@ -105,14 +105,14 @@ final class TokenDrillCommand implements Callable<Integer> {
                                 Optional.empty(),
                                 Optional.empty()),
                         List.of());
-                AtomicReference<Secret> kept = new AtomicReference<>();
-                TokenCreator.Made made =
-                        new TokenCreator(operator).make(config -> request, port, (subject, secret) -> kept.set(secret));
-                TokenView view = new TokenView(way.screen());
-                view.say("created %s: %s".formatted(token.id(), String.join("; ", made.verified())));
+                AtomicReference<Secret> delivered = new AtomicReference<>();
+                TokenCreator.CreatedToken created = new TokenCreator(operator)
+                        .create(config -> request, port, (subject, secret) -> delivered.set(secret));
+                TokenView view = new TokenView(context.screen());
+                view.print("created %s: %s".formatted(token.id(), String.join("; ", created.verified())));
                 long start = System.nanoTime();
                 TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(token, "token.drill");
-                Map<String, Duration> refused = refused(operator, token, made.secret(), port, start);
+                Map<String, Duration> refused = refused(operator, token, created.secret(), port, start);
                 view.drilled(revoked, refused, of.members());
                 return refused.size() == of.members().size() ? 0 : 3;
             });
@@ -124,12 +124,12 @@ final class TokenDrillCommand implements Callable<Integer> {
             TokenOperator operator, Principal token, Secret secret, int port, long start) throws InterruptedException {
         Map<String, Duration> refused = new LinkedHashMap<>();
         boolean waiting = true;
-        while (waiting && System.nanoTime() - start < LONGEST.toNanos()) {
+        while (waiting && System.nanoTime() - start < TIMEOUT.toNanos()) {
             waiting = false;
-            for (Map.Entry<String, Reading<ApiCall.Status>> answer :
+            for (Map.Entry<String, Reading<ApiCall.Status>> response :
                     operator.call(token, secret, ApiCall.VERSION, port).entrySet()) {
-                if (answer.getValue() instanceof Reading.Known<ApiCall.Status>(var status) && status.code() == 401) {
-                    refused.putIfAbsent(answer.getKey(), Duration.ofNanos(System.nanoTime() - start));
+                if (response.getValue() instanceof Reading.Known<ApiCall.Status>(var status) && status.code() == 401) {
+                    refused.putIfAbsent(response.getKey(), Duration.ofNanos(System.nanoTime() - start));
                 } else {
                     waiting = true;
                 }

@@ -60,8 +60,8 @@ final class TokenListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return options.run(terminal, way -> {
-            AccessPoll.Result polled = way.ask(List.of(AccessLog.PROBE));
+        return options.run(terminal, context -> {
+            AccessPoll.Result polled = context.query(List.of(AccessLog.PROBE));
             Instant now = environment.now();
             Map<AccessPoll.OfCluster, List<TokenRow>> rows = new LinkedHashMap<>();
             for (AccessPoll.OfCluster cluster : polled.clusters()) {
@@ -77,9 +77,9 @@ final class TokenListCommand implements Callable<Integer> {
                 }
             }
             if (format.json()) {
-                way.screen().out().print(TokenReport.list(polled, rows, now));
+                context.screen().out().print(TokenReport.list(polled, rows, now));
             } else {
-                new TokenView(way.screen()).list(polled, rows, now);
+                new TokenView(context.screen()).list(polled, rows, now);
             }
             return !polled.unplaced().isEmpty()
                             || rows.size() < polled.clusters().size()

@@ -51,7 +51,7 @@ final class TokenOptions {
     private static final Pattern DAYS = Pattern.compile("([1-9]\\d{0,3})d?");
 
     /** pveum waits up to ten seconds for a lock, and there may be one entry per role. */
-    private static final Duration TAKING_BACK = Duration.ofSeconds(60);
+    private static final Duration ROLLBACK_TIMEOUT = Duration.ofSeconds(60);
 
     @Mixin
     AccessOptions access;
@@ -67,7 +67,7 @@ final class TokenOptions {
 
     /** Work that runs while the connections are open. */
     interface Work<T> {
-        T done(ClusterContext way) throws InterruptedException;
+        T run(ClusterContext context) throws InterruptedException;
     }
 
     /** The open connections and their context. */
@@ -81,9 +81,9 @@ final class TokenOptions {
             TokenOptions options) {
 
         /** Queries every selected node. */
-        AccessPoll.Result ask(List<Probe<?>> more) throws InterruptedException {
+        AccessPoll.Result query(List<Probe<?>> more) throws InterruptedException {
             AccessPoll.Result polled =
-                    new AccessPoll(sessions, options.access.forks.visits(), progress, more).ask(nodes);
+                    new AccessPoll(sessions, options.access.forks.reads(), progress, more).query(nodes);
             // Output or a prompt follows, which the progress line would overwrite.
             progress.close();
             polled.unplaced()
@@ -92,7 +92,7 @@ final class TokenOptions {
                 if (cluster.access() instanceof Reading.Unknown<ClusterAccess>) {
                     continue;
                 }
-                cluster.silent()
+                cluster.unreachable()
                         .forEach((node, why) -> notices.accept("%s could not be queried: %s".formatted(node, why)));
             }
             return polled;
@@ -103,7 +103,7 @@ final class TokenOptions {
          *
          * @throws UsageError if the inventory selects several clusters
          */
-        AccessPoll.OfCluster one(AccessPoll.Result polled) {
+        AccessPoll.OfCluster singleCluster(AccessPoll.Result polled) {
             if (polled.clusters().size() > 1) {
                 throw new UsageError("the inventory has %d clusters (%s); select one with -l; nothing was changed"
                         .formatted(
@@ -113,7 +113,7 @@ final class TokenOptions {
                                         .collect(Collectors.joining(", "))));
             }
             if (polled.clusters().isEmpty()) {
-                throw new Unanswered("no node responded: "
+                throw new ClusterUnavailableException("no node responded: "
                         + polled.unplaced().entrySet().stream()
                                 .map(entry -> entry.getKey() + ": " + entry.getValue())
                                 .collect(Collectors.joining("; ")));
@@ -125,16 +125,17 @@ final class TokenOptions {
         ClusterAccess known(AccessPoll.OfCluster cluster) {
             return switch (cluster.access()) {
                 case Reading.Known<ClusterAccess>(var known) -> known;
-                case Reading.Unknown<ClusterAccess>(var why) -> throw new Unanswered(cluster.name() + ": " + why);
+                case Reading.Unknown<ClusterAccess>(var why) ->
+                    throw new ClusterUnavailableException(cluster.name() + ": " + why);
             };
         }
     }
 
     /** The cluster could not be queried: exit code 3. */
-    static final class Unanswered extends RuntimeException {
+    static final class ClusterUnavailableException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        Unanswered(String why) {
+        ClusterUnavailableException(String why) {
             super(why);
         }
     }
@@ -150,8 +151,8 @@ final class TokenOptions {
                     hosts,
                     notices,
                     (sessions, nodes, progress) ->
-                            work.done(new ClusterContext(screen, notices, sessions, progress, hosts, nodes, this)));
-        } catch (Unanswered e) {
+                            work.run(new ClusterContext(screen, notices, sessions, progress, hosts, nodes, this)));
+        } catch (ClusterUnavailableException e) {
             screen.err().println("holdfast: " + Clean.line(String.valueOf(e.getMessage()), 1000));
             return 3;
         }
@@ -164,7 +165,7 @@ final class TokenOptions {
 
     /** An operation on one cluster. */
     interface Operation {
-        int done(TokenOperator operator, AccessPoll.OfCluster cluster, ClusterAccess access)
+        int run(TokenOperator operator, AccessPoll.OfCluster cluster, ClusterAccess access)
                 throws TokenException, InterruptedException;
     }
 
@@ -174,13 +175,14 @@ final class TokenOptions {
      * @param command its name in the journal, such as {@code token revoke}
      */
     @SuppressWarnings("try") // the Ctrl-C handler exists only to be closed
-    int operate(ClusterContext way, CommandSpec spec, String command, AccessPoll.OfCluster cluster, Operation operation)
+    int operate(
+            ClusterContext context, CommandSpec spec, String command, AccessPoll.OfCluster cluster, Operation operation)
             throws InterruptedException {
-        ClusterAccess access = way.known(cluster);
+        ClusterAccess access = context.known(cluster);
         Instant started = environment.now();
         String id = RunOptions.runId(started);
         int code;
-        try (OnInterrupt interrupted = interrupted(way, Thread.currentThread());
+        try (OnInterrupt interrupted = interrupted(context, Thread.currentThread());
                 Journal journal = environment.runs().create(id)) {
             journal.add(new Entry.Started(
                     started,
@@ -196,34 +198,35 @@ final class TokenOptions {
                     List.of(),
                     cluster.members(),
                     Optional.empty(),
-                    Optional.of(Stream.concat(this.access.ssh.words().stream(), this.access.inventory.words().stream())
+                    Optional.of(Stream.concat(
+                                    this.access.ssh.arguments().stream(), this.access.inventory.arguments().stream())
                             .toList()),
                     Optional.of(Path.of("").toAbsolutePath().toString())));
             try (TokenOperator operator = TokenOperator.open(
-                    way.sessions(),
+                    context.sessions(),
                     cluster.standalone() ? cluster.members().get(0) : "cluster " + Clean.line(cluster.name(), 100),
                     cluster.assignments(),
-                    way.progress(),
+                    context.progress(),
                     journal::add)) {
-                code = operation.done(operator, cluster, access);
+                code = operation.run(operator, cluster, access);
             } catch (TokenException e) {
-                way.screen().err().println("holdfast: " + Clean.line(e.why(), 1500));
+                context.screen().err().println("holdfast: " + Clean.line(e.why(), 1500));
                 code = e.changed() ? 5 : 4;
             }
             journal.add(new Entry.Ended(environment.now(), code));
         } catch (JournalException e) {
             throw new UsageError(e.why());
         }
-        keep(way, id, command, started);
+        storeRun(context, id, command, started);
         return code;
     }
 
     /**
      * Records the operation and the end of its journal, so that the history can detect a missing or truncated journal.
      */
-    private void keep(ClusterContext way, String id, String command, Instant started) {
-        try (Archive archive = Archive.open(store, false, way.notices())) {
-            archive.keepOperation(
+    private void storeRun(ClusterContext context, String id, String command, Instant started) {
+        try (Archive archive = Archive.open(store, false, context.notices())) {
+            archive.saveOperation(
                     new Run(
                             id,
                             command,
@@ -234,7 +237,7 @@ final class TokenOptions {
                                     Operator.name(),
                                     Operator.machine(),
                                     access.inventory.sources,
-                                    Inventory.policyDigest(way.hosts()),
+                                    Inventory.policyDigest(context.hosts()),
                                     access.inventory.limit == null ? "" : access.inventory.limit,
                                     ""),
                             List.of(),
@@ -245,14 +248,16 @@ final class TokenOptions {
     }
 
     /** On Ctrl-C, a partially created token is removed before the process exits. */
-    private static OnInterrupt interrupted(ClusterContext way, Thread worker) {
+    private static OnInterrupt interrupted(ClusterContext context, Thread worker) {
         return new OnInterrupt(
                 () -> {
                     worker.interrupt();
-                    way.notices().progress().interrupt("holdfast: interrupted; rolling back the incomplete operation");
+                    context.notices()
+                            .progress()
+                            .interrupt("holdfast: interrupted; rolling back the incomplete operation");
                 },
-                TAKING_BACK,
-                () -> way.notices()
+                ROLLBACK_TIMEOUT,
+                () -> context.notices()
                         .progress()
                         .interrupt(
                                 "holdfast: stopped waiting for the rollback; check the result with 'holdfast token list'"));
@@ -305,12 +310,12 @@ final class TokenOptions {
     }
 
     /** Prompts for confirmation, unless {@code --yes} was given. */
-    static boolean confirmed(Terminal screen, boolean yes, String question) {
+    static boolean confirmed(Terminal screen, boolean yes, String prompt) {
         if (yes) {
             return true;
         }
         try {
-            return screen.line(question + " Type 'yes' to continue: ").equals("yes");
+            return screen.readLine(prompt + " Type 'yes' to continue: ").equals("yes");
         } catch (UsageError e) {
             throw new UsageError(e.getMessage() + "; use --yes to skip the confirmation");
         }

@@ -8,10 +8,10 @@ import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
-import holdfast.cli.options.Time;
+import holdfast.cli.options.DurationConverter;
 import holdfast.poll.AccessPoll;
 import holdfast.probe.Reading;
-import holdfast.token.AttemptsFrom;
+import holdfast.token.RejectedRequests;
 import holdfast.token.TokenOperator;
 import holdfast.token.TokenRevoker;
 import holdfast.token.TokenRow;
@@ -68,7 +68,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
             paramLabel = "TIME",
             description =
                     "Time to watch the access log afterward, such as 30s or 10m; 0 disables watching (default: 15s)",
-            converter = Time.OfWaiting.class)
+            converter = DurationConverter.OfWaiting.class)
     private Duration watch = Duration.ofSeconds(15);
 
     @Option(
@@ -93,9 +93,9 @@ final class TokenRevokeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return options.run(terminal, way -> {
-            AccessPoll.OfCluster cluster = way.one(way.ask(List.of(AccessLog.PROBE)));
-            ClusterAccess access = way.known(cluster);
+        return options.run(terminal, context -> {
+            AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of(AccessLog.PROBE)));
+            ClusterAccess access = context.known(cluster);
             TokenRow row = TokenRow.of(
                             access,
                             cluster.log(),
@@ -106,61 +106,61 @@ final class TokenRevokeCommand implements Callable<Integer> {
                     .findFirst()
                     .orElseThrow(() -> new UsageError(
                             "%s has no token %s; nothing was changed".formatted(cluster.name(), token.id())));
-            TokenView view = new TokenView(way.screen());
+            TokenView view = new TokenView(context.screen());
             view.row(row, environment.now());
             if (!TokenOptions.confirmed(
-                    way.screen(),
+                    context.screen(),
                     yes,
                     "Revoke %s on %s%s?"
                             .formatted(
                                     token.id(),
                                     cluster.name(),
                                     row.inUse() ? " (the policy marks it as in use)" : ""))) {
-                way.screen().out().println("nothing was changed");
+                context.screen().out().println("nothing was changed");
                 return 1;
             }
-            return options.operate(way, spec, "token revoke", cluster, (operator, of, known) -> {
+            return options.operate(context, spec, "token revoke", cluster, (operator, of, known) -> {
                 TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(token, "token.revoke");
                 view.revoked(revoked);
-                boolean tried = watched(operator, view, revoked, row.addresses(), watch);
-                boolean all = view.unselected(cluster) && revoked.unseen().isEmpty();
+                boolean tried = watchLog(operator, view, revoked, row.addresses(), watch);
+                boolean all = view.unselected(cluster) && revoked.unverified().isEmpty();
                 return !all ? 3 : tried ? 1 : 0;
             });
         });
     }
 
     /** Whether a request was rejected from an address that had used the token. */
-    private boolean watched(
+    private boolean watchLog(
             TokenOperator operator,
             TokenView view,
             TokenRevoker.Revoked revoked,
             SortedSet<String> known,
-            Duration patience)
+            Duration duration)
             throws InterruptedException {
-        if (patience.isZero()) {
+        if (duration.isZero()) {
             return false;
         }
-        long end = System.nanoTime() + patience.toNanos();
-        Map<String, Reading<List<AttemptsFrom>>> attempts;
-        Set<String> told = new HashSet<>();
+        long end = System.nanoTime() + duration.toNanos();
+        Map<String, Reading<List<RejectedRequests>>> attempts;
+        Set<String> reported = new HashSet<>();
         do {
             Thread.sleep(environment.limits().tokenInterval().toMillis());
-            attempts = AttemptsFrom.read(operator, revoked.since());
+            attempts = RejectedRequests.read(operator, revoked.since());
             // Each address is reported once while watching; the counts follow at the end.
             for (String address : addresses(attempts)) {
-                if (told.add(address)) {
+                if (reported.add(address)) {
                     view.attempt(address, known.contains(address));
                 }
             }
         } while (System.nanoTime() < end);
-        view.attempts(attempts, known, patience);
-        return told.stream().anyMatch(address -> known.contains(address));
+        view.attempts(attempts, known, duration);
+        return reported.stream().anyMatch(address -> known.contains(address));
     }
 
-    private static List<String> addresses(Map<String, Reading<List<AttemptsFrom>>> attempts) {
+    private static List<String> addresses(Map<String, Reading<List<RejectedRequests>>> attempts) {
         List<String> all = new ArrayList<>();
         attempts.values().forEach(reading -> {
-            if (reading instanceof Reading.Known<List<AttemptsFrom>>(var rows)) {
+            if (reading instanceof Reading.Known<List<RejectedRequests>>(var rows)) {
                 rows.forEach(row -> all.add(row.address()));
             }
         });

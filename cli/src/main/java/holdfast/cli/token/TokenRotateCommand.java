@@ -101,16 +101,16 @@ final class TokenRotateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         TokenOptions.expiry(expires, 0, environment.now());
-        return options.run(terminal, way -> {
+        return options.run(terminal, context -> {
             Probe<TokenCalls> calls = TokenCalls.probe(Rotation.family(token.tokenName()));
-            AccessPoll.OfCluster cluster = way.one(way.ask(List.of(calls)));
-            ClusterAccess access = way.known(cluster);
+            AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of(calls)));
+            ClusterAccess access = context.known(cluster);
             Token old = access.files()
                     .config()
                     .token(token.id())
                     .orElseThrow(() -> new UsageError(
                             "%s has no token %s; nothing was changed".formatted(cluster.name(), token.id())));
-            Optional<Token> successor = Rotation.begun(access.files().config(), old);
+            Optional<Token> successor = Rotation.pendingSuccessor(access.files().config(), old);
             if (successor.isPresent()) {
                 unusable(access, successor.get()).ifPresent(why -> {
                     throw new UsageError(
@@ -121,7 +121,7 @@ final class TokenRotateCommand implements Callable<Integer> {
                                             why,
                                             Shell.quote(successor.get().id())));
                 });
-                return finish(way, cluster, calls, old, successor.get());
+                return finish(context, cluster, calls, old, successor.get());
             }
             Optional<Token> predecessor = old.note()
                     .replaces()
@@ -138,8 +138,8 @@ final class TokenRotateCommand implements Callable<Integer> {
                 throw new UsageError("no rotation of %s is in progress; omit --finish to start one; nothing was changed"
                         .formatted(token.id()));
             }
-            sink.validate(way.screen());
-            return begin(way, cluster, old);
+            sink.validate(context.screen());
+            return begin(context, cluster, old);
         });
     }
 
@@ -154,21 +154,21 @@ final class TokenRotateCommand implements Callable<Integer> {
                 : Optional.empty();
     }
 
-    private int begin(TokenOptions.ClusterContext way, AccessPoll.OfCluster cluster, Token old)
+    private int begin(TokenOptions.ClusterContext context, AccessPoll.OfCluster cluster, Token old)
             throws InterruptedException {
-        return options.operate(way, spec, "token rotate", cluster, (operator, of, access) -> {
+        return options.operate(context, spec, "token rotate", cluster, (operator, of, access) -> {
             Instant now = environment.now();
             Optional<AccessList.TokenEntry> entry =
                     of.policy().access().list(access.names()).flatMap(list -> list.token(old.id()));
-            TokenRequest[] made = new TokenRequest[1];
-            TokenCreator.Made result = new TokenCreator(operator)
-                    .make(
+            TokenRequest[] request = new TokenRequest[1];
+            TokenCreator.CreatedToken result = new TokenCreator(operator)
+                    .create(
                             config -> {
                                 Token current = config.token(old.id())
                                         .orElseThrow(() ->
                                                 TokenException.refused("%s no longer exists".formatted(old.id())));
                                 Principal next = Rotation.successor(config, current);
-                                made[0] = new TokenRequest(
+                                request[0] = new TokenRequest(
                                         next,
                                         TokenOptions.allowedExpiry(
                                                 expires,
@@ -177,7 +177,7 @@ final class TokenRotateCommand implements Callable<Integer> {
                                                         of.policy().access().tokenMaxDays()),
                                                 now,
                                                 access.files().knownTokenPolicy(),
-                                                way.notices()),
+                                                context.notices()),
                                         current.separated(),
                                         Rotation.note(
                                                 current,
@@ -189,12 +189,13 @@ final class TokenRotateCommand implements Callable<Integer> {
                                                 .map(grant -> TokenRequest.grant(
                                                         grant.path(), next, grant.role(), grant.propagate()))
                                                 .toList());
-                                return made[0];
+                                return request[0];
                             },
                             of.policy().pveproxy().port(),
-                            (subject, secret) -> sink.hand(way.screen(), subject, secret));
-            TokenView view = new TokenView(way.screen());
-            view.made(result, java.util.Objects.requireNonNull(made[0]), sink.place(), operator.unreached());
+                            (subject, secret) -> sink.deliver(context.screen(), subject, secret));
+            TokenView view = new TokenView(context.screen());
+            view.created(
+                    result, java.util.Objects.requireNonNull(request[0]), sink.destination(), operator.unreachable());
             view.next("%s still works. Once its clients use the new secret, repeat this command to revoke it"
                     .formatted(old.id()));
             return 0;
@@ -216,21 +217,21 @@ final class TokenRotateCommand implements Callable<Integer> {
     }
 
     private int finish(
-            TokenOptions.ClusterContext way,
+            TokenOptions.ClusterContext context,
             AccessPoll.OfCluster cluster,
             Probe<TokenCalls> calls,
             Token old,
             Token successor)
             throws InterruptedException {
-        TokenView view = new TokenView(way.screen());
+        TokenView view = new TokenView(context.screen());
         Rotation.Readiness readiness = switch (cluster.logs(calls)) {
             case Reading.Known<List<TokenCalls>>(var logs) ->
-                Rotation.readiness(TokenCalls.together(logs), old, successor, cluster.ownAddresses());
+                Rotation.readiness(TokenCalls.merge(logs), old, successor, cluster.ownAddresses());
             case Reading.Unknown<List<TokenCalls>>(var why) ->
                 new Rotation.Readiness(
                         false, "cannot determine whether %s is in use: %s".formatted(successor.id(), why));
         };
-        view.say(readiness.because());
+        view.print(readiness.because());
         if (!readiness.ready() && !finish) {
             view.next("repeat this command later, or add --finish to revoke %s anyway".formatted(old.id()));
             // The run that created it may have been interrupted before the secret was delivered.
@@ -239,7 +240,7 @@ final class TokenRotateCommand implements Callable<Integer> {
                             .formatted(successor.id(), Shell.quote(successor.id())));
             return 1;
         }
-        return options.operate(way, spec, "token rotate", cluster, (operator, of, access) -> {
+        return options.operate(context, spec, "token rotate", cluster, (operator, of, access) -> {
             TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(Principal.token(old.id()), "token.rotate");
             view.revoked(revoked);
             try {
@@ -248,11 +249,11 @@ final class TokenRotateCommand implements Callable<Integer> {
                         Rotation.finished(successor.note()).comment());
             } catch (TokenException e) {
                 // The old token is revoked, which is what matters. A stale marker in a comment is harmless.
-                way.notices()
+                context.notices()
                         .accept("the comment of %s still contains replaces=%s: %s"
                                 .formatted(successor.id(), old.name(), e.why()));
             }
-            return view.unselected(cluster) && revoked.unseen().isEmpty() ? 0 : 3;
+            return view.unselected(cluster) && revoked.unverified().isEmpty() ? 0 : 3;
         });
     }
 }

@@ -78,13 +78,13 @@ final class TokenTraceCommand implements Callable<Integer> {
             throw new UsageError("--last must be between 1 and 100000, not " + last);
         }
         Probe<Trace> probe = Trace.probe(who);
-        return options.run(terminal, way -> {
-            AccessPoll.Result polled = way.ask(List.of(probe));
+        return options.run(terminal, context -> {
+            AccessPoll.Result polled = context.query(List.of(probe));
             TokenTraces traces = TokenTraces.of(polled, probe);
             if (format.json()) {
-                way.screen().out().print(TokenReport.trace(who, traces.rows(), traces.unread()));
+                context.screen().out().print(TokenReport.trace(who, traces.rows(), traces.unread()));
             } else {
-                new TokenView(way.screen()).trace(who, traces, last);
+                new TokenView(context.screen()).trace(who, traces, last);
             }
             return traces.unread().isEmpty() ? 0 : 3;
         });

@@ -17,32 +17,32 @@ import java.util.Map;
  *
  * @param rows requests and tasks, oldest first
  * @param unread the nodes whose logs could not be read, with the reasons
- * @param cut whether any node reached the line limit
+ * @param truncated whether any node reached the line limit
  */
-record TokenTraces(List<TokenReport.Traced> rows, Map<String, String> unread, boolean cut) {
+record TokenTraces(List<TokenReport.TraceEvent> rows, Map<String, String> unread, boolean truncated) {
 
     static TokenTraces of(AccessPoll.Result polled, Probe<Trace> probe) {
-        List<TokenReport.Traced> rows = new ArrayList<>();
+        List<TokenReport.TraceEvent> rows = new ArrayList<>();
         Map<String, String> unread = new LinkedHashMap<>(polled.unplaced());
-        boolean cut = false;
+        boolean truncated = false;
         for (AccessPoll.OfCluster cluster : polled.clusters()) {
-            if (cluster.silent().isEmpty()) {
-                cluster.unasked().forEach(node -> unread.put(node, "the node was not selected"));
+            if (cluster.unreachable().isEmpty()) {
+                cluster.notQueried().forEach(node -> unread.put(node, "the node was not selected"));
             }
             for (Map.Entry<String, Reading<Source>> member : cluster.sources().entrySet()) {
                 switch (member.getValue().then(probe::read)) {
                     case Reading.Unknown<Trace>(var why) -> unread.put(member.getKey(), why);
                     case Reading.Known<Trace>(var trace) -> {
-                        cut |= trace.cut();
+                        truncated |= trace.truncated();
                         trace.calls()
-                                .forEach(call -> rows.add(new TokenReport.Traced(
+                                .forEach(call -> rows.add(new TokenReport.TraceEvent(
                                         call.at(),
                                         member.getKey(),
                                         call.address(),
                                         call.request(),
                                         Integer.toString(call.status()))));
                         trace.tasks()
-                                .forEach(task -> rows.add(new TokenReport.Traced(
+                                .forEach(task -> rows.add(new TokenReport.TraceEvent(
                                         task.at(),
                                         member.getKey(),
                                         "",
@@ -52,7 +52,7 @@ record TokenTraces(List<TokenReport.Traced> rows, Map<String, String> unread, bo
                 }
             }
         }
-        rows.sort(Comparator.comparing(TokenReport.Traced::at));
-        return new TokenTraces(rows, unread, cut);
+        rows.sort(Comparator.comparing(TokenReport.TraceEvent::at));
+        return new TokenTraces(rows, unread, truncated);
     }
 }

@@ -71,11 +71,11 @@ final class TokenVerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Secret secret = TokenDiagnoseCommand.secret(secretFrom);
-        return options.run(terminal, way -> {
-            AccessPoll.OfCluster cluster = way.one(way.ask(List.of()));
-            UserConfig config = way.known(cluster).files().config();
+        return options.run(terminal, context -> {
+            AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of()));
+            UserConfig config = context.known(cluster).files().config();
             Permissions permissions = new Permissions(config);
-            Principal own = config.own(token);
+            Principal own = config.nativeForm(token);
             Optional<ApiCall> forbidden = cluster.sources().values().stream()
                     .flatMap(source ->
                             source.then(Membership.PROBE::read) instanceof Reading.Known<Membership>(var membership)
@@ -85,43 +85,47 @@ final class TokenVerifyCommand implements Callable<Integer> {
                     .flatMap(node -> ApiCall.forbidden(permissions, token, node));
             int port = cluster.policy().pveproxy().port();
             try (TokenOperator operator = TokenOperator.open(
-                    way.sessions(), cluster.name(), cluster.assignments(), way.progress(), entry -> {})) {
-                int code = told(way, ApiCall.VERSION, 200, operator.call(own, secret, ApiCall.VERSION, port));
+                    context.sessions(), cluster.name(), cluster.assignments(), context.progress(), entry -> {})) {
+                int code = report(context, ApiCall.VERSION, 200, operator.call(own, secret, ApiCall.VERSION, port));
                 // Authorization can be tested only if authentication succeeded.
                 if (code == 0 && forbidden.isPresent()) {
-                    code = told(way, forbidden.get(), 403, operator.call(own, secret, forbidden.get(), port));
+                    code = report(context, forbidden.get(), 403, operator.call(own, secret, forbidden.get(), port));
                 }
-                return code == 0 && !operator.unreached().isEmpty() ? 3 : code;
+                return code == 0 && !operator.unreachable().isEmpty() ? 3 : code;
             } catch (TokenException e) {
-                throw new TokenOptions.Unanswered(e.why());
+                throw new TokenOptions.ClusterUnavailableException(e.why());
             }
         });
     }
 
-    private static int told(
-            TokenOptions.ClusterContext way, ApiCall call, int expected, Map<String, Reading<ApiCall.Status>> answers) {
-        TokenView view = new TokenView(way.screen());
+    private static int report(
+            TokenOptions.ClusterContext context,
+            ApiCall call,
+            int expected,
+            Map<String, Reading<ApiCall.Status>> responses) {
+        TokenView view = new TokenView(context.screen());
         int code = 0;
-        List<String> right = new ArrayList<>();
-        for (Map.Entry<String, Reading<ApiCall.Status>> answer : answers.entrySet()) {
-            switch (answer.getValue()) {
+        List<String> matching = new ArrayList<>();
+        for (Map.Entry<String, Reading<ApiCall.Status>> response : responses.entrySet()) {
+            switch (response.getValue()) {
                 case Reading.Unknown<ApiCall.Status>(var why) -> {
-                    view.say("%s: no response to the request for %s: %s".formatted(answer.getKey(), call.path(), why));
+                    view.print(
+                            "%s: no response to the request for %s: %s".formatted(response.getKey(), call.path(), why));
                     code = code == 1 ? 1 : 3;
                 }
                 case Reading.Known<ApiCall.Status>(var status) -> {
                     if (status.code() == expected) {
-                        right.add(answer.getKey());
+                        matching.add(response.getKey());
                     } else {
-                        view.say("%s returned %s for %s; expected status %d"
-                                .formatted(answer.getKey(), status, call.why(), expected));
+                        view.print("%s returned %s for %s; expected status %d"
+                                .formatted(response.getKey(), status, call.description(), expected));
                         code = 1;
                     }
                 }
             }
         }
-        if (!right.isEmpty()) {
-            view.say("status %d for %s: %s".formatted(expected, call.why(), String.join(", ", right)));
+        if (!matching.isEmpty()) {
+            view.print("status %d for %s: %s".formatted(expected, call.description(), String.join(", ", matching)));
         }
         return code;
     }

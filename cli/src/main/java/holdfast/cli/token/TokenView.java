@@ -9,8 +9,8 @@ import holdfast.probe.Reading;
 import holdfast.report.TokenReport;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
-import holdfast.token.AttemptsFrom;
 import holdfast.token.Diagnosis;
+import holdfast.token.RejectedRequests;
 import holdfast.token.TokenCreator;
 import holdfast.token.TokenRequest;
 import holdfast.token.TokenRevoker;
@@ -133,7 +133,7 @@ final class TokenView {
     }
 
     /** Prints a line. */
-    void say(String text) {
+    void print(String text) {
         lines.wrapped("", AccessView.clean(text));
     }
 
@@ -143,19 +143,23 @@ final class TokenView {
     }
 
     /** Prints a new token and its verification results. */
-    void made(TokenCreator.Made made, TokenRequest request, String place, Map<String, String> unreached) {
-        say("created %s (%s); the secret was %s"
+    void created(
+            TokenCreator.CreatedToken created,
+            TokenRequest request,
+            String destination,
+            Map<String, String> unreached) {
+        print("created %s (%s); the secret was %s"
                 .formatted(
-                        made.token().id(),
+                        created.token().id(),
                         request.expires() == 0
                                 ? "never expires"
                                 : "expires " + Instant.ofEpochSecond(request.expires()),
-                        place));
+                        destination));
         if (request.separated() && request.grants().isEmpty()) {
             lines.wrapped("  ", "the token has no ACL entries, so it has no permissions yet");
         }
         for (UserConfig.Grant grant : request.separated() ? request.grants() : List.<UserConfig.Grant>of()) {
-            lines.wrapped("  ", AccessView.clean(grant.words()));
+            lines.wrapped("  ", AccessView.clean(grant.description()));
         }
         if (request.expires() == 0) {
             lines.wrapped("  ! ", "access.token-expiry will fail: the token never expires");
@@ -164,24 +168,24 @@ final class TokenView {
             lines.wrapped(
                     "  ! ", "access.token-privilege-separation will fail: the token has all of its user's permissions");
         }
-        made.verified().forEach(line -> lines.wrapped("  verified: ", AccessView.clean(line)));
+        created.verified().forEach(line -> lines.wrapped("  verified: ", AccessView.clean(line)));
         unreached.forEach((node, why) ->
                 lines.wrapped("  ! ", AccessView.clean("%s could not be reached: %s".formatted(node, why))));
     }
 
     /** Prints a revoked token. */
     void revoked(TokenRevoker.Revoked revoked) {
-        say("revoked %s in %.1f s; removal verified on %s"
+        print("revoked %s in %.1f s; removal verified on %s"
                 .formatted(
                         revoked.token().id(),
                         revoked.took().toMillis() / 1000.0,
                         revoked.since().isEmpty()
                                 ? "no member"
                                 : String.join(", ", revoked.since().keySet())));
-        revoked.unseen()
+        revoked.unverified()
                 .forEach((node, why) ->
                         lines.wrapped("  ! ", AccessView.clean("%s could not be checked: %s".formatted(node, why))));
-        revoked.left()
+        revoked.cleanupError()
                 .ifPresent(why -> lines.wrapped(
                         "  ! ",
                         AccessView.clean(
@@ -191,10 +195,10 @@ final class TokenView {
 
     /** Prints the members that were not checked because they were not selected. Returns false if there are any. */
     boolean unselected(AccessPoll.OfCluster cluster) {
-        if (!cluster.silent().isEmpty()) {
+        if (!cluster.unreachable().isEmpty()) {
             return true;
         }
-        java.util.Set<String> unasked = cluster.unasked();
+        java.util.Set<String> unasked = cluster.notQueried();
         unasked.forEach(node -> lines.wrapped(
                 "  ! ", AccessView.clean("%s was not checked, because it was not selected".formatted(node))));
         return unasked.isEmpty();
@@ -202,25 +206,25 @@ final class TokenView {
 
     /** Prints a rejected request while watching. */
     void attempt(String address, boolean known) {
-        say("  rejected a request from %s%s".formatted(address, known ? ", which previously used the token" : ""));
+        print("  rejected a request from %s%s".formatted(address, known ? ", which previously used the token" : ""));
     }
 
     /** Prints the summary after watching. */
-    void attempts(Map<String, Reading<List<AttemptsFrom>>> attempts, SortedSet<String> known, Duration watched) {
+    void attempts(Map<String, Reading<List<RejectedRequests>>> attempts, SortedSet<String> known, Duration watched) {
         Map<String, Integer> calls = new TreeMap<>();
         attempts.forEach((node, reading) -> {
             switch (reading) {
-                case Reading.Unknown<List<AttemptsFrom>>(var why) ->
+                case Reading.Unknown<List<RejectedRequests>>(var why) ->
                     lines.wrapped(
                             "  ! ", AccessView.clean("%s: the access log could not be read: %s".formatted(node, why)));
-                case Reading.Known<List<AttemptsFrom>>(var rows) ->
+                case Reading.Known<List<RejectedRequests>>(var rows) ->
                     rows.forEach(row -> calls.merge(row.address(), row.calls(), Integer::sum));
             }
         });
         if (calls.isEmpty()) {
-            say("watched the access log for %d s: no rejected requests".formatted(watched.toSeconds()));
+            print("watched the access log for %d s: no rejected requests".formatted(watched.toSeconds()));
         } else {
-            say("watched the access log for %d s: %s"
+            print("watched the access log for %d s: %s"
                     .formatted(
                             watched.toSeconds(),
                             calls.entrySet().stream()
@@ -240,7 +244,7 @@ final class TokenView {
         revoked(revoked);
         for (String member : members) {
             Duration took = refused.get(member);
-            say("  %s: %s"
+            print("  %s: %s"
                     .formatted(
                             member,
                             took == null
@@ -252,16 +256,17 @@ final class TokenView {
 
     /** Prints a token's source addresses, denied requests and latest activity. */
     void trace(Principal who, TokenTraces traces, int last) {
-        List<TokenReport.Traced> rows = traces.rows();
+        List<TokenReport.TraceEvent> rows = traces.rows();
         if (rows.isEmpty()) {
-            say("%s: no activity in the logs".formatted(who));
+            print("%s: no activity in the logs".formatted(who));
         } else {
             Map<String, Long> from = rows.stream()
                     .filter(row -> !row.address().isEmpty())
-                    .collect(Collectors.groupingBy(TokenReport.Traced::address, TreeMap::new, Collectors.counting()));
+                    .collect(Collectors.groupingBy(
+                            TokenReport.TraceEvent::address, TreeMap::new, Collectors.counting()));
             long refused =
                     rows.stream().filter(row -> row.status().equals("403")).count();
-            say("%s: %s and %s since %s%s"
+            print("%s: %s and %s since %s%s"
                     .formatted(
                             who,
                             Plural.count(
@@ -275,13 +280,13 @@ final class TokenView {
                                             .count(),
                                     "task"),
                             rows.get(0).at(),
-                            traces.cut() ? " (older entries omitted)" : ""));
-            from.forEach((address, count) -> say("  %s from %s".formatted(Plural.count(count, "request"), address)));
+                            traces.truncated() ? " (older entries omitted)" : ""));
+            from.forEach((address, count) -> print("  %s from %s".formatted(Plural.count(count, "request"), address)));
             if (refused > 0) {
-                say("  %s denied with 403".formatted(Plural.count(refused, "request")));
+                print("  %s denied with 403".formatted(Plural.count(refused, "request")));
             }
             terminal.out().println();
-            for (TokenReport.Traced row : rows.subList(Math.max(0, rows.size() - last), rows.size())) {
+            for (TokenReport.TraceEvent row : rows.subList(Math.max(0, rows.size() - last), rows.size())) {
                 lines.wrapped(
                         "%s  %s  ".formatted(row.at(), Clean.line(row.node(), 60)),
                         AccessView.clean("%s  %s%s"
@@ -303,7 +308,7 @@ final class TokenView {
             String symbol = switch (step.state()) {
                 case RIGHT -> terminal.paint(terminal.unicode() ? "✓" : "+", "32");
                 case WRONG -> terminal.paint(terminal.unicode() ? "✗" : "x", "1;31");
-                case UNKNOWN -> terminal.paint("?", Terminal.DOUBT);
+                case UNKNOWN -> terminal.paint("?", Terminal.WARNING_COLOR);
                 case SKIPPED -> "-";
             };
             lines.wrapped("%s %-21s".formatted(symbol, step.name()), AccessView.clean(step.because()));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.Invocation;
 import holdfast.cli.replay.Replay;
 import holdfast.lab.embedded.Fault;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,32 +22,32 @@ final class AccessCanTest {
     @TempDir
     Path files;
 
-    private static String said(PracticeCluster cluster, int code, String subject, String privilege, String path) {
+    private static String output(SimulatedCluster cluster, int code, String subject, String privilege, String path) {
         return text(code, AccessNodes.access(cluster, "can", subject, privilege, path));
     }
 
-    private static String said(Replay cluster, int code, String subject, String privilege, String path) {
+    private static String output(Replay cluster, int code, String subject, String privilege, String path) {
         return text(code, AccessNodes.access(cluster, "can", subject, privilege, path));
     }
 
-    private static String text(int code, Invocation said) {
-        assertThat(said.code()).as(said.out() + said.err()).isEqualTo(code);
-        return said.out().lines().map(String::strip).reduce("", (one, other) -> one + " " + other);
+    private static String text(int code, Invocation output) {
+        assertThat(output.code()).as(output.out() + output.err()).isEqualTo(code);
+        return output.out().lines().map(String::strip).reduce("", (one, other) -> one + " " + other);
     }
 
     @Test
     void resultNamesDecidingAclEntries() {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
-        assertThat(said(cluster, 0, "alice@pve", "Sys.Modify", "/nodes/pve1"))
+        assertThat(output(cluster, 0, "alice@pve", "Sys.Modify", "/nodes/pve1"))
                 .contains("ALLOWED", "Administrator on / (user.cfg line 16, via @admins)");
-        assertThat(said(cluster, 0, "bob@pve", "VM.PowerMgmt", "//vms/100/")).contains("via pool web");
-        assertThat(said(cluster, 1, "bob@pve", "VM.PowerMgmt", "/vms/200")).contains("DENIED", "NoAccess");
-        assertThat(said(cluster, 1, "carol@pve", "VM.PowerMgmt", "/vms/100")).contains("disabled");
-        assertThat(said(cluster, 0, "ci@pve!deploy", "VM.Backup", "/vms/100")).contains("privilege separation");
-        assertThat(said(cluster, 1, "ci@pve!deploy", "VM.Backup", "/vms/101")).contains("the token lacks");
-        assertThat(said(cluster, 1, "eve@pve", "VM.Audit", "/vms/999"))
+        assertThat(output(cluster, 0, "bob@pve", "VM.PowerMgmt", "//vms/100/")).contains("via pool web");
+        assertThat(output(cluster, 1, "bob@pve", "VM.PowerMgmt", "/vms/200")).contains("DENIED", "NoAccess");
+        assertThat(output(cluster, 1, "carol@pve", "VM.PowerMgmt", "/vms/100")).contains("disabled");
+        assertThat(output(cluster, 0, "ci@pve!deploy", "VM.Backup", "/vms/100")).contains("privilege separation");
+        assertThat(output(cluster, 1, "ci@pve!deploy", "VM.Backup", "/vms/101")).contains("the token lacks");
+        assertThat(output(cluster, 1, "eve@pve", "VM.Audit", "/vms/999"))
                 .contains("user eve@pve does not exist", "no such guest: 999");
-        assertThat(said(cluster, 1, "alice@pve", "VM.Replicate", "/vms/100"))
+        assertThat(output(cluster, 1, "alice@pve", "VM.Replicate", "/vms/100"))
                 .as("a privilege of Proxmox VE 9 on 8")
                 .contains("this Proxmox VE version does not support the privilege VM.Replicate");
     }
@@ -55,41 +55,41 @@ final class AccessCanTest {
     @Test
     void jsonOutputHasSameDecision() {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
-        JsonNode answer = AccessNodes.json(
+        JsonNode result = AccessNodes.json(
                 AccessNodes.access(cluster, "can", "alice@pve", "Sys.Modify", "/", "--format", "json"));
-        assertThat(answer.get("decision").asString()).isEqualTo("allowed");
-        assertThat(answer.get("complete").asBoolean()).isTrue();
-        JsonNode practice = answer.get("clusters").get(0);
-        assertThat(practice.get("members")).hasSize(2);
-        assertThat(practice.get("reasons")).hasSize(1);
+        assertThat(result.get("decision").asString()).isEqualTo("allowed");
+        assertThat(result.get("complete").asBoolean()).isTrue();
+        JsonNode first = result.get("clusters").get(0);
+        assertThat(first.get("members")).hasSize(2);
+        assertThat(first.get("reasons")).hasSize(1);
     }
 
     @Test
     @Tag("integration")
     @Tag("exhaustive")
     void oneReachableMemberDecidesForCluster() throws IOException {
-        try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(3), AccessNodes.USER_CFG)) {
+        try (SimulatedCluster cluster = AccessNodes.with(SimulatedCluster.start(3), AccessNodes.USER_CFG)) {
             cluster.node(2).fault(new Fault.HangInAuthentication());
             cluster.node(3).hangClusterFiles();
-            assertThat(said(cluster, 0, "alice@pve", "Sys.Modify", "/"))
+            assertThat(output(cluster, 0, "alice@pve", "Sys.Modify", "/"))
                     .contains("ALLOWED", "pve2 could not be queried", "pve3 could not be queried");
             cluster.node(1).fault(new Fault.HangInAuthentication());
-            assertThat(said(cluster, 3, "alice@pve", "Sys.Modify", "/")).contains("UNKNOWN");
+            assertThat(output(cluster, 3, "alice@pve", "Sys.Modify", "/")).contains("UNKNOWN");
         }
     }
 
     @Test
     @Tag("integration")
     void disagreeingMembersMakeResultUnknown() throws IOException {
-        try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(3), AccessNodes.USER_CFG)) {
+        try (SimulatedCluster cluster = AccessNodes.with(SimulatedCluster.start(3), AccessNodes.USER_CFG)) {
             cluster.node(3).file("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
-            assertThat(said(cluster, 3, "alice@pve", "Sys.Modify", "/"))
+            assertThat(output(cluster, 3, "alice@pve", "Sys.Modify", "/"))
                     .contains(
                             "UNKNOWN",
                             "the result differs between members",
                             "pve3 has a different user.cfg than pve1, pve2");
             cluster.node(3).file("/etc/pve/user.cfg", AccessNodes.USER_CFG).file("/etc/pve/domains.cfg", "pve: x\n");
-            assertThat(said(cluster, 0, "alice@pve", "Sys.Modify", "/"))
+            assertThat(output(cluster, 0, "alice@pve", "Sys.Modify", "/"))
                     .as("permissions do not depend on realms")
                     .contains("pve3 has a different domains.cfg");
         }
@@ -98,14 +98,14 @@ final class AccessCanTest {
     @Test
     @Tag("integration")
     void clustersAndStandaloneNodesAreEvaluatedSeparately() throws IOException {
-        try (PracticeCluster fleet = AccessNodes.with(PracticeCluster.fleet(2, 1, 2), AccessNodes.USER_CFG)) {
+        try (SimulatedCluster fleet = AccessNodes.with(SimulatedCluster.fleet(2, 1, 2), AccessNodes.USER_CFG)) {
             fleet.node(3).file("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
-            String answer = said(fleet, 1, "alice@pve", "Sys.Modify", "/");
-            assertThat(answer).contains("practice1", "c2n1", "practice3", "user alice@pve does not exist");
-            assertThat(answer.split("ALLOWED", -1)).hasSize(3);
+            String result = output(fleet, 1, "alice@pve", "Sys.Modify", "/");
+            assertThat(result).contains("practice1", "c2n1", "practice3", "user alice@pve does not exist");
+            assertThat(result.split("ALLOWED", -1)).hasSize(3);
             // A node that no cluster lists may belong to a separate cluster.
             fleet.node(3).fault(new Fault.HangInAuthentication());
-            assertThat(said(fleet, 3, "alice@pve", "Sys.Modify", "/"))
+            assertThat(output(fleet, 3, "alice@pve", "Sys.Modify", "/"))
                     .contains("c2n1 is unreachable and is not a member of any reachable cluster");
         }
     }
@@ -114,15 +114,15 @@ final class AccessCanTest {
     @Test
     @Tag("integration")
     void twoUnreachableHostsAreNotSameMember() throws IOException {
-        try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(2), AccessNodes.USER_CFG)) {
+        try (SimulatedCluster cluster = AccessNodes.with(SimulatedCluster.start(2), AccessNodes.USER_CFG)) {
             String one = "    pve2.one.example: { ansible_host: 127.0.0.1, ansible_port: 1 }\n";
             String two = "    pve2.two.example: { ansible_host: 127.0.0.2, ansible_port: 2 }\n";
             String rest = Files.readString(cluster.inventory()).replaceFirst("    pve2: .*\n", "");
             Files.writeString(cluster.inventory(), rest + one);
-            assertThat(said(cluster, 0, "alice@pve", "Sys.Modify", "/"))
+            assertThat(output(cluster, 0, "alice@pve", "Sys.Modify", "/"))
                     .contains("pve2.one.example could not be queried");
             Files.writeString(cluster.inventory(), rest + one + two);
-            assertThat(said(cluster, 3, "alice@pve", "Sys.Modify", "/"))
+            assertThat(output(cluster, 3, "alice@pve", "Sys.Modify", "/"))
                     .contains("pve2.one.example is unreachable", "pve2.two.example is unreachable");
         }
     }
@@ -140,11 +140,11 @@ final class AccessCanTest {
                 List.of("alice@pve", "VM.Audit", "/vms/$(id)", "not a valid ACL path"),
                 List.of("alice@pve", "VM.Audit", "", "not a valid ACL path"),
                 List.of("a\u001b[2J@", "VM.Audit", "/", "is not a valid user"))) {
-            Invocation said =
+            Invocation output =
                     Invocation.of("access", "can", wrong.get(0), wrong.get(1), wrong.get(2), "-i", "192.0.2.1,");
-            assertThat(said.code()).as(wrong + said.err()).isEqualTo(2);
-            assertThat(said.err()).contains(wrong.get(3));
-            assertThat(said.err().getBytes(StandardCharsets.UTF_8)).doesNotContain(0x1b);
+            assertThat(output.code()).as(wrong + output.err()).isEqualTo(2);
+            assertThat(output.err()).contains(wrong.get(3));
+            assertThat(output.err().getBytes(StandardCharsets.UTF_8)).doesNotContain(0x1b);
         }
         assertThat(Invocation.of("access").code()).isEqualTo(2);
         assertThat(Invocation.of("access", "can", "alice@pve").code()).isEqualTo(2);
@@ -156,9 +156,9 @@ final class AccessCanTest {
     @Test
     void everySubcommandHelpHasExample() {
         for (String verb : List.of("can", "matrix", "export", "diff")) {
-            Invocation said = Invocation.of("access", verb, "--help");
-            assertThat(said.code()).isZero();
-            assertThat(said.out()).contains("Exit codes:", "Examples:", "  holdfast access " + verb + " ");
+            Invocation output = Invocation.of("access", verb, "--help");
+            assertThat(output.code()).isZero();
+            assertThat(output.out()).contains("Exit codes:", "Examples:", "  holdfast access " + verb + " ");
         }
         assertThat(Invocation.of("access", "--help").out()).contains("matrix", "can", "export", "diff", "Examples:");
         assertThat(Invocation.of("completion", "--candidates", "--", "access", "")

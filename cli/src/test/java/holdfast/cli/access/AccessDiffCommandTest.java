@@ -6,7 +6,7 @@ import holdfast.cli.GoldenTest;
 import holdfast.cli.Invocation;
 import holdfast.cli.replay.Replay;
 import holdfast.lab.embedded.Fault;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,14 +29,14 @@ final class AccessDiffCommandTest {
         return written(list, AccessNodes.access(cluster, "export", "-o", list.toString()));
     }
 
-    private Path adopt(PracticeCluster cluster, String name) {
+    private Path adopt(SimulatedCluster cluster, String name) {
         Path list = files.resolve(name);
         return written(list, AccessNodes.access(cluster, "export", "-o", list.toString()));
     }
 
-    private static Path written(Path list, Invocation said) {
-        assertThat(said.code()).as(said.out() + said.err()).isZero();
-        assertThat(said.err()).contains("wrote " + list);
+    private static Path written(Path list, Invocation run) {
+        assertThat(run.code()).as(run.out() + run.err()).isZero();
+        assertThat(run.err()).contains("wrote " + list);
         return list;
     }
 
@@ -45,9 +45,9 @@ final class AccessDiffCommandTest {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
         for (String name : List.of("access.yml", "access.json")) {
             Path list = adopt(cluster, name);
-            Invocation said = AccessNodes.access(cluster, "diff", "--policy", list.toString());
-            assertThat(said.code()).as(said.out() + said.err()).isZero();
-            assertThat(said.out()).contains("cluster recorded", "matches the access list");
+            Invocation run = AccessNodes.access(cluster, "diff", "--policy", list.toString());
+            assertThat(run.code()).as(run.out() + run.err()).isZero();
+            assertThat(run.out()).contains("cluster recorded", "matches the access list");
         }
         String yaml = Files.readString(files.resolve("access.yml"));
         GoldenTest.compare(
@@ -68,11 +68,11 @@ final class AccessDiffCommandTest {
                         .replace("group:admins:alice@pve:", "group:admins:alice@pve,bob@pve:")
                         .replace("acl:1:/storage:bob@pve:Backup:\n", "acl:1:/access:bob@pve:PVEUserAdmin:\n")
                         .replace("VM.Backup,", "VM.Backup,Sys.Modify,"));
-        Invocation said = AccessNodes.access(cluster, "diff", "--policy", list.toString());
-        GoldenTest.compare("access-diff", said.code(), said.out());
-        JsonNode answer =
+        Invocation run = AccessNodes.access(cluster, "diff", "--policy", list.toString());
+        GoldenTest.compare("access-diff", run.code(), run.out());
+        JsonNode report =
                 AccessNodes.json(AccessNodes.access(cluster, "diff", "--policy", list.toString(), "--format", "json"));
-        assertThat(answer.get("clusters").get(0).get("differences")).hasSize(6);
+        assertThat(report.get("clusters").get(0).get("differences")).hasSize(6);
         Invocation csv = AccessNodes.access(cluster, "diff", "--policy", list.toString(), "--format", "csv");
         assertThat(csv.code()).isEqualTo(1);
         assertThat(csv.out().lines()).hasSize(7);
@@ -84,9 +84,9 @@ final class AccessDiffCommandTest {
         Path list = adopt(cluster, "access.yml");
         Path policy =
                 Files.writeString(files.resolve("policy.yml"), "access: { root_days: 3 }\ntime: { max_skew_ms: 7 }\n");
-        Invocation said =
+        Invocation run =
                 AccessNodes.access(cluster, "diff", "--policy", policy.toString(), "--policy", list.toString());
-        assertThat(said.code()).as(said.err()).isZero();
+        assertThat(run.code()).as(run.err()).isZero();
         Path broken = Files.writeString(files.resolve("broken.yml"), "access: { root_dayz: 3 }\n");
         Path other = Files.writeString(files.resolve("other.yml"), "tyme: {}\n");
         Invocation wrong =
@@ -122,16 +122,15 @@ final class AccessDiffCommandTest {
         Invocation none = Invocation.of("access", "diff", "-i", "192.0.2.1,");
         assertThat(none.code()).isEqualTo(2);
         assertThat(none.err()).contains("no access list", "holdfast access export -i INVENTORY -o access.yml");
-        try (PracticeCluster fleet = AccessNodes.with(PracticeCluster.fleet(1, 1), AccessNodes.USER_CFG)) {
+        try (SimulatedCluster fleet = AccessNodes.with(SimulatedCluster.fleet(1, 1), AccessNodes.USER_CFG)) {
             Path list = files.resolve("one.yml");
             assertThat(AccessNodes.access(fleet, "export", "-l", "c1n1", "-o", list.toString())
                             .code())
                     .isZero();
-            Invocation said = AccessNodes.access(fleet, "diff", "--policy", list.toString());
-            assertThat(said.code()).isEqualTo(2);
-            assertThat(said.err()).contains("the policy has no access list for c2n1");
-            assertThat(said.out())
-                    .contains("matches the access list", "the policy has no access list for this cluster");
+            Invocation run = AccessNodes.access(fleet, "diff", "--policy", list.toString());
+            assertThat(run.code()).isEqualTo(2);
+            assertThat(run.err()).contains("the policy has no access list for c2n1");
+            assertThat(run.out()).contains("matches the access list", "the policy has no access list for this cluster");
         }
     }
 
@@ -139,12 +138,12 @@ final class AccessDiffCommandTest {
     @Tag("integration")
     @Tag("exhaustive")
     void unknownClusterIsNeitherMatchedNorExported() throws IOException {
-        try (PracticeCluster fleet = AccessNodes.with(PracticeCluster.fleet(3, 1), AccessNodes.USER_CFG)) {
+        try (SimulatedCluster fleet = AccessNodes.with(SimulatedCluster.fleet(3, 1), AccessNodes.USER_CFG)) {
             Path list = adopt(fleet, "access.yml");
             fleet.node(4).fault(new Fault.HangInAuthentication());
-            Invocation said = AccessNodes.access(fleet, "diff", "--policy", list.toString());
-            assertThat(said.code()).isEqualTo(3);
-            assertThat(said.out()).contains("matches the access list", "c2n1 is unreachable");
+            Invocation run = AccessNodes.access(fleet, "diff", "--policy", list.toString());
+            assertThat(run.code()).isEqualTo(3);
+            assertThat(run.out()).contains("matches the access list", "c2n1 is unreachable");
             fleet.node(3).file("/etc/pve/user.cfg", "");
             Invocation export = AccessNodes.access(fleet, "export");
             assertThat(export.code()).isEqualTo(3);
@@ -160,8 +159,8 @@ final class AccessDiffCommandTest {
     @Test
     @Tag("integration")
     void clustersWithSameNameAreDistinguishedByCa() throws IOException {
-        try (PracticeCluster one = AccessNodes.with(PracticeCluster.start(1), AccessNodes.USER_CFG);
-                PracticeCluster two = AccessNodes.with(PracticeCluster.start(1), "user:eve@pve:1:0::::::\n")) {
+        try (SimulatedCluster one = AccessNodes.with(SimulatedCluster.start(1), AccessNodes.USER_CFG);
+                SimulatedCluster two = AccessNodes.with(SimulatedCluster.start(1), "user:eve@pve:1:0::::::\n")) {
             Path inventory = Files.writeString(
                     files.resolve("both.yml"),
                     Files.readString(one.inventory())
@@ -182,9 +181,9 @@ final class AccessDiffCommandTest {
                                             one.directory().resolve("id_ed25519"),
                                             two.directory().resolve("id_ed25519")));
             Path list = files.resolve("access.yml");
-            Invocation said = Invocation.of(
+            Invocation run = Invocation.of(
                     "access", "export", "-i", inventory.toString(), "-F", config.toString(), "-o", list.toString());
-            assertThat(said.code()).as(said.out() + said.err()).isZero();
+            assertThat(run.code()).as(run.out() + run.err()).isZero();
             assertThat(Files.readString(list).lines().filter(line -> line.matches("    - cluster: \"?[0-9a-f]{64}\"?")))
                     .hasSize(2);
             Invocation diff = Invocation.of(
@@ -196,11 +195,11 @@ final class AccessDiffCommandTest {
     @Test
     @Tag("integration")
     void exportOmitsSecretsAndPersonalData() throws IOException {
-        try (PracticeCluster cluster = AccessNodes.with(PracticeCluster.start(1), AccessNodes.USER_CFG)) {
+        try (SimulatedCluster cluster = AccessNodes.with(SimulatedCluster.start(1), AccessNodes.USER_CFG)) {
             cluster.share("/etc/pve/priv/token.cfg", "ci@pve!deploy 00000000-1111-2222-3333-444444444444\n");
-            Invocation said = AccessNodes.access(cluster, "export");
-            assertThat(said.code()).as(said.err()).isZero();
-            assertThat(said.out())
+            Invocation run = AccessNodes.access(cluster, "export");
+            assertThat(run.code()).as(run.err()).isZero();
+            assertThat(run.out())
                     .contains("alice@pve")
                     .doesNotContain("44444444", "Alice", "alice@example.com", "spring");
         }
@@ -219,18 +218,18 @@ final class AccessDiffCommandTest {
         }
         Replay cluster = AccessNodes.recorded(files, users.toString()).only("pve1");
         Path list = files.resolve("access.yml");
-        Invocation said = AccessNodes.access(cluster, "export", "-o", list.toString());
-        assertThat(said.code()).isEqualTo(3);
-        assertThat(said.err()).contains("nothing was written", "export one cluster at a time");
+        Invocation run = AccessNodes.access(cluster, "export", "-o", list.toString());
+        assertThat(run.code()).isEqualTo(3);
+        assertThat(run.err()).contains("nothing was written", "export one cluster at a time");
         assertThat(list).doesNotExist();
     }
 
     @Test
     void existingFileIsNotOverwrittenWithoutForce() throws IOException {
         Path there = Files.writeString(files.resolve("access.yml"), "mine");
-        Invocation said = Invocation.of("access", "export", "-i", "192.0.2.1,", "-o", there.toString());
-        assertThat(said.code()).isEqualTo(2);
-        assertThat(said.err()).contains("use --force to overwrite it");
+        Invocation run = Invocation.of("access", "export", "-i", "192.0.2.1,", "-o", there.toString());
+        assertThat(run.code()).isEqualTo(2);
+        assertThat(run.err()).contains("use --force to overwrite it");
         Invocation json = Invocation.of(
                 "access",
                 "export",

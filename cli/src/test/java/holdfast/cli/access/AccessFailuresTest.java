@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
 import holdfast.cli.JsonSchemas;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.report.FailedLoginsReport;
 import java.io.IOException;
 import java.time.Instant;
@@ -30,7 +30,7 @@ final class AccessFailuresTest {
         return this;
     }
 
-    private static Invocation run(PracticeCluster cluster, String... words) {
+    private static Invocation run(SimulatedCluster cluster, String... words) {
         List<String> all = new ArrayList<>(List.of(words));
         all.addAll(List.of(
                 "-i", cluster.inventory().toString(), "-F", cluster.sshConfig().toString()));
@@ -49,11 +49,11 @@ final class AccessFailuresTest {
                 "authentication failure; rhost=::ffff:203.0.113.11 user=s3cret@pve msg=no such user ('s3cret@pve')");
         line("pveproxy", "authentication failure: invalid token value!");
         line("sshd", "Accepted publickey for ops from 192.0.2.7 port 4 ssh2: ED25519 SHA256:x");
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1).file("/state/journal", journal.toString());
-            Invocation said = run(cluster, "access", "failures");
-            assertThat(said.code()).as(said.out() + said.err()).isZero();
-            assertThat(said.out())
+            Invocation failures = run(cluster, "access", "failures");
+            assertThat(failures.code()).as(failures.out() + failures.err()).isZero();
+            assertThat(failures.out())
                     .contains(
                             "203.0.113.9              (unknown user)       SSH",
                             "2001:db8::9              (unknown user)       SSH",
@@ -73,7 +73,7 @@ final class AccessFailuresTest {
             line("sshd", "Failed password for root from 203.0.113.9 port %d ssh2".formatted(20_000 + i));
         }
         line("sshd", "Accepted password for root from 203.0.113.9 port 4711 ssh2");
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1).file("/state/journal", journal.toString());
             Invocation scan = run(
                     cluster, "scan", "--store", "none", "--checks", "logging.*,host.brute-force", "--format", "json");
@@ -87,7 +87,7 @@ final class AccessFailuresTest {
         }
     }
 
-    private String authFailures(PracticeCluster cluster) throws IOException {
+    private String authFailures(SimulatedCluster cluster) throws IOException {
         cluster.node(1).file("/state/journal", journal.toString());
         return run(cluster, "scan", "--store", "none", "--checks", "logging.*", "--format", "json")
                 .message("pve1", "logging.auth-failures");
@@ -109,7 +109,7 @@ final class AccessFailuresTest {
         }
         line("pvedaemon", "<root@pam> successful auth for user 'root@pam'");
         String log = "/var/log/pveproxy/access.log";
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1).file(log, ticket("203.0.113.9", 77) + ticket("192.0.2.7", 780));
             assertThat(authFailures(cluster)).contains("at most 15 failed logins");
 
@@ -126,7 +126,7 @@ final class AccessFailuresTest {
     void revokedTokensAreCountedAndUnknownFormatsAreReported() throws IOException {
         line("pveproxy", "authentication failure: no such token 'ticket' for user 'ci@pve'");
         line("pveproxy", "authentication failure: 401 permission denied - invalid PVE ticket");
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             assertThat(authFailures(cluster)).contains("at most 1 failed login ");
 
             line("sshd", "Failed password for hunter2 at 203.0.113.9");

@@ -6,7 +6,7 @@ import holdfast.cli.GoldenTest;
 import holdfast.cli.Invocation;
 import holdfast.cli.replay.Replay;
 import holdfast.lab.embedded.Fault;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,8 +44,8 @@ final class AccessMatrixCommandTest {
     @Test
     void jsonAndCsvContainEveryRow() {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
-        JsonNode answer = AccessNodes.json(AccessNodes.access(cluster, "matrix", "--format", "json"));
-        JsonNode rows = answer.get("clusters").get(0).get("rows");
+        JsonNode report = AccessNodes.json(AccessNodes.access(cluster, "matrix", "--format", "json"));
+        JsonNode rows = report.get("clusters").get(0).get("rows");
         assertThat(rows).hasSize(10);
         assertThat(rows.get(0).get("subject").asString()).isEqualTo("alice@pve");
         Invocation csv = AccessNodes.access(cluster, "matrix", "--format", "csv");
@@ -57,9 +57,9 @@ final class AccessMatrixCommandTest {
     void htmlPageIsSelfContained() throws IOException {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
         Path page = files.resolve("access.html");
-        Invocation said = AccessNodes.access(cluster, "matrix", "--effective", "-o", page.toString());
-        assertThat(said.code()).as(said.err()).isZero();
-        assertThat(said.out()).isEmpty();
+        Invocation run = AccessNodes.access(cluster, "matrix", "--effective", "-o", page.toString());
+        assertThat(run.code()).as(run.err()).isZero();
+        assertThat(run.out()).isEmpty();
         String html = Files.readString(page);
         Files.delete(page);
         assertThat(html)
@@ -84,18 +84,16 @@ final class AccessMatrixCommandTest {
                 """;
         Replay cluster = AccessNodes.recorded(files, hostile).only("pve1");
         for (String format : List.of("console", "json", "csv", "html")) {
-            Invocation said = AccessNodes.access(cluster, "matrix", "--format", format);
-            assertThat(said.code()).as(said.err()).isZero();
-            assertThat(said.out().codePoints().filter(point -> point == 0x1b || point == 0x202e))
+            Invocation run = AccessNodes.access(cluster, "matrix", "--format", format);
+            assertThat(run.code()).as(run.err()).isZero();
+            assertThat(run.out().codePoints().filter(point -> point == 0x1b || point == 0x202e))
                     .as(format)
                     .isEmpty();
-            assertThat(said.out()).as(format).contains("HYPERLINK");
+            assertThat(run.out()).as(format).contains("HYPERLINK");
             if (format.equals("html")) {
-                assertThat(said.out()).contains("&lt;img&amp;src=x&gt;@pve").doesNotContain("<img", "<script>a");
+                assertThat(run.out()).contains("&lt;img&amp;src=x&gt;@pve").doesNotContain("<img", "<script>a");
             } else if (format.equals("csv")) {
-                assertThat(said.out())
-                        .contains("\"'=HYPERLINK(\"\"x\"\")@pve\"")
-                        .doesNotContain(",\"=");
+                assertThat(run.out()).contains("\"'=HYPERLINK(\"\"x\"\")@pve\"").doesNotContain(",\"=");
             }
         }
     }
@@ -103,15 +101,15 @@ final class AccessMatrixCommandTest {
     @Test
     void unknownSubjectsAndPathsAreReported() {
         Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1");
-        Invocation said = AccessNodes.access(
+        Invocation run = AccessNodes.access(
                 cluster, "matrix", "--subject", "alise@pve", "--subject", "@admin", "--subject", "*@ldap");
-        assertThat(said.code()).isZero();
-        assertThat(said.out())
+        assertThat(run.code()).isZero();
+        assertThat(run.out())
                 .contains(
                         "no matching permissions",
                         "no such user, group or token: alise@pve",
                         "no such user, group or token: @admin");
-        assertThat(said.out()).doesNotContain("token: *@ldap");
+        assertThat(run.out()).doesNotContain("token: *@ldap");
         assertThat(AccessNodes.access(cluster, "matrix", "--path", "/vms/999", "--path", "/pool/x")
                         .out())
                 .contains("no such guest: 999", "no such pool: x");
@@ -130,9 +128,9 @@ final class AccessMatrixCommandTest {
         Replay cluster = AccessNodes.recorded(files, users.toString()).only("pve1", "pve2");
         Path list = files.resolve("access.yml");
         for (String format : List.of("console", "json", "csv", "html")) {
-            Invocation said = AccessNodes.access(cluster, "matrix", "--format", format);
-            assertThat(said.code()).as(said.err()).isZero();
-            assertThat(said.out()).contains("/vms/10099");
+            Invocation run = AccessNodes.access(cluster, "matrix", "--format", format);
+            assertThat(run.code()).as(run.err()).isZero();
+            assertThat(run.out()).contains("/vms/10099");
         }
         assertThat(AccessNodes.access(cluster, "export", "-o", list.toString()).code())
                 .isZero();
@@ -144,12 +142,12 @@ final class AccessMatrixCommandTest {
     @Test
     @Tag("integration")
     void unreachableNodeIsReported() throws IOException {
-        try (PracticeCluster fleet = AccessNodes.with(PracticeCluster.fleet(2, 1), AccessNodes.USER_CFG)) {
+        try (SimulatedCluster fleet = AccessNodes.with(SimulatedCluster.fleet(2, 1), AccessNodes.USER_CFG)) {
             fleet.node(3).fault(new Fault.HangInAuthentication());
-            Invocation said = AccessNodes.access(fleet, "matrix", "--format", "csv");
-            assertThat(said.code()).isEqualTo(3);
-            assertThat(said.out()).contains("practice1");
-            assertThat(said.err()).contains("holdfast: c2n1 is unreachable");
+            Invocation run = AccessNodes.access(fleet, "matrix", "--format", "csv");
+            assertThat(run.code()).isEqualTo(3);
+            assertThat(run.out()).contains("practice1");
+            assertThat(run.err()).contains("holdfast: c2n1 is unreachable");
         }
     }
 
@@ -162,9 +160,9 @@ final class AccessMatrixCommandTest {
                 List.of("--subject", "a b", "--subject"),
                 List.of("--subject", "@a b", "--subject"),
                 List.of("-o", "/nowhere/x.html", "directory /nowhere does not exist"))) {
-            Invocation said = Invocation.of("access", "matrix", "-i", "192.0.2.1,", wrong.get(0), wrong.get(1));
-            assertThat(said.code()).as(wrong + said.err()).isEqualTo(2);
-            assertThat(said.err()).contains(wrong.get(2));
+            Invocation run = Invocation.of("access", "matrix", "-i", "192.0.2.1,", wrong.get(0), wrong.get(1));
+            assertThat(run.code()).as(wrong + run.err()).isEqualTo(2);
+            assertThat(run.err()).contains(wrong.get(2));
         }
         assertThat(Invocation.of("access", "matrix", "-i", "192.0.2.1,", "--effective", "--path", "/")
                         .err())

@@ -7,8 +7,8 @@ import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import holdfast.cli.Invocation;
 import holdfast.cli.replay.Replay;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import holdfast.report.AccessReport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,8 +52,8 @@ public final class AccessNodes {
     private AccessNodes() {}
 
     /** Gives every node this {@code user.cfg}, and the package version that determines how it is parsed. */
-    static PracticeCluster with(PracticeCluster cluster, String users) {
-        for (PracticeNode node : cluster.nodes()) {
+    static SimulatedCluster with(SimulatedCluster cluster, String users) {
+        for (SimulatedNode node : cluster.nodes()) {
             node.file("/bin/dpkg-query", "#!/bin/sh\necho libpve-access-control 8.2.3 installed\n")
                     .file("/etc/pve/user.cfg", users)
                     .file("/etc/pve/storage.cfg", "dir: local\n\tpath /var/lib/vz\n\nzfspool: tank\n\tpool tank\n");
@@ -80,7 +80,7 @@ public final class AccessNodes {
         return cluster.run(Stream.concat(Stream.of("access"), Stream.of(more)).toArray(String[]::new));
     }
 
-    public static Invocation access(PracticeCluster cluster, String... more) {
+    public static Invocation access(SimulatedCluster cluster, String... more) {
         List<String> words = new ArrayList<>(List.of("access"));
         words.addAll(List.of(more));
         words.addAll(List.of(
@@ -89,16 +89,16 @@ public final class AccessNodes {
     }
 
     /** Returns the JSON output after validating it against its schema. */
-    public static JsonNode json(Invocation said) {
+    public static JsonNode json(Invocation run) {
         try (InputStream schema =
                 Objects.requireNonNull(AccessReport.class.getResourceAsStream(AccessReport.SCHEMA_RESOURCE))) {
             assertThat(SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
                             .getSchema(schema)
-                            .validate(said.out(), InputFormat.JSON))
+                            .validate(run.out(), InputFormat.JSON))
                     .isEmpty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return said.json();
+        return run.json();
     }
 }

@@ -2,7 +2,7 @@ package holdfast.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.backup.SomeCopy;
+import holdfast.backup.SampleBackup;
 import holdfast.cli.Invocation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,11 +20,11 @@ final class BackupCheckTest {
     @TempDir
     private Path directory;
 
-    private Path copy = Path.of("");
+    private Path backup = Path.of("");
 
     @BeforeEach
-    void made() throws IOException {
-        copy = Files.write(directory.resolve("holdfast-pve1-20261221T020000Z.tar.gz"), new SomeCopy().bytes());
+    void createBackup() throws IOException {
+        backup = Files.write(directory.resolve("holdfast-pve1-20261221T020000Z.tar.gz"), new SampleBackup().bytes());
     }
 
     private static Invocation check(Path... files) {
@@ -36,10 +36,10 @@ final class BackupCheckTest {
 
     @Test
     void intactBackupIsSummarizedWithoutSecrets() {
-        Invocation run = check(copy);
+        Invocation run = check(backup);
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.out())
-                .startsWith("intact: " + copy)
+                .startsWith("intact: " + backup)
                 .contains(
                         "node      pve1 in cluster lab, Proxmox VE 9.2.11",
                         "created   2026-12-21 02:00 UTC",
@@ -50,9 +50,9 @@ final class BackupCheckTest {
 
     @Test
     void worstResultDeterminesExitCode() throws IOException {
-        byte[] whole = Files.readAllBytes(copy);
-        Path cut = Files.write(directory.resolve("cut.tar.gz"), Arrays.copyOf(whole, whole.length / 2));
-        Invocation damaged = check(copy, cut);
+        byte[] complete = Files.readAllBytes(backup);
+        Path cut = Files.write(directory.resolve("cut.tar.gz"), Arrays.copyOf(complete, complete.length / 2));
+        Invocation damaged = check(backup, cut);
         assertThat(damaged.code()).isEqualTo(1);
         assertThat(damaged.out()).contains("intact: ", "damaged: " + cut);
         Invocation missing = check(cut, directory.resolve("none"));
@@ -78,16 +78,18 @@ final class BackupCheckTest {
     @Tag("age")
     void encryptedBackupOpensOnlyWithCorrectKey() throws Exception {
         run("age-keygen -o key && age-keygen -o other", "key");
-        Path sealed = run("age -r $(age-keygen -y key) -o copy.tar.gz.age " + copy.getFileName(), "copy.tar.gz.age");
-        Invocation open = check(sealed, Path.of("--identity"), directory.resolve("key"));
+        Path encrypted =
+                run("age -r $(age-keygen -y key) -o copy.tar.gz.age " + backup.getFileName(), "copy.tar.gz.age");
+        Invocation open = check(encrypted, Path.of("--identity"), directory.resolve("key"));
         assertThat(open.code()).as(open.err()).isZero();
-        assertThat(open.out()).contains("intact: " + sealed);
-        Invocation other = check(sealed, Path.of("--identity"), directory.resolve("other"));
+        assertThat(open.out()).contains("intact: " + encrypted);
+        Invocation other = check(encrypted, Path.of("--identity"), directory.resolve("other"));
         assertThat(other.code()).isEqualTo(3);
         assertThat(other.err()).contains("age failed to decrypt the backup: ", "no identity matched");
-        assertThat(check(sealed).err()).contains("specify your private key file with --identity");
+        assertThat(check(encrypted).err()).contains("specify your private key file with --identity");
         Path cut = Files.write(
-                directory.resolve("cut.age"), Arrays.copyOf(Files.readAllBytes(sealed), (int) Files.size(sealed) - 40));
+                directory.resolve("cut.age"),
+                Arrays.copyOf(Files.readAllBytes(encrypted), (int) Files.size(encrypted) - 40));
         Invocation broken = check(cut, Path.of("--identity"), directory.resolve("key"));
         assertThat(broken.err() + broken.out()).contains("failed to decrypt and authenticate payload");
         assertThat(broken.code()).isNotZero();
@@ -101,13 +103,13 @@ final class BackupCheckTest {
     @Test
     @Tag("age")
     void gpgBackupCannotBeOpenedWithoutKey() throws Exception {
-        Path sealed = run(
+        Path encrypted = run(
                 "gpg --batch --quiet --passphrase '' --quick-generate-key ann@example.com default default never"
                         + " && gpg --batch --quiet --trust-model always -r ann@example.com -o copy.gpg --encrypt "
-                        + copy.getFileName()
+                        + backup.getFileName()
                         + "; gpgconf --kill all",
                 "copy.gpg");
-        Invocation run = check(sealed);
+        Invocation run = check(encrypted);
         assertThat(run.code()).isEqualTo(3);
         assertThat(run.err()).contains("gpg failed to decrypt the backup: ");
     }

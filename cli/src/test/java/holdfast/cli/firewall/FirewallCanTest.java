@@ -32,9 +32,9 @@ final class FirewallCanTest {
     void resultNamesDecidingKernelRule() {
         Replay cluster = Replay.of(Replay.PVE8, files).only("pve1", "pve2");
         String admin = cluster.controller();
-        Invocation friend = can(cluster, admin, "8006");
-        assertThat(friend.code()).as(friend.out() + friend.err()).isZero();
-        assertThat(friend.out())
+        Invocation allowed = can(cluster, admin, "8006");
+        assertThat(allowed.code()).as(allowed.out() + allowed.err()).isZero();
+        assertThat(allowed.out())
                 .contains(
                         "yes          pve1: " + admin + " can reach tcp 8006 (pveproxy)",
                         "rule: -A PVEFW-HOST-IN -p tcp -m set --match-set PVEFW-0-management-v4 src -m tcp --dport 8006 -j RETURN");
@@ -52,14 +52,14 @@ final class FirewallCanTest {
         Replay cluster = Replay.of(Replay.PVE8, files).only("pve1", "pve2");
         String admin = cluster.controller();
         cluster.down("pve2");
-        Invocation said = can(cluster, admin, "22/tcp", "--format", "json");
-        assertThat(said.code()).isEqualTo(3);
-        assertThat(JsonSchemas.errors(FirewallReport.SCHEMA_RESOURCE, said.out()))
+        Invocation output = can(cluster, admin, "22/tcp", "--format", "json");
+        assertThat(output.code()).isEqualTo(3);
+        assertThat(JsonSchemas.errors(FirewallReport.SCHEMA_RESOURCE, output.out()))
                 .isEmpty();
-        JsonNode answer = JsonMapper.builder().build().readTree(said.out());
-        assertThat(answer.get("decision").asString()).isEqualTo("cannot_tell");
-        assertThat(answer.get("nodes").get(0).get("decision").asString()).isEqualTo("yes");
-        assertThat(answer.get("nodes").get(1).get("because").asString()).isNotBlank();
+        JsonNode report = JsonMapper.builder().build().readTree(output.out());
+        assertThat(report.get("decision").asString()).isEqualTo("cannot_tell");
+        assertThat(report.get("nodes").get(0).get("decision").asString()).isEqualTo("yes");
+        assertThat(report.get("nodes").get(1).get("because").asString()).isNotBlank();
     }
 
     @ParameterizedTest
@@ -69,9 +69,9 @@ final class FirewallCanTest {
         "203.0.113.9, ssh, is not a valid port",
         "203.0.113.0/24, 22, is not a valid IP address"
     })
-    void invalidArgumentsAreRejectedBeforeConnecting(String address, String port, String said) {
+    void invalidArgumentsAreRejectedBeforeConnecting(String address, String port, String output) {
         Invocation run = Invocation.of("firewall", "can", address, port, "-i", "nowhere.invalid,");
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains(said);
+        assertThat(run.err()).contains(output);
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.Invocation;
 import holdfast.lab.access.AccessFault;
 import holdfast.lab.access.LargeAccess;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ final class AccessFaultsTest {
     @SuppressWarnings("NullAway.Init")
     private Path directory;
 
-    private JsonNode scan(PracticeCluster cluster, LargeAccess access) throws IOException {
+    private JsonNode scan(SimulatedCluster cluster, LargeAccess access) throws IOException {
         String tenants = access.tenants().stream()
                 .map(tenant -> "    - { name: %s, members: ['@%s'], pools: [%s], storages: [%s] }\n"
                         .formatted(
@@ -60,7 +60,7 @@ final class AccessFaultsTest {
                   unused_days: 7
                   tenants:
                 """.formatted(String.join(", ", access.administrators())) + tenants);
-        Invocation said = Invocation.of(
+        Invocation result = Invocation.of(
                 "scan",
                 "-i",
                 cluster.inventory().toString(),
@@ -74,8 +74,8 @@ final class AccessFaultsTest {
                 policy.toString(),
                 "--format",
                 "json");
-        assertThat(said.err()).isEmpty();
-        JsonNode report = said.json();
+        assertThat(result.err()).isEmpty();
+        JsonNode report = result.json();
         assertThat(report.get("nodes"))
                 .allSatisfy(node -> assertThat(node.get("findings")).isEmpty());
         assertThat(report.get("clusters")).hasSize(1);
@@ -83,7 +83,7 @@ final class AccessFaultsTest {
     }
 
     /** Adds the guests and storages that the large cluster's users have permissions on. */
-    private static PracticeCluster furnish(PracticeCluster cluster, LargeAccess access) {
+    private static SimulatedCluster populate(SimulatedCluster cluster, LargeAccess access) {
         cluster.share(access.files());
         Stream<String> pooled = cluster.node(1)
                 .read("/etc/pve/user.cfg")
@@ -110,7 +110,7 @@ final class AccessFaultsTest {
                                 .collect(Collectors.joining()));
     }
 
-    private static SortedSet<String> culprits(JsonNode finding) {
+    private static SortedSet<String> reportedSubjects(JsonNode finding) {
         String check = finding.get("check").asString();
         if (check.equals("access.orphaned-acls")) {
             return orphans(finding.get("evidence"));
@@ -185,7 +185,7 @@ final class AccessFaultsTest {
         expected.put("access.expired-users", off);
         expected.put("access.expiring-tokens", all(access, AccessFault.TOKEN_EXPIRING_SOON));
         expected.put("access.guest-grants", all(access, AccessFault.SINGLE_GUESTS));
-        expected.put("access.idle-users", all(access, AccessFault.USER_WITHOUT_RIGHTS));
+        expected.put("access.idle-users", all(access, AccessFault.USER_WITHOUT_PERMISSIONS));
         expected.put("access.ineffective-no-access", all(access, AccessFault.NO_ACCESS_DEFEATED));
         expected.put("access.locked-second-factor", all(access, AccessFault.TFA_LOCKED));
         expected.put("access.orphaned-acls", all(access, AccessFault.ORPHANED_ACL));
@@ -203,7 +203,7 @@ final class AccessFaultsTest {
         expected.put(
                 "access.self-elevation",
                 without(
-                        all(access, AccessFault.MAY_RAISE_OWN_RIGHTS),
+                        all(access, AccessFault.PRIVILEGE_ESCALATION),
                         access.culprits(AccessFault.ADMINISTRATOR_ON_ROOT)));
         expected.put("access.shared-accounts", all(access, AccessFault.SHARED_ACCOUNT));
         expected.put("access.tenant-isolation", all(access, AccessFault.OUTSIDE_OF_TENANT));
@@ -226,14 +226,14 @@ final class AccessFaultsTest {
     @Test
     void everyFaultInLargeClusterIsFoundWithoutFalsePositives() throws IOException {
         LargeAccess access = LargeAccess.at(Instant.now(), 8);
-        try (PracticeCluster cluster = furnish(PracticeCluster.start(2), access)) {
+        try (SimulatedCluster cluster = populate(SimulatedCluster.start(2), access)) {
             Map<String, SortedSet<String>> found = new TreeMap<>();
-            List<String> content = new ArrayList<>();
+            List<String> passed = new ArrayList<>();
             for (JsonNode finding : scan(cluster, access)) {
                 String check = finding.get("check").asString();
                 switch (finding.get("status").asString()) {
-                    case "fail" -> found.put(check, culprits(finding));
-                    case "pass" -> content.add(check);
+                    case "fail" -> found.put(check, reportedSubjects(finding));
+                    case "pass" -> passed.add(check);
                     // This policy has no access list and no allowed source addresses, and there is no earlier scan.
                     case "skip" -> assertThat(check).isIn("access.approved-list", "access.token-sources");
                     default -> throw new AssertionError(finding.toString());
@@ -241,7 +241,7 @@ final class AccessFaultsTest {
             }
             assertThat(found).isEqualTo(expected(access));
             // Two administrators can reset each other's second factor, so recovery keys are not required.
-            assertThat(content)
+            assertThat(passed)
                     .containsExactlyInAnyOrder(
                             "access.consistency",
                             "access.dropped-lines",
@@ -254,15 +254,15 @@ final class AccessFaultsTest {
 
     @Test
     void healthyClusterHasNoFindings() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             // Uses the large cluster's policy, which has the same administrators and realms.
-            List<String> complaints = new ArrayList<>();
+            List<String> findings = new ArrayList<>();
             for (JsonNode finding : scan(cluster, LargeAccess.at(Instant.now(), 8))) {
                 if (!Set.of("pass", "skip").contains(finding.get("status").asString())) {
-                    complaints.add(finding.toString());
+                    findings.add(finding.toString());
                 }
             }
-            assertThat(complaints).isEmpty();
+            assertThat(findings).isEmpty();
         }
     }
 }

@@ -34,7 +34,7 @@ final class AccessFixRealTest {
                     - { path: /storage, subject: mallory@pve, role: PVEDatastoreUser }
             """;
 
-    private static List<String> rights(RealNode node) {
+    private static List<String> permissions(RealNode node) {
         return node.readFile("/etc/pve/user.cfg")
                 .lines()
                 .filter(line -> line.matches("(token|acl):.*"))
@@ -54,11 +54,11 @@ final class AccessFixRealTest {
             node.sh("pveum acl modify / --users anna.admin@pve,mallory@pve --roles Administrator");
             node.sh("pveum acl modify /vms --users ci@pve --roles PVEVMUser");
             node.sh("pveum user token add ci@pve run --privsep 0 >/dev/null");
-            List<String> before = rights(node);
+            List<String> before = permissions(node);
 
             Invocation fixed = fix.fix("ops", POLICY, "--yes", "--checks", CHECKS);
             assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
-            assertThat(rights(node))
+            assertThat(permissions(node))
                     .contains("acl:0:/vms/100:ci@pve!run:PVEVMUser:", "acl:1:/:anna.admin@pve:Administrator:")
                     .contains("acl:1:/storage:mallory@pve:PVEDatastoreUser:")
                     .anyMatch(line -> line.startsWith("token:ci@pve!run:0:1:"));
@@ -70,7 +70,7 @@ final class AccessFixRealTest {
             words.set(0, "undo");
             Invocation undone = fixed.program().run(words);
             assertThat(undone.code()).as(undone.out() + undone.err()).isZero();
-            assertThat(rights(node)).isEqualTo(before);
+            assertThat(permissions(node)).isEqualTo(before);
         }
     }
 }

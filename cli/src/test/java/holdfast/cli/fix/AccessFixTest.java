@@ -13,7 +13,7 @@ import holdfast.cli.access.AccessNodes;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
 import holdfast.lab.access.LargeAccess;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 @Tag("exhaustive")
 final class AccessFixTest extends OwnState {
 
-    private static List<String> lines(PracticeCluster cluster, String like) throws IOException {
+    private static List<String> lines(SimulatedCluster cluster, String like) throws IOException {
         return cluster.node(3)
                 .read("/etc/pve/user.cfg")
                 .lines()
@@ -38,7 +38,7 @@ final class AccessFixTest extends OwnState {
 
     @Test
     void tokenExpiryAndRemovalAreAppliedOncePerClusterAndUndone() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.share(LargeAccess.at(Instant.now(), 8).files());
             String tokens = "(token|acl):.*svc-0[35]@pve!(old|one-year|forever).*";
             List<String> before = lines(cluster, tokens);
@@ -66,8 +66,8 @@ final class AccessFixTest extends OwnState {
 
     @Test
     void undoBlockedByTokenPolicyIsAnnouncedAndWorksOncePolicyIsRelaxed() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            cluster.share("/etc/pve/user.cfg", GROWN)
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            cluster.share("/etc/pve/user.cfg", EXCESSIVE_USER_CFG)
                     .share("/etc/pve/datacenter.cfg", "token-policy: max-lifetime=2592000\n");
             Invocation fixed = fix(cluster, "--checks", "access.token-expiry");
             assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
@@ -84,7 +84,7 @@ final class AccessFixTest extends OwnState {
 
     @Test
     void orphanedEntriesAndUnknownPrivilegesAreRemoved() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.share(LargeAccess.at(Instant.now(), 8).files());
             Invocation fixed = fix(cluster, "--checks", "access.orphaned-acls,access.unknown-privileges");
             assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
@@ -102,7 +102,7 @@ final class AccessFixTest extends OwnState {
     // ------------------------------------------------------------------ permissions
 
     /** A token without privilege separation, a user with excessive permissions, and a role with extra privileges. */
-    private static final String GROWN = """
+    private static final String EXCESSIVE_USER_CFG = """
             user:anna.admin@pve:1:0::::::
             user:ci@pve:1:0::::::
             user:mallory@pve:1:0::::::
@@ -120,7 +120,8 @@ final class AccessFixTest extends OwnState {
             acl:1:/vms:ci@pve:PVEVMUser:
             """;
 
-    private static final String RIGHTS = "access.token-privilege-separation,access.administrators,access.approved-list";
+    private static final String PERMISSION_CHECKS =
+            "access.token-privilege-separation,access.administrators,access.approved-list";
 
     private Path policy(String list) throws IOException {
         return Files.writeString(
@@ -145,10 +146,10 @@ final class AccessFixTest extends OwnState {
     }
 
     /** The effective permissions, without user.cfg line numbers. */
-    private static String matrix(PracticeCluster cluster) {
-        Invocation said = AccessNodes.access(cluster, "matrix", "--format", "json");
-        assertThat(said.code()).as(said.err()).isZero();
-        return AccessNodes.json(said).get("clusters").toString().replaceAll("lines? ?\\d+|\"line\":\\d+", "line");
+    private static String matrix(SimulatedCluster cluster) {
+        Invocation result = AccessNodes.access(cluster, "matrix", "--format", "json");
+        assertThat(result.code()).as(result.err()).isZero();
+        return AccessNodes.json(result).get("clusters").toString().replaceAll("lines? ?\\d+|\"line\":\\d+", "line");
     }
 
     private static List<String> commands(RecordedRun run) {
@@ -160,17 +161,17 @@ final class AccessFixTest extends OwnState {
 
     @Test
     void permissionsAreAlignedWithAccessListAndRestoredByUndo() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            cluster.share("/etc/pve/user.cfg", GROWN);
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            cluster.share("/etc/pve/user.cfg", EXCESSIVE_USER_CFG);
             String before = matrix(cluster);
-            String[] words = {"--checks", RIGHTS, "--policy", policy().toString()};
+            String[] words = {"--checks", PERMISSION_CHECKS, "--policy", policy().toString()};
 
             Invocation shown = dry(cluster, words);
             assertThat(shown.out().replaceAll("\\s+", " "))
                     .contains("enable privilege separation for token ci@pve!run")
                     .contains("remove the ACL entry Administrator on / for mallory@pve");
             List<String> planned = commands(newest(cluster));
-            assertThat(cluster.node(3).read("/etc/pve/user.cfg")).isEqualTo(GROWN);
+            assertThat(cluster.node(3).read("/etc/pve/user.cfg")).isEqualTo(EXCESSIVE_USER_CFG);
 
             Invocation fixed = fix(cluster, words);
             assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
@@ -190,7 +191,8 @@ final class AccessFixTest extends OwnState {
             assertThat(undone.code()).as(undone.out() + undone.err()).isZero();
             assertThat(matrix(cluster)).isEqualTo(before);
             assertThat(lines(cluster, "(token|role|acl):.*"))
-                    .containsExactlyInAnyOrderElementsOf(GROWN.lines()
+                    .containsExactlyInAnyOrderElementsOf(EXCESSIVE_USER_CFG
+                            .lines()
                             .filter(line -> line.matches("(token|role|acl):.*"))
                             .toList());
         }
@@ -198,8 +200,8 @@ final class AccessFixTest extends OwnState {
 
     @Test
     void tokenKeepsItsPermissionsWhenSeparatedWithoutAccessList() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            cluster.share("/etc/pve/user.cfg", GROWN);
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            cluster.share("/etc/pve/user.cfg", EXCESSIVE_USER_CFG);
             String before = matrix(cluster);
             Invocation fixed = fix(cluster, "--checks", "access.token-privilege-separation");
             assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
@@ -219,33 +221,33 @@ final class AccessFixTest extends OwnState {
 
     @Test
     void fixIsRefusedWhenAccessFilesDifferBetweenMembers() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            cluster.share("/etc/pve/user.cfg", GROWN);
-            cluster.node(2).file("/etc/pve/user.cfg", GROWN + "user:new@pve:1:0::::::\n");
-            Invocation refused = fix(cluster, "--checks", RIGHTS, "--policy", policy().toString());
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            cluster.share("/etc/pve/user.cfg", EXCESSIVE_USER_CFG);
+            cluster.node(2).file("/etc/pve/user.cfg", EXCESSIVE_USER_CFG + "user:new@pve:1:0::::::\n");
+            Invocation refused = fix(cluster, "--checks", PERMISSION_CHECKS, "--policy", policy().toString());
             assertThat(refused.code()).isEqualTo(1);
             assertThat(refused.out().replaceAll("\\s+", " "))
                     .contains("the access files differ between cluster members");
-            assertThat(cluster.node(1).read("/etc/pve/user.cfg")).isEqualTo(GROWN);
+            assertThat(cluster.node(1).read("/etc/pve/user.cfg")).isEqualTo(EXCESSIVE_USER_CFG);
         }
     }
 
     @Test
     void fixIsRefusedWithoutQuorum() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            cluster.share("/etc/pve/user.cfg", GROWN);
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            cluster.share("/etc/pve/user.cfg", EXCESSIVE_USER_CFG);
             cluster.stopCorosync(cluster.node(2), cluster.node(3));
             Invocation refused = fix(cluster, "--checks", "access.token-privilege-separation");
             assertThat(refused.code()).as(refused.out() + refused.err()).isNotZero();
             assertThat(refused.out().replaceAll("\\s+", " ")).contains("not quorate: 1 of 3 votes");
-            assertThat(cluster.node(1).read("/etc/pve/user.cfg")).isEqualTo(GROWN);
+            assertThat(cluster.node(1).read("/etc/pve/user.cfg")).isEqualTo(EXCESSIVE_USER_CFG);
         }
     }
 
     @Test
     void tokenInUseIsRemovedOnlyWithRevokeOption() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            String expired = GROWN.replace("ci@pve!run:0:0", "ci@pve!run:1577836800:1");
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            String expired = EXCESSIVE_USER_CFG.replace("ci@pve!run:0:0", "ci@pve!run:1577836800:1");
             cluster.share("/etc/pve/user.cfg", expired);
             String[] words = {
                 "--checks",

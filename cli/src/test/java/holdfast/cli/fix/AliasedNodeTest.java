@@ -15,7 +15,7 @@ import holdfast.journal.Entry;
 import holdfast.journal.Entry.State;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ final class AliasedNodeTest extends OwnState {
     private static final String SAME = "pve1-ip is the same machine as pve1 (identical host key and machine-id)";
 
     /** Adds the first node to the inventory a second time, by its address. */
-    private static void repeat(PracticeCluster cluster, String variables) throws IOException {
+    private static void addAlias(SimulatedCluster cluster, String variables) throws IOException {
         Files.writeString(
                 cluster.inventory(),
                 "    pve1-ip: { ansible_host: 127.0.0.1, ansible_port: %d%s }\n"
@@ -46,8 +46,8 @@ final class AliasedNodeTest extends OwnState {
 
     @Test
     void machineWithTwoNamesIsChangedOnce() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
-            repeat(cluster, "");
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            addAlias(cluster, "");
             Invocation fixed = fix(cluster, "--checks", "sshd.*");
             assertThat(unwrapped(fixed)).contains(SAME + "; it is changed only once, as pve1");
             assertThat(fixed.out()).contains("changed:     pve1 (also pve1-ip)\n");
@@ -61,8 +61,8 @@ final class AliasedNodeTest extends OwnState {
 
     @Test
     void fixIsRefusedWhenAliasesHaveDifferentPolicies() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
-            repeat(cluster, ", holdfast: { sshd: { root_login: prohibit-password } }");
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
+            addAlias(cluster, ", holdfast: { sshd: { root_login: prohibit-password } }");
             Invocation dry = dry(cluster, "--checks", "sshd.root-login");
             assertThat(unwrapped(dry))
                     .contains(
@@ -73,8 +73,8 @@ final class AliasedNodeTest extends OwnState {
 
     @Test
     void waiverForOneAliasAppliesToMachine() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
-            repeat(cluster, "");
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
+            addAlias(cluster, "");
             Path policy = Files.writeString(directory.resolve("policy.yml"), """
                 waivers:
                   - { check: sshd.root-login, nodes: [pve1-ip], owner: eve, expires: 2099-01-01, reason: console }
@@ -88,8 +88,8 @@ final class AliasedNodeTest extends OwnState {
 
     @Test
     void scanEvaluatesBothNamesAndCountsOneMember() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            repeat(cluster, "");
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            addAlias(cluster, "");
             Invocation scanned = run(cluster, "scan", "--checks", "cluster.*,sshd.root-login", "-v");
             assertThat(scanned.err()).contains("note: " + SAME + "\n");
             assertThat(scanned.out())
@@ -102,13 +102,13 @@ final class AliasedNodeTest extends OwnState {
 
     @Test
     void quorumAcceptsEitherName() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            repeat(cluster, "");
-            Invocation asked = run(cluster, "quorum", "--without", "pve1-ip");
-            assertThat(asked.out())
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            addAlias(cluster, "");
+            Invocation result = run(cluster, "quorum", "--without", "pve1-ip");
+            assertThat(result.out())
                     .contains("GO ", "without pve1: ", "pve1-ip is the same machine as pve1 and was counted once")
                     .doesNotContain("(pve1-ip)");
-            assertThat(asked.code()).isZero();
+            assertThat(result.code()).isZero();
             // Naming the same machine twice counts as one loss.
             assertThat(run(cluster, "quorum", "--without", "pve1,pve1-ip").code())
                     .isZero();
@@ -117,8 +117,8 @@ final class AliasedNodeTest extends OwnState {
 
     @Test
     void clusterChangeIsVerifiedOncePerMachine() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            repeat(cluster, "");
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            addAlias(cluster, "");
             cluster.share("/etc/pve/firewall/cluster.fw", "[OPTIONS]\nenable: 0\npolicy_in: DROP\n");
             Invocation fixed = fix(cluster, "--checks", "firewall.enabled");
             assertThat(fixed.out()).contains("cluster practice (once, on pve1; verified on pve1, pve2, pve3)");
@@ -133,13 +133,13 @@ final class AliasedNodeTest extends OwnState {
     @Test
     void tokenIsVerifiedOncePerMachine() throws IOException {
         TokenNodes.assumePerl();
-        try (PracticeCluster cluster = TokenNodes.start(2)) {
-            repeat(cluster, "");
+        try (SimulatedCluster cluster = TokenNodes.start(2)) {
+            addAlias(cluster, "");
             String[] create = TokenNodes.create(
                     "olga.operator@pve!deploy",
                     "--secret-file",
                     directory.resolve("secret").toString());
-            assertThat(TokenNodes.says(cluster, 0, create))
+            assertThat(TokenNodes.output(cluster, 0, create))
                     .contains("verified: status 200 for /version on pve1, pve2 ")
                     .doesNotContain("pve1-ip");
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
 import holdfast.journal.JournalException;
-import holdfast.lab.container.Ran;
+import holdfast.lab.container.ExecOutcome;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
@@ -67,9 +67,9 @@ final class BackupRealTest {
     @Test
     void backupIsCompleteAndDoesNotDamagePmxcfs() throws JournalException {
         NodeState before = NodeState.withRuntime(node);
-        Invocation fixed = theFixMakesTheFirstCopy(node, fix);
-        aCopyHoldsEveryFile(node);
-        undoKeepsTheCopies(node, fix, fixed);
+        Invocation fixed = fixCreatesFirstBackup(node, fix);
+        backupContainsEveryFile(node);
+        undoRetainsBackups(node, fix, fixed);
         before.assertStillOn(node, "undone");
         withdrawnScriptIsFoundAndReplaced(node, fix);
     }
@@ -77,21 +77,21 @@ final class BackupRealTest {
     @Test
     @Tag("exhaustive")
     void oldBackupsArePrunedAndSurviveFailures() {
-        theFixMakesTheFirstCopy(node, fix);
-        theOldestGoes(node);
-        whatFailsLeavesTheOldCopies(node);
+        fixCreatesFirstBackup(node, fix);
+        oldestBackupIsPruned(node);
+        failuresLeaveOldBackupsIntact(node);
     }
 
     @Test
     @Tag("exhaustive")
     void backupIsSentToAnotherMachine() {
-        anotherMachineGetsThem(cluster, fix);
+        backupReachesAnotherMachine(cluster, fix);
     }
 
-    private static Invocation theFixMakesTheFirstCopy(RealNode node, RealFix fix) {
+    private static Invocation fixCreatesFirstBackup(RealNode node, RealFix fix) {
         Invocation fixed = fix(fix, "{ to: %s, keep: 2 }".formatted(STORAGE));
         assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
-        assertThat(copies(node)).hasSize(1);
+        assertThat(backups(node)).hasSize(1);
         assertThat(node.sh(OPEN_FILES)).contains("config.db-wal").doesNotContain("deleted");
         assertThat(node.sh("stat -c '%a %U' " + STORAGE + "/*")).isEqualTo("600 root\n");
         assertThat(node.sh("systemctl is-enabled holdfast-backup.timer; systemctl is-active holdfast-backup.timer"))
@@ -100,7 +100,7 @@ final class BackupRealTest {
         return fixed;
     }
 
-    private static void aCopyHoldsEveryFile(RealNode node) {
+    private static void backupContainsEveryFile(RealNode node) {
         node.sh(RESTORE);
         assertThat(node.sh(FILES.formatted("/root/back/tree")))
                 .isEqualTo(node.sh(FILES.formatted("/etc/pve")))
@@ -117,43 +117,43 @@ final class BackupRealTest {
         assertThat(node.sh("tar -tzf " + STORAGE + "/*.tar.gz | head -n 2")).isEqualTo("manifest\nconfig.db\n");
     }
 
-    private static void theOldestGoes(RealNode node) {
+    private static void oldestBackupIsPruned(RealNode node) {
         // A backup from another machine with the same name.
         node.sh("touch " + STORAGE + "/holdfast-pve1-20250101T000000Z.tar.gz");
-        String first = copies(node).getLast();
+        String first = backups(node).getLast();
         for (int i = 0; i < 2; i++) {
             node.sh("sleep 1; systemctl start holdfast-backup");
         }
-        assertThat(copies(node)).hasSize(3).doesNotContain(first).contains("holdfast-pve1-20250101T000000Z.tar.gz");
+        assertThat(backups(node)).hasSize(3).doesNotContain(first).contains("holdfast-pve1-20250101T000000Z.tar.gz");
     }
 
-    private static void whatFailsLeavesTheOldCopies(RealNode node) {
-        List<String> before = copies(node);
+    private static void failuresLeaveOldBackupsIntact(RealNode node) {
+        List<String> before = backups(node);
         node.exec("cat /dev/zero >/mnt/nas/full");
-        assertThat(trouble(node)).contains(STORAGE + " is full: 0 KiB are free");
-        assertThat(copies(node)).isEqualTo(before);
+        assertThat(failureMessage(node)).contains(STORAGE + " is full: 0 KiB are free");
+        assertThat(backups(node)).isEqualTo(before);
         node.sh("rm /mnt/nas/full");
 
         node.hangClusterFiles();
-        assertThat(trouble(node)).contains("/etc/pve is not mounted or does not respond");
+        assertThat(failureMessage(node)).contains("/etc/pve is not mounted or does not respond");
         node.resumeClusterFiles();
 
         node.sh("mkdir /mnt/aside && mount --move /mnt/nas /mnt/aside");
-        assertThat(trouble(node)).contains("check that the storage is mounted");
+        assertThat(failureMessage(node)).contains("check that the storage is mounted");
         assertThat(node.sh("ls -A /mnt/nas")).isEmpty();
         node.sh("rmdir /mnt/nas");
-        assertThat(trouble(node)).contains("/mnt/nas does not exist");
+        assertThat(failureMessage(node)).contains("/mnt/nas does not exist");
         node.sh("mkdir /mnt/nas && mount --move /mnt/aside /mnt/nas");
 
-        assertThat(copies(node)).isEqualTo(before);
+        assertThat(backups(node)).isEqualTo(before);
         node.sh("systemctl start holdfast-backup");
         assertThat(node.exec("cat /var/lib/holdfast-backup/trouble").exit()).isNotZero();
     }
 
-    private static void undoKeepsTheCopies(RealNode node, RealFix fix, Invocation fixed) throws JournalException {
-        List<String> before = copies(node);
+    private static void undoRetainsBackups(RealNode node, RealFix fix, Invocation fixed) throws JournalException {
+        List<String> before = backups(node);
         fix.undo(fixed);
-        assertThat(copies(node)).isEqualTo(before);
+        assertThat(backups(node)).isEqualTo(before);
         assertThat(node.exec(
                                 "ls -d /etc/holdfast /etc/systemd/system/holdfast-* /etc/systemd/system/timers.target.wants/holdfast-* 2>/dev/null; systemctl is-active holdfast-backup.timer")
                         .out())
@@ -175,36 +175,36 @@ final class BackupRealTest {
     }
 
     /** Uses the other member as the backup target: first with a truncated transfer, then with a complete one. */
-    private static void anotherMachineGetsThem(RealCluster cluster, RealFix fix) {
+    private static void backupReachesAnotherMachine(RealCluster cluster, RealFix fix) {
         RealNode node = cluster.node("pve1");
-        RealNode keeper = cluster.node("pve2");
-        String policy = "{ to: 'ops@%s:/home/ops/copies' }".formatted(keeper.address());
+        RealNode target = cluster.node("pve2");
+        String policy = "{ to: 'ops@%s:/home/ops/copies' }".formatted(target.address());
 
-        Invocation stranger = fix(fix, policy);
-        assertThat(stranger.code()).isNotZero();
-        assertThat(stranger.out() + stranger.err()).contains("Host key verification failed");
+        Invocation unknownHost = fix(fix, policy);
+        assertThat(unknownHost.code()).isNotZero();
+        assertThat(unknownHost.out() + unknownHost.err()).contains("Host key verification failed");
 
         node.sh("[ -e /root/.ssh/copies ] || ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/copies");
-        node.sh("printf 'Host %s\\nIdentityFile /root/.ssh/copies\\n' >>/root/.ssh/config".formatted(keeper.address()));
-        node.writeFile("/root/.ssh/known_hosts", keeper.knownHosts());
-        keeper.writeFile("/usr/local/bin/cut-off", """
+        node.sh("printf 'Host %s\\nIdentityFile /root/.ssh/copies\\n' >>/root/.ssh/config".formatted(target.address()));
+        node.writeFile("/root/.ssh/known_hosts", target.knownHosts());
+        target.writeFile("/usr/local/bin/cut-off", """
                 #!/bin/sh
                 case $SSH_ORIGINAL_COMMAND in *'cat >'*) if [ -e /tmp/cuts ]; then head -c 50000 | sh -c "$SSH_ORIGINAL_COMMAND"; exit; fi ;; esac
                 exec sh -c "$SSH_ORIGINAL_COMMAND"
                 """);
-        keeper.sh("chmod 755 /usr/local/bin/cut-off; touch /tmp/cuts; install -d -o ops /home/ops/copies");
-        keeper.sh("echo 'command=\"/usr/local/bin/cut-off\" "
+        target.sh("chmod 755 /usr/local/bin/cut-off; touch /tmp/cuts; install -d -o ops /home/ops/copies");
+        target.sh("echo 'command=\"/usr/local/bin/cut-off\" "
                 + node.readFile("/root/.ssh/copies.pub").strip() + "' >>/home/ops/.ssh/authorized_keys");
 
         Invocation cut = fix(fix, policy);
         assertThat(cut.code()).isNotZero();
         assertThat((cut.out() + cut.err()).replaceAll("\\s+", " ")).contains("differs from what was written");
-        assertThat(keeper.sh("ls -A /home/ops/copies")).isEmpty();
+        assertThat(target.sh("ls -A /home/ops/copies")).isEmpty();
 
-        keeper.sh("rm /tmp/cuts");
+        target.sh("rm /tmp/cuts");
         Invocation fixed = fix(fix, policy);
         assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
-        assertThat(keeper.sh("cd /home/ops/copies && ls -A && tar -tzf *.tar.gz manifest"))
+        assertThat(target.sh("cd /home/ops/copies && ls -A && tar -tzf *.tar.gz manifest"))
                 .matches("holdfast-pve1-\\d{8}T\\d{6}Z\\.tar\\.gz\nmanifest\n");
     }
 
@@ -212,13 +212,13 @@ final class BackupRealTest {
         return fix.fix("ops", "backup: " + backup, "--yes", "--checks", CHECK, "-l", "pve1");
     }
 
-    private static List<String> copies(RealNode node) {
+    private static List<String> backups(RealNode node) {
         return node.sh("ls -A " + STORAGE).lines().toList();
     }
 
     /** Runs a backup that must fail, and returns its error message. */
-    private static String trouble(RealNode node) {
-        Ran ran = node.exec("systemctl start holdfast-backup");
+    private static String failureMessage(RealNode node) {
+        ExecOutcome ran = node.exec("systemctl start holdfast-backup");
         assertThat(ran.exit()).isNotZero();
         return node.readFile("/var/lib/holdfast-backup/trouble");
     }

@@ -7,8 +7,8 @@ import holdfast.cli.OwnState;
 import holdfast.journal.Entry.State;
 import holdfast.journal.JournalException;
 import holdfast.lab.embedded.Fault;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Timeout;
 final class BehindJumpHostTest extends OwnState {
 
     /** One canary, ten nodes for the initial tunnel limit of a jump host, and two that must wait. */
-    private static PracticeCluster fleet() throws IOException {
-        return PracticeCluster.fleet(
+    private static SimulatedCluster fleet() throws IOException {
+        return SimulatedCluster.fleet(
                 Collections.nCopies(13, 1).stream().mapToInt(size -> size).toArray());
     }
 
@@ -38,21 +38,21 @@ final class BehindJumpHostTest extends OwnState {
      * Starts the API on each node. The long ConnectTimeout prevents a waiting node from being admitted just because all
      * others are stalled.
      */
-    private static Invocation fix(PracticeCluster fleet) throws IOException {
-        KeyPair key = PracticeNode.newKey();
-        try (SshServer gate = SshServer.setUpDefaultServer()) {
-            gate.setHost("127.0.0.1");
-            gate.setKeyPairProvider(KeyPairProvider.wrap(key));
-            gate.setPublickeyAuthenticator((user, offered, session) -> true);
-            gate.setForwardingFilter(AcceptAllForwardingFilter.INSTANCE);
-            gate.start();
+    private static Invocation fix(SimulatedCluster fleet) throws IOException {
+        KeyPair key = SimulatedNode.newKey();
+        try (SshServer jumpHost = SshServer.setUpDefaultServer()) {
+            jumpHost.setHost("127.0.0.1");
+            jumpHost.setKeyPairProvider(KeyPairProvider.wrap(key));
+            jumpHost.setPublickeyAuthenticator((user, offered, session) -> true);
+            jumpHost.setForwardingFilter(AcceptAllForwardingFilter.INSTANCE);
+            jumpHost.start();
             Files.writeString(
                     fleet.sshConfig(),
-                    "ProxyJump 127.0.0.1:%d\nConnectTimeout 600\n".formatted(gate.getPort()),
+                    "ProxyJump 127.0.0.1:%d\nConnectTimeout 600\n".formatted(jumpHost.getPort()),
                     StandardOpenOption.APPEND);
             Files.writeString(
                     fleet.directory().resolve("known_hosts"),
-                    "[127.0.0.1]:%d %s\n".formatted(gate.getPort(), PublicKeyEntry.toString(key.getPublic())),
+                    "[127.0.0.1]:%d %s\n".formatted(jumpHost.getPort(), PublicKeyEntry.toString(key.getPublic())),
                     StandardOpenOption.APPEND);
             fleet.nodes().forEach(node -> node.file("/state/pveproxy", "inactive"));
             return FixBench.fix(fleet, "--checks", "pveproxy.listening");
@@ -62,7 +62,7 @@ final class BehindJumpHostTest extends OwnState {
     /** With fast logins, the limit would grow to one tunnel per node. */
     @Test
     void moreNodesThanTunnelsAreFixedAndVerified() throws IOException {
-        try (PracticeCluster fleet = fleet()) {
+        try (SimulatedCluster fleet = fleet()) {
             fleet.nodes().forEach(node -> node.fault(new Fault.SlowLogin()));
             Invocation run = fix(fleet);
             assertThat(run.code()).as(run.out() + run.err()).isZero();
@@ -73,7 +73,7 @@ final class BehindJumpHostTest extends OwnState {
 
     @Test
     void nodeWaitingForTunnelIsSkippedWhenOthersFail() throws IOException, JournalException {
-        try (PracticeCluster fleet = fleet()) {
+        try (SimulatedCluster fleet = fleet()) {
             fleet.nodes().stream().skip(1).forEach(node -> node.file("/state/pveproxy.broken", "Job failed\n"));
             Invocation run = fix(fleet);
             assertThat(FixBench.ended(FixBench.journal(run), State.NOT_TOUCHED))

@@ -11,8 +11,8 @@ import holdfast.cli.Program;
 import holdfast.journal.Entry;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import holdfast.report.json.JsonReport;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,7 +35,7 @@ public final class FixBench {
     private FixBench() {}
 
     /** Runs a command as ops, with sudo. */
-    static Invocation run(PracticeCluster cluster, String verb, String... more) {
+    static Invocation run(SimulatedCluster cluster, String verb, String... more) {
         List<String> words = new ArrayList<>(List.of(
                 verb,
                 "-i",
@@ -50,14 +50,14 @@ public final class FixBench {
     }
 
     /** Runs a fix without the confirmation prompt. */
-    static Invocation fix(PracticeCluster cluster, String... more) {
+    static Invocation fix(SimulatedCluster cluster, String... more) {
         return run(
                 cluster,
                 "fix",
                 Stream.concat(Stream.of("--yes"), Stream.of(more)).toArray(String[]::new));
     }
 
-    static Invocation dry(PracticeCluster cluster, String... more) {
+    static Invocation dry(SimulatedCluster cluster, String... more) {
         return run(
                 cluster,
                 "fix",
@@ -80,7 +80,7 @@ public final class FixBench {
         return run.program().runs().read(id.group(1));
     }
 
-    static RecordedRun newest(PracticeCluster cluster) throws JournalException {
+    static RecordedRun newest(SimulatedCluster cluster) throws JournalException {
         String id = Program.of(cluster)
                 .runs()
                 .all(broken -> {
@@ -101,7 +101,7 @@ public final class FixBench {
     }
 
     /** Returns every configuration file of the node, with mode and content. */
-    public static SortedMap<String, String> configuration(PracticeNode node) {
+    public static SortedMap<String, String> configuration(SimulatedNode node) {
         SortedMap<String, String> files = new TreeMap<>();
         for (Map.Entry<String, String> file : node.snapshot().entrySet()) {
             if (file.getKey().startsWith("/etc/")) {

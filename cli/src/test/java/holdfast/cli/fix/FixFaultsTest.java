@@ -99,10 +99,10 @@ class FixFaultsTest {
     }
 
     /** Asserts that every byte is restored and that sshd uses it: root can log in with a key, as after installation. */
-    private void assertAsBefore(RealNode node, String what) {
+    private void assertUnchanged(RealNode node, String what) {
         before(node).assertStillOn(node, what);
-        assertThat(fix.getsIn(node, "ops")).as(what).isTrue();
-        assertThat(fix.getsIn(node, "root")).as(what).isTrue();
+        assertThat(fix.canLogIn(node, "ops")).as(what).isTrue();
+        assertThat(fix.canLogIn(node, "root")).as(what).isTrue();
     }
 
     private NodeState before(RealNode node) {
@@ -110,13 +110,13 @@ class FixFaultsTest {
     }
 
     /** Undoes a confirmed change using only the node's own script, as described in docs/safety.md. */
-    private void takeBack(RealNode node, RealFix.Run run, String what) {
+    private void undoOnNode(RealNode node, RealFix.Run run, String what) {
         assertThat(NodeState.leftovers(node)).as(what).isEmpty();
-        assertThat(fix.getsIn(node, "ops")).as(what).isTrue();
-        assertThat(fix.getsIn(node, "root")).as(what).isFalse();
+        assertThat(fix.canLogIn(node, "ops")).as(what).isTrue();
+        assertThat(fix.canLogIn(node, "root")).as(what).isFalse();
         assertThat(node.sh("sh %s/rollback --anyway".formatted(run.directory())))
                 .contains("@outcome undone");
-        assertAsBefore(node, what + ", undone");
+        assertUnchanged(node, what + ", undone");
     }
 
     /** Distributes the cases across the members. Members run in parallel, and each runs its cases sequentially. */
@@ -151,7 +151,7 @@ class FixFaultsTest {
         assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.APPLIED);
         assertThat(run.steps)
                 .isEqualTo(STEPS.stream().map(step -> step.replace("/2", "")).toList());
-        takeBack(node(1), run, "no fault");
+        undoOnNode(node(1), run, "no fault");
     }
 
     @Test
@@ -168,12 +168,12 @@ class FixFaultsTest {
             node.await("no longer killing connections", "! pgrep -f '[w]hile :; do pkill'");
             settle(node, run);
             if (outcome.state() == State.APPLIED) {
-                takeBack(node, run, what);
+                undoOnNode(node, run, what);
             } else {
                 assertThat(outcome.state())
                         .as(what)
                         .isEqualTo(STEPS.indexOf(step) < 4 ? State.REFUSED : State.ROLLED_BACK);
-                assertAsBefore(node, what);
+                assertUnchanged(node, what);
             }
         });
     }
@@ -190,7 +190,7 @@ class FixFaultsTest {
                                 .formatted(run.directory())));
         Outcome outcome = run.one(plan(node));
         assertThat(outcome.state()).as(outcome.message()).isIn(State.ROLLED_BACK, State.REFUSED);
-        assertAsBefore(node, outcome.message());
+        assertUnchanged(node, outcome.message());
     }
 
     /** Triggers any pending rollback timer now instead of in several minutes. */
@@ -218,7 +218,7 @@ class FixFaultsTest {
             run.untilDeath(plan(node));
             String what = "dead at '%s'".formatted(step);
             if (STEPS.indexOf(step) < 4) {
-                assertAsBefore(node, what);
+                assertUnchanged(node, what);
                 return;
             }
             assertThat(NodeState.leftovers(node))
@@ -229,7 +229,7 @@ class FixFaultsTest {
                 node.await("rolled back automatically", "[ -e %s/restored ]".formatted(run.directory()));
             }
             settle(node, run);
-            assertAsBefore(node, what);
+            assertUnchanged(node, what);
         });
     }
 
@@ -239,15 +239,15 @@ class FixFaultsTest {
      * @param name description of the fault
      * @param step the step at whose start it is injected
      * @param fault a shell command to run on the node
-     * @param mend the command that removes the fault after the run
+     * @param cleanup the command that removes the fault after the run
      * @param words text that the outcome must contain
      */
-    private record Fault(String name, String step, String fault, String mend, List<String> words) {}
+    private record Fault(String name, String step, String fault, String cleanup, List<String> words) {}
 
     private static final String DROP_INS = "/etc/ssh/sshd_config.d";
 
-    private static Fault fault(String name, String step, String fault, String mend, String... words) {
-        return new Fault(name, step, fault, mend, List.of(words));
+    private static Fault fault(String name, String step, String fault, String cleanup, String... words) {
+        return new Fault(name, step, fault, cleanup, List.of(words));
     }
 
     private static final List<Fault> FAULTS = List.of(
@@ -322,7 +322,9 @@ class FixFaultsTest {
     @Test
     void everyFailureIsRolledBackAndReported() {
         // An unreachable member would fail the verification on the others, so these run sequentially.
-        FAULTS.stream().filter(fault -> fault.name().startsWith("members")).forEach(fault -> goesWrong(node(1), fault));
+        FAULTS.stream()
+                .filter(fault -> fault.name().startsWith("members"))
+                .forEach(fault -> assertRolledBack(node(1), fault));
         List<Fault> others = FAULTS.stream()
                 .filter(fault -> !fault.name().startsWith("members"))
                 .toList();
@@ -331,11 +333,11 @@ class FixFaultsTest {
                     .filter(one -> one.name().equals(name))
                     .findFirst()
                     .orElseThrow();
-            goesWrong(node, fault);
+            assertRolledBack(node, fault);
         });
     }
 
-    private void goesWrong(RealNode node, Fault fault) {
+    private void assertRolledBack(RealNode node, Fault fault) {
         RealFix.Run run = fix.run();
         if (fault.fault().startsWith("iptables")) {
             // An unresponsive node is retried until shortly before the timer expires.
@@ -343,19 +345,19 @@ class FixFaultsTest {
         }
         if (fault.step().equals("reload")) {
             // The rollback has to reload sshd too.
-            run.at("roll back", () -> node.sh(fault.mend()));
+            run.at("roll back", () -> node.sh(fault.cleanup()));
         }
         run.at(fault.step(), () -> node.sh("set -e; " + filled(fault.fault(), run)));
         Outcome outcome;
         try {
             outcome = run.one(plan(node));
         } finally {
-            node.sh("set -e; " + filled(fault.mend(), run));
+            node.sh("set -e; " + filled(fault.cleanup(), run));
         }
         String what = "%s: %s %s".formatted(fault.name(), outcome.state(), outcome.message());
         assertThat(outcome.state()).as(what).isEqualTo(State.ROLLED_BACK);
         assertThat(outcome.message()).contains(fault.words());
-        assertAsBefore(node, what);
+        assertUnchanged(node, what);
     }
 
     private String filled(String command, RealFix.Run run) {
@@ -375,7 +377,7 @@ class FixFaultsTest {
         }
         assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.ROLLED_BACK);
         assertThat(outcome.message()).contains("break-glass user noisy can no longer log in to pve2");
-        assertAsBefore(node, outcome.message());
+        assertUnchanged(node, outcome.message());
     }
 
     @Test
@@ -393,7 +395,7 @@ class FixFaultsTest {
         } finally {
             node.sh("iptables-legacy -D " + drop);
         }
-        assertAsBefore(node, outcome.message());
+        assertUnchanged(node, outcome.message());
     }
 
     // ------------------------------------------------------------------ full disk
@@ -427,18 +429,18 @@ class FixFaultsTest {
                         what = "no space at '%s': %s %s".formatted(step, outcome.state(), outcome.message());
                         node.sh("rm " + base + "/fill");
                         if (outcome.state() == State.APPLIED) {
-                            takeBack(node, run, what);
+                            undoOnNode(node, run, what);
                         } else {
                             assertThat(outcome.state())
                                     .as(what)
                                     .isEqualTo(step.equals("log in") ? State.REFUSED : State.ROLLED_BACK);
                             assertThat(outcome.message()).contains("disk full");
-                            assertAsBefore(node, what);
+                            assertUnchanged(node, what);
                         }
                     } finally {
                         unmount(node, base);
                     }
-                    assertAsBefore(node, what);
+                    assertUnchanged(node, what);
                 });
     }
 
@@ -452,7 +454,7 @@ class FixFaultsTest {
             node.sh("rm " + DROP_INS + "/fill");
             assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.ROLLED_BACK);
             assertThat(outcome.message()).contains("write: ", "is the disk full?");
-            assertAsBefore(node, outcome.message());
+            assertUnchanged(node, outcome.message());
         } finally {
             unmount(node, DROP_INS);
         }
@@ -480,7 +482,7 @@ class FixFaultsTest {
             unmount(node, "/etc/ssh");
             node.sh("systemctl reload ssh && sleep 0.5");
         }
-        assertAsBefore(node, "unmounted");
+        assertUnchanged(node, "unmounted");
     }
 
     // ------------------------------------------------------------------ reboot
@@ -495,17 +497,17 @@ class FixFaultsTest {
             assertThat(outcome.state()).as(what).isEqualTo(State.ROLLED_BACK);
             // The boot-time unit may still be waiting for the rollback that the controller started.
             awaitRollback(node, run);
-            assertAsBefore(node, what);
+            assertUnchanged(node, what);
             cluster.onEveryNode(RealNode::awaitQuorate);
         }
         RealFix.Run run = fix.run().at("confirm", () -> {
             node.reboot();
-            throw new RealFix.Dead();
+            throw new RealFix.ControllerCrash();
         });
         run.untilDeath(plan(node));
         node.await("rolled back automatically", "[ -e %s/restored ]".formatted(run.directory()));
         settle(node, run);
-        assertAsBefore(node, "rebooted at 'confirm', with the controller dead");
+        assertUnchanged(node, "rebooted at 'confirm', with the controller dead");
         cluster.onEveryNode(RealNode::awaitQuorate);
     }
 
@@ -531,13 +533,13 @@ class FixFaultsTest {
         assertThat(confirmed.notes)
                 .anyMatch(note -> note.contains(
                         "removed the boot-time rollback unit that run %s left enabled".formatted(broken.id)));
-        NodeState whole = NodeState.of(node);
+        NodeState complete = NodeState.of(node);
         node.reboot();
-        whole.assertStillOn(node, "rebooted");
+        complete.assertStillOn(node, "rebooted");
         assertThat(node.sh("sh %s/rollback".formatted(broken.directory()))).contains("nothing was rolled back");
-        whole.assertStillOn(node, "rolled back manually");
+        complete.assertStillOn(node, "rolled back manually");
         cluster.onEveryNode(RealNode::awaitQuorate);
-        takeBack(node, confirmed, "rebooted");
+        undoOnNode(node, confirmed, "rebooted");
     }
 
     // ------------------------------------------------------------------ firewall daemon
@@ -548,23 +550,23 @@ class FixFaultsTest {
         RealNode node = node(1);
         Plan plan = fix.plan("", "firewall.enabled", node(1), node(2), node(3));
         assertThat(plan.targets()).as("%s", plan.refusals()).hasSize(1);
-        Map<String, Runnable> hands = Map.of(
+        Map<String, Runnable> hooks = Map.of(
                 "re-run the checks",
                 () -> Thread.currentThread().interrupt(),
                 "reload",
                 () -> node.sh(
                         "kill -STOP $(pidof pmxcfs); (sleep 18; kill -CONT $(pidof pmxcfs)) >/dev/null 2>&1 & sleep 3"));
-        hands.forEach((step, hand) -> {
+        hooks.forEach((step, hook) -> {
             // The timer expires while the file system is frozen.
             Outcome outcome =
-                    fix.run().within(Duration.ofSeconds(12)).at(step, hand).one(plan);
+                    fix.run().within(Duration.ofSeconds(12)).at(step, hook).one(plan);
             String what = "at '%s': %s %s".formatted(step, outcome.state(), outcome.message());
             assertThat(outcome.state()).as(what).isEqualTo(State.ROLLED_BACK);
             assertThat(node.exec("systemctl is-active pve-firewall").out())
                     .as(what)
                     .isEqualTo("active\n");
             cluster.onEveryNode(one -> one.await("without rules", "! iptables-legacy -S INPUT | grep -q PVEFW"));
-            assertAsBefore(node, what);
+            assertUnchanged(node, what);
         });
     }
 
@@ -582,7 +584,7 @@ class FixFaultsTest {
         assertThat(refused.state()).as(refused.message()).isEqualTo(State.REFUSED);
         assertThat(refused.message())
                 .contains("run " + run.id + " by tester on desk has held the lock on this node since 20", " s ago)");
-        takeBack(node, run, "two runs");
+        undoOnNode(node, run, "two runs");
     }
 
     @Test
@@ -590,7 +592,7 @@ class FixFaultsTest {
         RealNode node = node(2);
         RealFix.Run dead = fix.run().diesAt("write");
         dead.untilDeath(plan(node));
-        stopGuard(node, dead);
+        stopRollbackTimer(node, dead);
         RealFix.Run soon = fix.run();
         assertThat(soon.one(plan(node)).message()).contains("run " + dead.id, "has held the lock");
         node.sh("touch -d '2 minutes ago' /var/lib/holdfast/lock");
@@ -602,10 +604,10 @@ class FixFaultsTest {
                         note -> note.contains("run " + dead.id + ", which was interrupted before it changed anything"));
         // The rollback script also removes the dead run's boot-time unit.
         node.sh("sh %s/rollback".formatted(dead.directory()));
-        takeBack(node, later, "taken over");
+        undoOnNode(node, later, "taken over");
     }
 
-    private static void stopGuard(RealNode node, RealFix.Run run) {
+    private static void stopRollbackTimer(RealNode node, RealFix.Run run) {
         node.sh("systemctl stop 'holdfast-guard-%s-*.timer'".formatted(run.id));
     }
 
@@ -614,7 +616,7 @@ class FixFaultsTest {
         RealNode node = node(3);
         RealFix.Run dead = fix.run().diesAt("verify a new login");
         dead.untilDeath(plan(node));
-        stopGuard(node, dead);
+        stopRollbackTimer(node, dead);
         Outcome refused = fix.run().one(plan(node));
         assertThat(refused.state()).as(refused.message()).isEqualTo(State.REFUSED);
         assertThat(refused.message())
@@ -625,7 +627,7 @@ class FixFaultsTest {
                         "sh %s/rollback".formatted(dead.directory()));
         // Follow the advice in the message.
         assertThat(node.sh("sh %s/rollback".formatted(dead.directory()))).contains("@outcome undone");
-        assertAsBefore(node, "rolled back manually");
+        assertUnchanged(node, "rolled back manually");
     }
 
     @Test
@@ -633,13 +635,13 @@ class FixFaultsTest {
         RealNode node = node(2);
         RealFix.Run dead = fix.run().diesAt("verify a new login");
         dead.untilDeath(plan(node));
-        stopGuard(node, dead);
+        stopRollbackTimer(node, dead);
         Plan undo = fix.undo(dead, node);
         assertThat(undo.refusals()).isEmpty();
         assertThat(undo.changing()).hasSize(1);
         Outcome outcome = fix.run().one(undo);
         assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.APPLIED);
-        assertAsBefore(node, "undone");
+        assertUnchanged(node, "undone");
         assertThat(fix.undo(dead, node).changing()).isEmpty();
     }
 
@@ -655,7 +657,7 @@ class FixFaultsTest {
         Outcome outcome = next.one(plan(node));
         assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.APPLIED);
         assertThat(next.notes).anyMatch(note -> note.contains("took over the stale lock of finished run " + ended.id));
-        takeBack(node, next, "ended");
+        undoOnNode(node, next, "ended");
     }
 
     // ------------------------------------------------------------------ without timers
@@ -668,7 +670,7 @@ class FixFaultsTest {
             RealFix.Run run = fix.run();
             Outcome outcome = run.one(plan(node));
             assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.APPLIED);
-            takeBack(node, run, "applied");
+            undoOnNode(node, run, "applied");
 
             Plan plan = plan(node);
             RealFix.Run dead = fix.run().within(RealFix.SHORT).diesAt("verify a new login");
@@ -680,7 +682,7 @@ class FixFaultsTest {
                     .noneMatch(line -> line.startsWith("holdfast-guard-"));
             node.await("rolled back automatically", "[ -e %s/restored ]".formatted(dead.directory()));
             settle(node, dead);
-            assertAsBefore(node, "dead");
+            assertUnchanged(node, "dead");
         } finally {
             node.sh("chmod +x /usr/bin/systemd-run");
         }
@@ -700,7 +702,7 @@ class FixFaultsTest {
         } finally {
             quorate();
         }
-        assertAsBefore(node(1), "without quorum");
+        assertUnchanged(node(1), "without quorum");
     }
 
     private void quorate() {
@@ -711,14 +713,14 @@ class FixFaultsTest {
 
     @Test
     void memberStoppingBetweenTwoNodesAbortsRollout() {
-        Plan whole = fix.plan("", SSHD, node(1), node(2), node(3));
+        Plan complete = fix.plan("", SSHD, node(1), node(2), node(3));
         RealFix.Run run = fix.run().at("log in/2", () -> {
             node(3).stopCorosync();
             node(2).await("two of three", "corosync-quorumtool -s | grep -q 'Total votes: *2'");
         });
         List<Outcome> outcomes;
         try {
-            outcomes = run.apply(whole);
+            outcomes = run.apply(complete);
         } finally {
             quorate();
         }
@@ -727,9 +729,9 @@ class FixFaultsTest {
                 .as("%s", outcomes.stream().map(Outcome::message).toList())
                 .containsExactly(State.APPLIED, State.REFUSED, State.NOT_TOUCHED);
         assertThat(outcomes.get(1).message()).contains("the cluster would lose quorum without this node");
-        takeBack(node(1), run, "the first");
-        assertAsBefore(node(2), "the second");
-        assertAsBefore(node(3), "the third");
+        undoOnNode(node(1), run, "the first");
+        assertUnchanged(node(2), "the second");
+        assertUnchanged(node(3), "the third");
     }
 
     @Test
@@ -737,12 +739,12 @@ class FixFaultsTest {
         RealNode node = node(1);
         String file = DROP_INS + "/00-holdfast-root-login.conf";
         node.writeFile(file, "# edited manually\n");
-        NodeState theirs = NodeState.of(node);
+        NodeState edited = NodeState.of(node);
         try {
             Outcome outcome = fix.run().one(plan(node));
             assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.REFUSED);
             assertThat(outcome.message()).contains(file + " has been modified since the plan was created");
-            theirs.assertStillOn(node, outcome.message());
+            edited.assertStillOn(node, outcome.message());
         } finally {
             node.sh("rm " + file);
         }
@@ -751,8 +753,8 @@ class FixFaultsTest {
         Outcome outcome = run.one(plan(node));
         assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.ROLLED_BACK);
         assertThat(outcome.message()).contains(file + " has been modified since the plan was created");
-        theirs.assertStillOn(node, outcome.message());
+        edited.assertStillOn(node, outcome.message());
         node.sh("rm " + file);
-        assertAsBefore(node, "without it");
+        assertUnchanged(node, "without it");
     }
 }

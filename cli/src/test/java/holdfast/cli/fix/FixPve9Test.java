@@ -54,15 +54,15 @@ class FixPve9Test {
             outcome = rebooted.one(plan);
             assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.ROLLED_BACK);
             before.assertStillOn(node, outcome.message());
-            assertThat(fix.getsIn(node, "root")).isTrue();
+            assertThat(fix.canLogIn(node, "root")).isTrue();
 
             node.stopChrony();
             // A single sshd still serves all connections, but it does not survive a reload.
             node.sh("systemctl disable -q --now ssh.service && systemctl enable -q --now ssh.socket");
             Invocation first = fix.fix("ops", "", "--yes", "--checks", ALL);
             assertThat(first.code()).as(first.out() + first.err()).isZero();
-            assertThat(fix.getsIn(node, "ops")).isTrue();
-            assertThat(fix.getsIn(node, "root")).isFalse();
+            assertThat(fix.canLogIn(node, "ops")).isTrue();
+            assertThat(fix.canLogIn(node, "root")).isFalse();
             assertThat(first.err()).contains("'ansible_user: ops' and 'ansible_become: true'");
             assertThat(fix.fix("root", "", "--check", "--checks", ALL).out().replaceAll("\\s+", " "))
                     .contains("run %s disabled root's SSH login"

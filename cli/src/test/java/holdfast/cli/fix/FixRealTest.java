@@ -51,7 +51,7 @@ class FixRealTest {
     }
 
     /** Applies the fix, and asserts that a second run writes nothing. */
-    private Invocation mended(String policy, RealNode node, String checks) {
+    private Invocation assertFixed(String policy, RealNode node, String checks) {
         Invocation first = fix.fix("ops", policy, "--yes", "-l", node.name(), "--checks", checks);
         assertThat(first.code()).as(first.out() + first.err()).isZero();
         assertThat(first.out()).contains("changed:     " + node.name(), "to undo:     holdfast undo ");
@@ -69,7 +69,7 @@ class FixRealTest {
     }
 
     /** Undoes every confirmed run on the node, newest first, using the node's own scripts. */
-    private static void takeBack(RealNode node, NodeState before) {
+    private static void undoOnNode(RealNode node, NodeState before) {
         node.sh(
                 "for d in $(ls -td /var/lib/holdfast/*/); do if grep -qx confirmed $d/outcome; then sh $d/rollback --anyway; fi; done; rm -rf /var/lib/holdfast/*");
         before.assertStillOn(node, "undone");
@@ -103,7 +103,7 @@ class FixRealTest {
             assertThat(node(2).readFile(file)).contains("\n|IN ACCEPT -p tcp -dport 8006 -log nolog # for the phone\n");
             assertThat(node(1).exec("iptables-legacy -S PVEFW-HOST-IN").out())
                     .doesNotContain("-p tcp -m tcp --dport 8006 -j RETURN");
-            assertThat(fix.getsIn(node(1), "ops")).isTrue();
+            assertThat(fix.canLogIn(node(1), "ops")).isTrue();
         } finally {
             node(1).sh("rm " + file);
         }
@@ -118,7 +118,7 @@ class FixRealTest {
         NodeState before = NodeState.of(node);
         Invocation shown = fix.fix("ops", "", "--check", "--diff", "-l", "pve1", "--checks", SSHD);
         before.assertStillOn(node, "a dry run");
-        mended("", node, SSHD);
+        assertFixed("", node, SSHD);
         assertThat(before.differences(NodeState.of(node)))
                 .as("the main file's PermitRootLogin yes stays")
                 .hasSize(2)
@@ -131,11 +131,11 @@ class FixRealTest {
                             .map("    +%s\n"::formatted)
                             .toList());
         }
-        assertThat(fix.getsIn(node, "ops")).isTrue();
-        assertThat(fix.getsIn(node, "root")).isFalse();
+        assertThat(fix.canLogIn(node, "ops")).isTrue();
+        assertThat(fix.canLogIn(node, "root")).isFalse();
         reaches(node(2), node);
-        takeBack(node, before);
-        assertThat(fix.getsIn(node, "root")).isTrue();
+        undoOnNode(node, before);
+        assertThat(fix.canLogIn(node, "root")).isTrue();
     }
 
     @Test
@@ -148,11 +148,11 @@ class FixRealTest {
             node.sh(
                     "chmod 0600 /etc/ssh/sshd_config; chown root:ops /etc/ssh/sshd_config; systemctl reload ssh && sleep 0.5");
             NodeState before = NodeState.of(node);
-            mended("", node, SSHD);
+            assertFixed("", node, SSHD);
             assertThat(node.readFile("/etc/ssh/sshd_config")).containsOnlyOnce("Include /etc/ssh/sshd_config.d/*.conf");
             assertThat(node.sh("stat -c '%a %U:%G' /etc/ssh/sshd_config")).isEqualTo("600 root:ops\n");
-            assertThat(fix.getsIn(node, "root")).isFalse();
-            takeBack(node, before);
+            assertThat(fix.canLogIn(node, "root")).isFalse();
+            undoOnNode(node, before);
         }
     }
 
@@ -162,12 +162,12 @@ class FixRealTest {
         RealNode node = node(3);
         node.allowRootPasswordFrom("198.51.100.0/24");
         NodeState before = NodeState.of(node);
-        Invocation run = mended("", node, SSHD);
+        Invocation run = assertFixed("", node, SSHD);
         assertThat(run.out()).contains("99-legacy.conf");
         assertThat(node.sh("sshd -T -C user=root,host=x,addr=198.51.100.7"))
                 .contains("permitrootlogin no\n", "passwordauthentication no\n");
         assertThat(before.differences(NodeState.of(node))).hasSize(2);
-        takeBack(node, before);
+        undoOnNode(node, before);
     }
 
     @Test
@@ -181,7 +181,7 @@ class FixRealTest {
         for (PlannedFile file : plan.targets().get(0).files()) {
             assertThat(node.readFile(file.path())).isEqualTo(file.after().orElseThrow());
         }
-        takeBack(node, before);
+        undoOnNode(node, before);
     }
 
     // ------------------------------------------------------------------ time, API, certificates
@@ -192,15 +192,15 @@ class FixRealTest {
         RealNode node = node(1);
         NodeState before = NodeState.of(node);
         node.stopChrony();
-        mended("", node, "time.synchronized");
+        assertFixed("", node, "time.synchronized");
         before.assertStillOn(node, "only started");
         node.sh("rm -rf /var/lib/holdfast/*; mv /etc/chrony/sources.d/lab.sources /root/ && systemctl restart chrony");
-        mended("time: { servers: [%s] }".formatted(node.timeSource()), node, "time.synchronized");
+        assertFixed("time: { servers: [%s] }".formatted(node.timeSource()), node, "time.synchronized");
         assertThat(before.differences(NodeState.of(node)))
                 .hasSize(2)
                 .anyMatch(line -> line.startsWith("/etc/chrony/sources.d/holdfast.sources: null -> 644 root:root"));
         node.sh("mv /root/lab.sources /etc/chrony/sources.d/");
-        takeBack(node, before);
+        undoOnNode(node, before);
     }
 
     @Test
@@ -209,14 +209,14 @@ class FixRealTest {
         RealNode node = node(2);
         NodeState before = NodeState.of(node);
         node.stopAndMaskProxy();
-        mended("", node, "pveproxy.listening");
+        assertFixed("", node, "pveproxy.listening");
         before.assertStillOn(node, "unmasked");
         node.expireNodeCertificate(3);
-        mended("", node, "certificate.*");
+        assertFixed("", node, "certificate.*");
         assertThat(node.sh("openssl x509 -in /etc/pve/local/pve-ssl.pem -noout -checkend 8000000"))
                 .contains("will not expire");
         node.staleServedCertificate();
-        mended("", node, "certificate.*");
+        assertFixed("", node, "certificate.*");
     }
 
     // ------------------------------------------------------------------ enabling the firewall
@@ -258,13 +258,13 @@ class FixRealTest {
                 .containsSubsequence(text.lines()
                         .filter(line -> !line.startsWith("enable") && !line.isEmpty())
                         .toList());
-        cluster.onEveryNode(node -> assertThat(fix.getsIn(node, "ops")).isTrue());
+        cluster.onEveryNode(node -> assertThat(fix.canLogIn(node, "ops")).isTrue());
         reaches(node(2), node(3));
         List<String> touched = NodeState.touched(node(1));
         Invocation second = fix.fix("ops", "", "--yes", "--checks", "firewall.enabled");
         assertThat(second.out()).contains("nothing to change");
         assertThat(NodeState.touched(node(1))).isEqualTo(touched);
-        takeBack(node(1), before);
+        undoOnNode(node(1), before);
     }
 
     // ------------------------------------------------------------------ refusals
@@ -284,14 +284,18 @@ class FixRealTest {
     void sshdFixIsRefusedWithoutBreakGlassLogin() {
         RealNode node = node(1);
         NodeState before = NodeState.of(node);
-        String glass = "sshd: { break_glass: [%s] }";
-        refused(fix.plan(glass.formatted("root"), SSHD, node), before, node, "only root can log in");
+        String breakGlassPolicy = "sshd: { break_glass: [%s] }";
+        refused(fix.plan(breakGlassPolicy.formatted("root"), SSHD, node), before, node, "only root can log in");
         refused(
-                fix.plan(glass.formatted("plain"), SSHD, node),
+                fix.plan(breakGlassPolicy.formatted("plain"), SSHD, node),
                 before,
                 node,
                 "plain cannot log in with a key and become root");
-        refused(fix.plan(glass.formatted("nobody"), SSHD, node), before, node, "nobody cannot log in with a key");
+        refused(
+                fix.plan(breakGlassPolicy.formatted("nobody"), SSHD, node),
+                before,
+                node,
+                "nobody cannot log in with a key");
         refused(
                 fix.planAs("root", "", "sshd.root-login", node),
                 before,
@@ -353,7 +357,7 @@ class FixRealTest {
         assertThat(node.sh("journalctl -o cat -t holdfast"))
                 .containsSubsequence("wrote " + ROOT_LOGIN, "reloading", "(guard)");
         before.assertStillOn(node, "rolled back by the timer");
-        assertThat(fix.getsIn(node, "root")).isTrue();
+        assertThat(fix.canLogIn(node, "root")).isTrue();
     }
 
     @Test
@@ -385,17 +389,17 @@ class FixRealTest {
                     .start()
                     .waitFor();
             assertThat(process.waitFor(90, TimeUnit.SECONDS)).isTrue();
-            String said = Files.readString(output);
+            String printed = Files.readString(output);
             if (signal.equals("INT")) {
-                assertThat(process.exitValue()).as(said).isEqualTo(130);
-                assertThat(said).contains("interrupted; rolling back changes in progress: pve1", "rolled back: ");
+                assertThat(process.exitValue()).as(printed).isEqualTo(130);
+                assertThat(printed).contains("interrupted; rolling back changes in progress: pve1", "rolled back: ");
             } else {
-                assertThat(NodeState.leftovers(node)).as(said).contains("/var/lib/holdfast/lock");
+                assertThat(NodeState.leftovers(node)).as(printed).contains("/var/lib/holdfast/lock");
                 node.await("rolled back automatically", "[ ! -e /var/lib/holdfast/lock ]");
                 node.await("done", "! pgrep -f 'holdfast/[^ *]+/rollback'");
             }
-            before.assertStillOn(node, signal + ": " + said);
-            assertThat(fix.getsIn(node, "root")).isTrue();
+            before.assertStillOn(node, signal + ": " + printed);
+            assertThat(fix.canLogIn(node, "root")).isTrue();
         }
     }
 

@@ -22,8 +22,8 @@ import holdfast.journal.Entry.State;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
 import holdfast.lab.embedded.Fault;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ final class FixTest extends OwnState {
 
     @Test
     void failedChecksAreFixedAndSecondRunChangesNothing() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             Invocation first = fix(cluster, servers());
             assertThat(first.out()).contains("changed:     pve1, pve2, pve3", "not changed: nothing");
             assertThat(first.code()).isZero();
@@ -86,7 +86,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void fail2banIsSetUpOnAllMembersAndAdviceNamesEveryFile() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             String jail = "/etc/fail2ban/jail.d/zz-holdfast.local";
             cluster.node(2).file("/etc/fail2ban/jail.conf", "");
             cluster.node(1)
@@ -110,7 +110,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void fail2banIsSetUpOnTwoNodeClusterWithoutIgnoringQuorum() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             cluster.nodes()
                     .forEach(node -> node.file("/etc/fail2ban/jail.conf", "")
                             .file("/etc/fail2ban/jail.d/holdfast.conf", "# Written by holdfast\n"));
@@ -124,7 +124,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void renewalTimerStaysEnabledWhenNoCertificateWasOrdered() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1)
                     .file("/etc/pve/local/config", "acmedomain0: pve1.example.com\n")
                     .file("/state/pve-daily-update.timer", "inactive")
@@ -143,7 +143,7 @@ final class FixTest extends OwnState {
         Path policy = Files.writeString(
                 directory.resolve("keys.yml"),
                 "sshd: { authorized_keys: ['SHA256:oM1KB5nb94mVf8vBGbTqVayqaTP9Jijm/Xxlg+KtZWA'] }\n");
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.share("/etc/pve/priv/authorized_keys", both);
             cluster.nodes()
                     .forEach(node -> node.linkRootKeys()
@@ -163,7 +163,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void undoRestoresEveryByte() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             Map<String, String> before = configuration(cluster.node(1));
             Invocation fixed = fix(cluster, "--checks", "sshd.*");
             assertThat(fixed.code()).isZero();
@@ -178,7 +178,7 @@ final class FixTest extends OwnState {
     @ValueSource(strings = {"inactive", "failed"})
     @Tag("exhaustive")
     void stoppedServiceIsStarted(String state) throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1)
                     .file("/state/pveproxy", state)
                     .file("/state/pveproxy.file", state.equals("failed") ? "masked" : "disabled");
@@ -193,8 +193,8 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void clusterChangeIsAppliedOnceAndVerifiedOnEveryMember() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            cluster.nodes().forEach(node -> node.file("/etc/pve/firewall/cluster.fw", switchedOff()));
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            cluster.nodes().forEach(node -> node.file("/etc/pve/firewall/cluster.fw", disabledFirewall()));
             Invocation fixed = fix(cluster, "--checks", "firewall.enabled");
             assertThat(fixed.out()).contains("cluster practice (once, on pve1; verified on pve1, pve2, pve3)");
             assertThat(fixed.out()).contains("changed:     cluster practice");
@@ -213,9 +213,9 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void memberCanApplyBothNodeAndClusterChanges() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.nodes()
-                    .forEach(node -> node.file("/etc/pve/firewall/cluster.fw", switchedOff())
+                    .forEach(node -> node.file("/etc/pve/firewall/cluster.fw", disabledFirewall())
                             .file("/state/pve-firewall", "active"));
             List<Map<String, String>> before = new ArrayList<>();
             cluster.nodes().forEach(node -> before.add(configuration(node)));
@@ -235,7 +235,7 @@ final class FixTest extends OwnState {
         }
     }
 
-    private static String switchedOff() {
+    private static String disabledFirewall() {
         return """
                 # by hand, do not touch
                 [OPTIONS]
@@ -251,13 +251,13 @@ final class FixTest extends OwnState {
 
     @Test
     void dryRunChangesNothingOnNodes() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             List<SortedMap<String, String>> before =
-                    cluster.nodes().stream().map(PracticeNode::snapshot).toList();
+                    cluster.nodes().stream().map(SimulatedNode::snapshot).toList();
             Invocation dry = dry(cluster, servers());
             assertThat(dry.out()).contains("+PermitRootLogin no", "run      pvecm updatecerts --force");
             assertThat(dry.code()).isEqualTo(1);
-            assertThat(cluster.nodes()).extracting(PracticeNode::snapshot).isEqualTo(before);
+            assertThat(cluster.nodes()).extracting(SimulatedNode::snapshot).isEqualTo(before);
             assertThat(newest(cluster).started().check()).isTrue();
             assertThat(newest(cluster).planned()).containsOnlyKeys("pve1", "pve2", "pve3");
             assertThat(newest(cluster).finished("pve1")).isEmpty();
@@ -282,8 +282,8 @@ final class FixTest extends OwnState {
     @Test
     void printedDiffMatchesAppliedChange() throws IOException, PatchFailedException {
         String file = "/etc/pve/firewall/cluster.fw";
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
-            cluster.node(1).file(file, switchedOff() + "\n");
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            cluster.node(1).file(file, disabledFirewall() + "\n");
             List<String> before = cluster.node(1).read(file).lines().toList();
             String[] only = {"--checks", "firewall.enabled"};
             Invocation dry = dry(cluster, only);
@@ -300,7 +300,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void reportListsEveryChangeAndMatchesSchema() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             JsonNode planned = report(dry(cluster, all(servers(), "--format", "json")));
             assertThat(states(planned)).containsOnly("planned");
             JsonNode applied = report(fix(cluster, all(servers(), "--format", "json")));
@@ -341,7 +341,7 @@ final class FixTest extends OwnState {
 
     @Test
     void rootLoginFixIsRefusedWhenLoggedInAsRoot() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             Map<String, String> before = cluster.node(1).snapshot();
             Invocation run = Program.of(cluster)
                     .run(
@@ -364,7 +364,7 @@ final class FixTest extends OwnState {
 
     @Test
     void noNodeIsContactedWhenConfirmationIsImpossible() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
             Invocation run = run(cluster, "fix");
             assertThat(run.code()).isEqualTo(2);
             assertThat(run.err()).contains("cannot prompt for confirmation", "--yes");
@@ -391,11 +391,12 @@ final class FixTest extends OwnState {
                 "--limit @20260101T000000Z-000000.failed",
                 "--forks 0"
             })
-    void usageErrorIsReportedBeforeAnyConnection(String mistake) throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
-            Invocation run = fix(cluster, mistake.split(" "));
+    void usageErrorIsReportedBeforeAnyConnection(String invalidOption) throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
+            Invocation run = fix(cluster, invalidOption.split(" "));
             assertThat(run.code()).as(run.out() + run.err()).isEqualTo(2);
-            assertThat(run.err()).contains(mistake.split(" ")[0].replace("--ignore-quorum", "cannot prompt for input"));
+            assertThat(run.err())
+                    .contains(invalidOption.split(" ")[0].replace("--ignore-quorum", "cannot prompt for input"));
             assertThat(cluster.node(1).commands()).isEmpty();
         }
     }
@@ -403,8 +404,8 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void memberNeededForQuorumIsNotChanged() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
-            PracticeNode node = cluster.node(1);
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            SimulatedNode node = cluster.node(1);
             node.file(
                     "/state/quorum",
                     node.read("/state/quorum")
@@ -436,7 +437,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void memberIsNotChangedWhileAnotherIsShuttingDown() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.systemState(cluster.node(3), "stopping");
             Map<String, String> before = configuration(cluster.node(1));
             Invocation refused = fix(cluster, "--checks", "sshd.*", "-l", "pve1");
@@ -449,7 +450,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void reloadNeedsNoSpareVote() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2).withDemoFaults()) {
             Invocation run = fix(cluster, "--checks", "sshd.*");
             assertThat(run.out()).contains("changed:     pve1");
             assertThat(run.code()).as(run.out()).isZero();
@@ -462,9 +463,9 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void fixDoesNotQueryCeph() throws IOException {
-        try (PracticeCluster cluster =
-                PracticeCluster.start(3).withDemoFaults().ceph().stopCeph("osd.4")) {
-            cluster.nodes().forEach(node -> node.file("/etc/pve/firewall/cluster.fw", switchedOff()));
+        try (SimulatedCluster cluster =
+                SimulatedCluster.start(3).withDemoFaults().ceph().stopCeph("osd.4")) {
+            cluster.nodes().forEach(node -> node.file("/etc/pve/firewall/cluster.fw", disabledFirewall()));
             Invocation fixed = fix(cluster, servers());
             assertThat(fixed.out()).contains("changed:     ", "pve1, pve2, pve3");
             assertThat(cluster.nodes()).noneMatch(node -> node.has("/state/ceph.calls"));
@@ -474,7 +475,7 @@ final class FixTest extends OwnState {
     @Test
     void secondRunReportsLockHolder() throws IOException {
         String dead = "20260101T000000Z-0dead0";
-        try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
             cluster.node(1)
                     .file(
                             "/var/lib/holdfast/lock",
@@ -492,7 +493,7 @@ final class FixTest extends OwnState {
     // ------------------------------------------------------------------ failures are rolled back
 
     /** Fixes sshd on a standalone node with faults, and asserts that every byte is restored. */
-    private static Invocation putBack(PracticeCluster cluster, int code) {
+    private static Invocation assertRolledBack(SimulatedCluster cluster, int code) {
         Map<String, String> before = configuration(cluster.node(1));
         // The minimum timeout, because some tests wait for it to expire.
         Invocation run = fix(cluster, "--checks", "sshd.*", "--confirm-timeout", "15");
@@ -504,12 +505,12 @@ final class FixTest extends OwnState {
 
     @Test
     void failedValidationIsRolledBackWithReason() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
             cluster.node(1)
                     .file(
                             "/state/sshd-complaint",
                             "/etc/ssh/sshd_config.d/50-old.conf line 3: Bad configuration option: Foo\n");
-            Invocation run = putBack(cluster, 4);
+            Invocation run = assertRolledBack(cluster, 4);
             assertThat(run.out())
                     .contains(
                             "rolled back: validate: the complete sshd configuration",
@@ -521,9 +522,9 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void failedNewLoginTriggersRollbackDespiteOpenSession() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
             cluster.node(1).fault(new Fault.While(ROOT_LOGIN, new Fault.RefuseLogins()));
-            Invocation run = putBack(cluster, 4);
+            Invocation run = assertRolledBack(cluster, 4);
             assertThat(run.out()).contains("rolled back: re-run the checks: a new login on pve1 failed");
             assertThat(journal(run).steps("pve1"))
                     .extracting(Entry.Step::step)
@@ -534,13 +535,13 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void firewallStoppedByDoubleReloadIsRestarted() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
-            PracticeNode node = cluster.node(1);
-            node.file("/etc/pve/firewall/cluster.fw", switchedOff())
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            SimulatedNode node = cluster.node(1);
+            node.file("/etc/pve/firewall/cluster.fw", disabledFirewall())
                     .fault(new Fault.While("/var/lib/holdfast/*/activated", new Fault.RefuseLogins()));
             Invocation run = fix(cluster, "--checks", "firewall.enabled");
             assertThat(run.code()).as(run.out() + run.err()).isEqualTo(4);
-            assertThat(node.read("/etc/pve/firewall/cluster.fw")).isEqualTo(switchedOff());
+            assertThat(node.read("/etc/pve/firewall/cluster.fw")).isEqualTo(disabledFirewall());
             assertThat(run.err()).contains("pve-firewall.service had stopped and was restarted");
             assertThat(node.read("/state/pve-firewall")).isEqualTo("active\n");
         }
@@ -549,7 +550,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void brokenLoginBetweenMembersTriggersRollback() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/ssh-192.0.2.12.while", ROOT_LOGIN);
             Map<String, String> before = configuration(cluster.node(1));
             Invocation run = fix(cluster, "--checks", "sshd.*");
@@ -563,7 +564,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void serviceThatFailsToStartIsStoppedAgain() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1)
                     .file("/state/pveproxy", "inactive")
                     .file("/state/pveproxy.file", "disabled")
@@ -581,12 +582,12 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void disconnectedNodeRollsBackAndRollbackIsVerified() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
             // After the reload, every connection fails until the node's timer has rolled back.
             cluster.node(1)
                     .fault(new Fault.While(
                             ROOT_LOGIN, new Fault.While("/var/lib/holdfast/*/activated", new Fault.CutOff())));
-            Invocation run = putBack(cluster, 4);
+            Invocation run = assertRolledBack(cluster, 4);
             assertThat(ended(journal(run), State.ROLLED_BACK)).containsExactly("pve1");
             assertThat(cluster.node(1).read("/state/syslog")).contains("rolling back (guard)", "rollback complete");
         }
@@ -595,7 +596,7 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void expiredTimerIsReportedInsteadOfLaterFailure() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
             // The first check responds after the rollback, so it finds the original fault.
             cluster.node(1)
                     .fault(new Fault.While(
@@ -603,7 +604,7 @@ final class FixTest extends OwnState {
                             new Fault.While(
                                     "/var/lib/holdfast/*/activated",
                                     new Fault.Slow(java.time.Duration.ofSeconds(17)))));
-            Invocation run = putBack(cluster, 4);
+            Invocation run = assertRolledBack(cluster, 4);
             assertThat(run.out().replaceAll("\\s+", " "))
                     .contains("the rollback timer expired before the change was verified");
         }
@@ -612,11 +613,11 @@ final class FixTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void lostNodeRollsBackAndManualInterventionIsRequested() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.fleet(1, 1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.fleet(1, 1)) {
             cluster.nodes().forEach(node -> node.file("/etc/ssh/sshd_config", "PermitRootLogin yes\nUsePAM yes\n"));
             cluster.node(1).fault(new Fault.While("/var/lib/holdfast/*/activated", new Fault.CutOff()));
             Map<String, String> before = configuration(cluster.node(2));
-            Invocation run = putBack(cluster, 5);
+            Invocation run = assertRolledBack(cluster, 5);
             assertThat(run.out())
                     .contains(
                             "MANUAL INTERVENTION REQUIRED: ",
@@ -635,7 +636,7 @@ final class FixTest extends OwnState {
 
     @Test
     void journalRecordsOperatorAndChangesAndHistoryShowsThem() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(1).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
             Invocation fixed = fix(cluster, "--checks", "sshd.root-login");
             RecordedRun run = journal(fixed);
             assertThat(run.started().operator()).isEqualTo(System.getProperty("user.name"));

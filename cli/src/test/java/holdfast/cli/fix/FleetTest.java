@@ -12,8 +12,8 @@ import holdfast.journal.Entry;
 import holdfast.journal.Entry.State;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -30,17 +30,17 @@ final class FleetTest extends OwnState {
 
     private static final String[] STOPPED = {"--checks", "pveproxy.listening"};
 
-    private static Invocation fixed(PracticeCluster fleet, String... more) {
+    private static Invocation fixed(SimulatedCluster fleet, String... more) {
         List<String> words = new ArrayList<>(List.of(STOPPED));
         words.addAll(List.of(more));
         return fix(fleet, words.toArray(String[]::new));
     }
 
-    private static void stop(PracticeNode node) {
+    private static void stop(SimulatedNode node) {
         node.file("/state/pveproxy", "inactive");
     }
 
-    private static boolean running(PracticeNode node) {
+    private static boolean running(SimulatedNode node) {
         return node.read("/state/pveproxy").strip().equals("active");
     }
 
@@ -67,7 +67,7 @@ final class FleetTest extends OwnState {
 
     @Test
     void membersAreChangedSequentiallyAndClustersInParallel() throws IOException, JournalException {
-        try (PracticeCluster fleet = PracticeCluster.fleet(3, 3)) {
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(3, 3)) {
             fleet.nodes().forEach(FleetTest::stop);
             Invocation run = fixed(fleet);
             assertThat(run.code()).as(run.out() + run.err()).isZero();
@@ -90,7 +90,7 @@ final class FleetTest extends OwnState {
 
     @Test
     void failedCanaryAbortsRun() throws IOException, JournalException {
-        try (PracticeCluster fleet = PracticeCluster.fleet(3, 1, 1)) {
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(3, 1, 1)) {
             fleet.nodes().forEach(FleetTest::stop);
             fleet.node(1).file("/state/pveproxy.broken", "Job for pveproxy.service failed\n");
             Invocation run = fixed(fleet);
@@ -108,7 +108,7 @@ final class FleetTest extends OwnState {
         for (int i = 0; i < sizes.length; i++) {
             sizes[i] = i < 10 ? 3 : 1;
         }
-        try (PracticeCluster fleet = PracticeCluster.fleet(sizes)) {
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(sizes)) {
             assertThat(fleet.nodes()).hasSize(50);
             fleet.nodes().forEach(FleetTest::stop);
             List<Integer> faulty = List.of(3, 6, 9, 12, 40);
@@ -117,7 +117,7 @@ final class FleetTest extends OwnState {
             Invocation first = fixed(fleet, "--serial", "1", "--max-fail", "2", "--forks", "10");
             assertThat(first.code()).as(first.out() + first.err()).isEqualTo(4);
             RecordedRun run = journal(first);
-            List<String> names = fleet.nodes().stream().map(PracticeNode::name).toList();
+            List<String> names = fleet.nodes().stream().map(SimulatedNode::name).toList();
             assertThat(ended(run, State.ROLLED_BACK)).containsExactly("c1n3", "c2n3", "c3n3");
             assertThat(ended(run, State.APPLIED)).hasSize(6);
             assertThat(ended(run, State.NOT_TOUCHED)).containsExactlyElementsOf(names.subList(9, 50));
@@ -165,7 +165,7 @@ final class FleetTest extends OwnState {
 
     @Test
     void limitFileTakesPrecedenceOverRunWithSameName() throws IOException, JournalException {
-        try (PracticeCluster fleet = PracticeCluster.fleet(1, 1)) {
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(1, 1)) {
             fleet.nodes().forEach(FleetTest::stop);
             Path file = directory.resolve("mine.failed");
             java.nio.file.Files.writeString(file, "c2n1\n");

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
 import holdfast.journal.JournalException;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -23,11 +23,11 @@ final class HealthCheckTest extends OwnState {
 
     private static final String TIMED_OUT = "ssh: connect to host 192.0.2.12 port 22: Connection timed out\n";
 
-    private static Invocation fixRootLogin(PracticeCluster cluster) {
+    private static Invocation fixRootLogin(SimulatedCluster cluster) {
         return fix(cluster, "-l", "pve1", "--checks", "sshd.root-login");
     }
 
-    private static void assertRolledBack(PracticeCluster cluster, String reason) {
+    private static void assertRolledBack(SimulatedCluster cluster, String reason) {
         Invocation failed = fixRootLogin(cluster);
         assertThat(failed.code()).as(failed.out()).isEqualTo(4);
         assertThat(failed.out().replaceAll("\\s+", " ")).contains(reason);
@@ -36,7 +36,7 @@ final class HealthCheckTest extends OwnState {
 
     @Test
     void changeThatBreaksLoginToItselfIsRolledBack() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/ssh-192.0.2.11.while", ROOT_LOGIN);
             assertRolledBack(cluster, "root login from pve1 to itself no longer works");
         }
@@ -44,7 +44,7 @@ final class HealthCheckTest extends OwnState {
 
     @Test
     void changeThatBreaksApiProxyingIsRolledBack() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/proxy.while", ROOT_LOGIN);
             assertRolledBack(cluster, "API proxying from pve1 to pve2 no longer works: HTTP/1.1 595");
         }
@@ -52,7 +52,7 @@ final class HealthCheckTest extends OwnState {
 
     @Test
     void certificateNotYetLoadedByOtherMembersIsNotRolledBack() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             String expiring = cluster.certificate("pve1", Duration.ofDays(2));
             cluster.node(1)
                     .file("/etc/pve/local/pve-ssl.pem", expiring)
@@ -69,8 +69,8 @@ final class HealthCheckTest extends OwnState {
 
     @Test
     void timeoutBeforeChangeStopsFix() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
-            PracticeNode node =
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            SimulatedNode node =
                     cluster.node(1).file("/state/ssh-192.0.2.12", TIMED_OUT).record();
 
             Invocation refused = fixRootLogin(cluster);
@@ -87,7 +87,7 @@ final class HealthCheckTest extends OwnState {
 
     @Test
     void definiteFailureBeforeChangeIsReportedAndDoesNotStopFix() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/ssh-192.0.2.12", "root@192.0.2.12: Permission denied (publickey).\n");
 
             Invocation fixed = fixRootLogin(cluster);
@@ -101,7 +101,7 @@ final class HealthCheckTest extends OwnState {
 
     @Test
     void connectionThatAlwaysClosesIsRetriedAndThenSkipped() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.node(1).file("/state/ssh-192.0.2.12", "Connection closed by 192.0.2.12 port 22\n");
 
             Invocation fixed = fixRootLogin(cluster);
@@ -113,7 +113,7 @@ final class HealthCheckTest extends OwnState {
 
     @Test
     void timeoutDoesNotStopUndo() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             String fixed = journal(fixRootLogin(cluster)).id();
             cluster.node(1).file("/state/ssh-192.0.2.12", TIMED_OUT);
 

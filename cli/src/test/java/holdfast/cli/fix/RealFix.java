@@ -10,9 +10,9 @@ import holdfast.fix.Outcome;
 import holdfast.fix.Plan;
 import holdfast.fix.Planner;
 import holdfast.fix.Rollout;
+import holdfast.fix.RolloutListener;
 import holdfast.fix.Serial;
 import holdfast.fix.Share;
-import holdfast.fix.Watcher;
 import holdfast.inventory.Assignment;
 import holdfast.journal.Entry;
 import holdfast.journal.JournalException;
@@ -222,24 +222,24 @@ final class RealFix {
         final List<String> steps = new CopyOnWriteArrayList<>();
         final List<String> notes = new CopyOnWriteArrayList<>();
         final List<Entry> journal = new CopyOnWriteArrayList<>();
-        private final Map<String, Runnable> hands = new ConcurrentHashMap<>();
+        private final Map<String, Runnable> hooks = new ConcurrentHashMap<>();
         private Duration window = WINDOW;
 
         /**
          * Runs an action at the start of a step.
          *
-         * @param step the step's display name (see {@link Entry.Step#words}), followed by {@code /2} for its second
+         * @param step the step's display name (see {@link Entry.Step#displayName}), followed by {@code /2} for its second
          *     occurrence
          */
         Run at(String step, Runnable work) {
-            hands.put(step, work);
+            hooks.put(step, work);
             return this;
         }
 
         /** Simulates a controller crash at the start of this step: nothing more is sent, and the connections close. */
         Run diesAt(String step) {
             return at(step, () -> {
-                throw new Dead();
+                throw new ControllerCrash();
             });
         }
 
@@ -256,7 +256,7 @@ final class RealFix {
                                 new Rollout.Settings(
                                         id, "tester", "desk", Serial.ALL, Share.NONE, 4, window, List.of(), false),
                                 journal::add,
-                                new Hands())
+                                new HookWatcher())
                         .run(plan);
             } catch (JournalException e) {
                 throw new IllegalStateException(e);
@@ -277,7 +277,7 @@ final class RealFix {
                 throw new AssertionError("expected the controller to die: " + outcomes + steps);
             } catch (IllegalStateException e) {
                 @Nullable Throwable cause = e;
-                while (cause != null && !(cause instanceof Dead)) {
+                while (cause != null && !(cause instanceof ControllerCrash)) {
                     cause = cause.getCause();
                 }
                 if (cause == null) {
@@ -290,12 +290,12 @@ final class RealFix {
             return "/var/lib/holdfast/" + id;
         }
 
-        private final class Hands implements Watcher {
+        private final class HookWatcher implements RolloutListener {
             @Override
             public void step(String target, String step) {
                 steps.add(step);
                 long times = steps.stream().filter(step::equals).count();
-                Runnable work = hands.get(times == 1 ? step : step + "/" + times);
+                Runnable work = hooks.get(times == 1 ? step : step + "/" + times);
                 if (work != null) {
                     work.run();
                 }
@@ -319,14 +319,14 @@ final class RealFix {
     }
 
     /** Aborts a run with an error that the controller does not handle. */
-    static final class Dead extends Error {
+    static final class ControllerCrash extends Error {
         private static final long serialVersionUID = 1L;
     }
 
     // ------------------------------------------------------------------ logins
 
     /** Whether a new login of the user can become root. Waits for sshd, which closes its port during a reload. */
-    boolean getsIn(RealNode node, String user) {
+    boolean canLogIn(RealNode node, String user) {
         Instant limit = Instant.now().plus(WINDOW);
         while (true) {
             try (SshConnector connector = connector();

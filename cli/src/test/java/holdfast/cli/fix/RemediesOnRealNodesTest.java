@@ -10,7 +10,7 @@ import holdfast.checks.certificate.Expiry;
 import holdfast.checks.certificate.Served;
 import holdfast.checks.pveproxy.Listening;
 import holdfast.checks.time.Synchronized;
-import holdfast.lab.container.Ran;
+import holdfast.lab.container.ExecOutcome;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
@@ -45,61 +45,61 @@ final class RemediesOnRealNodesTest {
         try (RealCluster lab = RealCluster.standalone(1, release)) {
             RealNode node = lab.node("pve1");
             Policy policy = policy("time: { servers: [" + node.timeSource() + "] }");
-            aStoppedChronyStarts(node, policy);
-            aChronyWithoutSourcesGetsThePolicys(node, policy);
-            chronyTakesThePlaceOfTimesyncd(node, policy);
-            aMaskedPveproxyStarts(node, policy);
+            stoppedChronyStarts(node, policy);
+            chronyWithoutSourcesGetsPolicyServers(node, policy);
+            chronyReplacesTimesyncd(node, policy);
+            maskedPveproxyStarts(node, policy);
             certificatesAreRenewedAndServed(node, policy);
         }
     }
 
-    private static void aStoppedChronyStarts(RealNode node, Policy policy) {
+    private static void stoppedChronyStarts(RealNode node, Policy policy) {
         node.stopChrony();
-        Remedy.Steps steps = mends(new Synchronized(), node, policy);
-        takeBack(node, steps);
+        Remedy.Steps steps = assertFixes(new Synchronized(), node, policy);
+        undo(node, steps);
         assertThat(node.exec("systemctl is-active chrony").out()).isEqualTo("inactive\n");
         node.sh("systemctl start chrony");
     }
 
-    private static void aChronyWithoutSourcesGetsThePolicys(RealNode node, Policy policy) {
+    private static void chronyWithoutSourcesGetsPolicyServers(RealNode node, Policy policy) {
         node.sh("rm /etc/chrony/sources.d/*.sources && systemctl restart chrony");
-        mends(new Synchronized(), node, policy);
+        assertFixes(new Synchronized(), node, policy);
         assertThat(node.readFile("/etc/chrony/sources.d/holdfast.sources"))
                 .endsWith("\nserver " + node.timeSource() + " iburst\n");
     }
 
-    private static void chronyTakesThePlaceOfTimesyncd(RealNode node, Policy policy) {
+    private static void chronyReplacesTimesyncd(RealNode node, Policy policy) {
         node.removeChrony();
-        Remedy.Steps steps = mends(new Synchronized(), node, policy);
+        Remedy.Steps steps = assertFixes(new Synchronized(), node, policy);
         assertThat(node.exec("systemctl is-active systemd-timesyncd").out()).isEqualTo("inactive\n");
-        takeBack(node, steps);
+        undo(node, steps);
         assertThat(node.sh("systemctl is-active systemd-timesyncd")).isEqualTo("active\n");
         assertThat(node.exec("command -v chronyd").exit()).isNotZero();
     }
 
-    private static void aMaskedPveproxyStarts(RealNode node, Policy policy) {
+    private static void maskedPveproxyStarts(RealNode node, Policy policy) {
         node.disableProxy();
         node.stopAndMaskProxy();
-        Remedy.Steps steps = mends(new Listening(), node, policy);
+        Remedy.Steps steps = assertFixes(new Listening(), node, policy);
         assertThat(node.sh("systemctl is-enabled pveproxy")).isEqualTo("enabled\n");
-        takeBack(node, steps);
+        undo(node, steps);
         assertThat(node.exec("systemctl is-enabled pveproxy; systemctl is-active pveproxy")
                         .out())
                 .isEqualTo("masked\ninactive\n");
         node.sh("systemctl unmask pveproxy");
         assertThat(node.exec("systemctl is-enabled pveproxy").out()).isEqualTo("disabled\n");
-        mends(new Listening(), node, policy);
+        assertFixes(new Listening(), node, policy);
     }
 
     private static void certificatesAreRenewedAndServed(RealNode node, Policy policy) {
         node.expireNodeCertificate(3);
-        mends(new Expiry(), node, policy);
-        assertThat(judged(new Served(), node, policy)).isInstanceOf(Verdict.Pass.class);
+        assertFixes(new Expiry(), node, policy);
+        assertThat(evaluated(new Served(), node, policy)).isInstanceOf(Verdict.Pass.class);
         node.staleServedCertificate();
-        mends(new Served(), node, policy);
+        assertFixes(new Served(), node, policy);
         node.serveExpiredCertificate();
         node.configureAcme("pve1.example.test");
-        mends(new Expiry(), node, policy);
+        assertFixes(new Expiry(), node, policy);
         await(new Served(), node, policy);
     }
 
@@ -111,9 +111,9 @@ final class RemediesOnRealNodesTest {
         return policy;
     }
 
-    private static Remedy.Steps mends(Check.OfNode<?> check, RealNode node, Policy policy) {
-        assertThat(judged(check, node, policy)).isInstanceOf(Verdict.Fail.class);
-        Verdict.Fail failed = (Verdict.Fail) judged(check, node, policy);
+    private static Remedy.Steps assertFixes(Check.OfNode<?> check, RealNode node, Policy policy) {
+        assertThat(evaluated(check, node, policy)).isInstanceOf(Verdict.Fail.class);
+        Verdict.Fail failed = (Verdict.Fail) evaluated(check, node, policy);
         assertThat(failed.remedy()).get().isInstanceOf(Remedy.Steps.class);
         Remedy.Steps steps = (Remedy.Steps) failed.remedy().orElseThrow();
         apply(node, steps);
@@ -145,7 +145,7 @@ final class RemediesOnRealNodesTest {
         }
     }
 
-    private static void takeBack(RealNode node, Remedy.Steps steps) {
+    private static void undo(RealNode node, Remedy.Steps steps) {
         steps.changes().forEach(change -> {
             switch (change) {
                 case Change.WriteFile write -> node.sh("rm " + write.path());
@@ -157,26 +157,26 @@ final class RemediesOnRealNodesTest {
 
     private static void await(Check.OfNode<?> check, RealNode node, Policy policy) {
         Instant limit = Instant.now().plusSeconds(100);
-        Verdict verdict = judged(check, node, policy);
+        Verdict verdict = evaluated(check, node, policy);
         while (!(verdict instanceof Verdict.Pass) && Instant.now().isBefore(limit)) {
-            verdict = judged(check, node, policy);
+            verdict = evaluated(check, node, policy);
         }
         assertThat(verdict).isInstanceOf(Verdict.Pass.class);
     }
 
-    private static <F> Verdict judged(Check.OfNode<F> check, RealNode node, Policy policy) {
-        return switch (check.probe(policy).read(new Asked(node))) {
-            case Reading.Known<F>(var facts) -> check.judge(facts, policy);
+    private static <F> Verdict evaluated(Check.OfNode<F> check, RealNode node, Policy policy) {
+        return switch (check.probe(policy).read(new DirectSource(node))) {
+            case Reading.Known<F>(var facts) -> check.evaluate(facts, policy);
             case Reading.Unknown<F>(var why) -> new Verdict.Unknown(why);
         };
     }
 
     /** Queries a node directly instead of over SSH. */
-    private record Asked(RealNode node) implements Source {
+    private record DirectSource(RealNode node) implements Source {
 
         @Override
         public Reading<Output> output(ProbeCommand command) {
-            Ran ran = node.exec("export LC_ALL=C\n" + command.command());
+            ExecOutcome ran = node.exec("export LC_ALL=C\n" + command.command());
             return Reading.known(new Output(ran.exit(), ran.out(), ran.err()));
         }
 

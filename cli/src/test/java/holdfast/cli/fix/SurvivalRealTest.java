@@ -30,10 +30,10 @@ final class SurvivalRealTest {
         assertThat(bench.fix("ops", "{}", "-b", "--check", "--checks", CHECKS).out())
                 .contains("nothing to change");
 
-        aServiceThatRunsByHandOnly(cluster.node("pve2"), bench);
-        aMemberThatTheOthersDoNotRecognise(cluster.node("pve3"), bench);
-        aMemberWithAnOlderQemu(cluster.node("pve2"), bench);
-        aNameThatMeansTheNodeItselfAlone(cluster.node("pve1"), bench);
+        runningButDisabledService(cluster.node("pve2"), bench);
+        memberWithWrongHostKey(cluster.node("pve3"), bench);
+        memberWithOlderQemu(cluster.node("pve2"), bench);
+        hostnameResolvingToLoopback(cluster.node("pve1"), bench);
     }
 
     /** Returns the output as a single line. */
@@ -41,7 +41,7 @@ final class SurvivalRealTest {
         return run.out().replaceAll("\\s+", " ");
     }
 
-    private static void aServiceThatRunsByHandOnly(RealNode node, RealFix bench) throws JournalException {
+    private static void runningButDisabledService(RealNode node, RealFix bench) throws JournalException {
         node.sh("systemctl disable ssh");
 
         Invocation fixed = bench.fix("ops", "{}", "-b", "--yes", "--checks", "host.boots");
@@ -55,7 +55,7 @@ final class SurvivalRealTest {
         node.sh("systemctl add-wants multi-user.target ssh.service");
     }
 
-    private static void aMemberThatTheOthersDoNotRecognise(RealNode node, RealFix bench) {
+    private static void memberWithWrongHostKey(RealNode node, RealFix bench) {
         String known = "/etc/pve/nodes/pve3/ssh_known_hosts";
         String published = node.readFile(known);
         // Another member's key, as after reinstalling a node under an old name.
@@ -69,7 +69,7 @@ final class SurvivalRealTest {
         assertThat(node.readFile(known).strip()).isEqualTo(published.strip());
     }
 
-    private static void aMemberWithAnOlderQemu(RealNode node, RealFix bench) {
+    private static void memberWithOlderQemu(RealNode node, RealFix bench) {
         node.sh(
                 "cp /var/lib/dpkg/status /root/status && sed -i '/^Package: pve-qemu-kvm$/,/^$/s/^Version: .*/Version: 8.1.5-6/' /var/lib/dpkg/status");
 
@@ -79,7 +79,7 @@ final class SurvivalRealTest {
         node.sh("mv /root/status /var/lib/dpkg/status");
     }
 
-    private static void aNameThatMeansTheNodeItselfAlone(RealNode node, RealFix bench) {
+    private static void hostnameResolvingToLoopback(RealNode node, RealFix bench) {
         node.sh("cp /etc/hosts /root/hosts && printf '127.0.0.1 localhost\\n127.0.1.1 pve1\\n' >/etc/hosts");
 
         Invocation run = bench.fix("ops", "{}", "-b", "--check", "--checks", "host.boots");

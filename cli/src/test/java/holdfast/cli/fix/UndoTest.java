@@ -15,8 +15,8 @@ import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
 import holdfast.cli.Program;
 import holdfast.journal.JournalException;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ final class UndoTest extends OwnState {
     /** Injects a fault into a node. */
     @Immutable
     interface Fault {
-        void on(PracticeCluster cluster, PracticeNode node);
+        void on(SimulatedCluster cluster, SimulatedNode node);
     }
 
     /** A fault and the policy that applies to it. */
@@ -80,10 +80,10 @@ final class UndoTest extends OwnState {
                 (c, node) -> node.file("/etc/ssh/sshd_config", "PasswordAuthentication yes\nUsePAM yes\n")),
         LOGIN_ATTEMPTS("sshd.max-auth-tries", "sshd: { max_auth_tries: 4, break_glass: [ops] }", (cluster, node) -> {}),
         CHRONY_STOPPED("time.synchronized", "", (c, node) -> node.file("/state/chrony", "inactive")),
-        CHRONY_WITHOUT_SOURCES("time.synchronized", "time: { servers: [192.0.2.1] }", Case::adrift),
+        CHRONY_WITHOUT_SOURCES("time.synchronized", "time: { servers: [192.0.2.1] }", Case::unsynchronized),
         CHRONY_STOPPED_WITHOUT_SOURCES(
                 "time.synchronized", "time: { servers: [192.0.2.1, ntp.example.com] }", (c, node) -> {
-                    adrift(c, node);
+                    unsynchronized(c, node);
                     node.file("/state/chrony", "inactive").file("/state/chrony.file", "disabled");
                 }),
         TWO_TIME_DAEMONS("time.synchronized", "", (c, node) -> node.file("/state/systemd-timesyncd", "active")),
@@ -125,20 +125,20 @@ final class UndoTest extends OwnState {
                 "firewall.enabled",
                 "",
                 (c, node) -> node.file("/etc/pve/nodes/pve1/host.fw", "[OPTIONS]\nenable: 0\n")),
-        API_OPEN_TO_EVERYBODY(
+        API_OPEN_TO_ANY_ADDRESS(
                 "firewall.exposure",
                 "firewall: { admin_networks: [198.51.100.0/24] }",
                 (c, node) -> node.file(
                         "/etc/pve/firewall/cluster.fw",
                         "[OPTIONS]\nenable: 1\n\n[RULES]\n\nIN SSH(ACCEPT) -source 192.0.2.0/24\nIN ACCEPT -p tcp -dport 8006\n")),
-        KEY_THAT_NOBODY_LISTED(
+        UNLISTED_KEY(
                 "sshd.authorized-keys",
                 "sshd: { authorized_keys: ['SHA256:oM1KB5nb94mVf8vBGbTqVayqaTP9Jijm/Xxlg+KtZWA'] }",
                 (c, node) -> node.file("/home/ops/.ssh/authorized_keys", """
                         ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIIkS9m7vS1z6XH2pJr8WQeF2mMpf3QyqTGSeGZ7bkJ01 anna@desk
                         ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIIkS9m7vS1z6XH2pJr8WQeF2mMpf3QyqTGSeGZ7bkJ02 otto@gone
                         """).file("/state/sudo", "ops\n")),
-        KERNEL_THAT_GRUB_DOES_NOT_KNOW(
+        KERNEL_MISSING_FROM_GRUB(
                 "host.boots",
                 "",
                 (c, node) -> node.file("/boot/vmlinuz-6.8.12-13-pve", "kernel\n")
@@ -150,15 +150,15 @@ final class UndoTest extends OwnState {
                         .file("/etc/kernel/proxmox-boot-uuids", "1234-ABCD\n")
                         .bootPartition("/dev/disk/by-uuid/1234-ABCD", false)
                         .bootPartition("/state/boot-partition", true)),
-        ROOT_WHOM_THE_OTHER_MEMBERS_DO_NOT_KNOW("cluster.member-login", "", (c, node) -> {
+        ROOT_KEY_NOT_AUTHORIZED("cluster.member-login", "", (c, node) -> {
             // A regular file in place of the link would have to be merged manually.
             c.nodes().forEach(member -> member.without("/root/.ssh/authorized_keys"));
             node.file("/root/.ssh/id_rsa.pub", "ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAAAgQC7 root@pve1\n")
                     .file("/etc/pve/priv/authorized_keys", "ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAAAgQD9 root@pve2\n");
         }),
-        SSH_ONLY_UNTIL_THE_NEXT_START("host.boots", "", (c, node) -> node.file("/state/ssh.file", "disabled")),
+        SSH_DISABLED_AT_BOOT("host.boots", "", (c, node) -> node.file("/state/ssh.file", "disabled")),
         WEAK_ALGORITHM("sshd.crypto", "", (c, node) -> node.file("/state/weak-macs", "hmac-sha1")),
-        SUDO_FOR_SOMEBODY_ELSE(
+        UNAPPROVED_SUDO_USER(
                 "host.privileged-users",
                 "host: { root_users: [anna] }",
                 (c, node) -> node.file(
@@ -168,7 +168,7 @@ final class UndoTest extends OwnState {
                                 "/etc/shadow",
                                 "root:*:20000:0:99999:7:::\notto:!:20000:0:99999:7:::\nops:!:20000:0:99999:7:::\n")
                         .file("/state/sudo", "otto\n")),
-        GUESSER("host.brute-force", "", (c, node) -> {
+        BRUTE_FORCE("host.brute-force", "", (c, node) -> {
             long now = Instant.now().getEpochSecond();
             node.file("/etc/fail2ban/jail.conf", "");
             node.file(
@@ -178,26 +178,25 @@ final class UndoTest extends OwnState {
                                     .formatted(now - 700 + 5L * i, 900 + i, 40_000 + i))
                             .collect(Collectors.joining()));
         }),
-        NO_COPY_OF_THE_CONFIGURATION(
+        NO_CONFIGURATION_BACKUP(
                 "backup.cluster-config",
                 "backup: { to: 'root@backup.example.com:/srv/pve', keep: 3 }",
                 (c, node) -> node.without("/var/lib/holdfast-backup/last")
                         .without("/etc/systemd/system/timers.target.wants/holdfast-backup.timer")),
-        COPIES_OF_THE_CONFIGURATION_ELSEWHERE(
-                "backup.cluster-config", "backup: { to: 'ops@nas:/copies' }", (cluster, node) -> {}),
+        BACKUP_TARGET_CHANGED("backup.cluster-config", "backup: { to: 'ops@nas:/copies' }", (cluster, node) -> {}),
         WITHDRAWN_BACKUP_SCRIPT(
                 "backup.script", "", (c, node) -> node.file(WithdrawnScriptTest.PATH, WithdrawnScriptTest.RELEASED)),
         TOKEN_SEPARATION_BY_LIST(
                 "access.token-privilege-separation",
                 "access: { lists: [ { users: [ { id: ci@pve } ], tokens: [ { id: 'ci@pve!run' } ], acl: [ { path: /vms/100, subject: 'ci@pve!run', role: PVEVMUser } ] } ] }",
                 users(TOKEN_WITHOUT_SEPARATION.formatted("0:0", ""))),
-        TOKEN_WITHOUT_END(
+        TOKEN_WITHOUT_EXPIRY(
                 "access.token-expiry",
                 "access: { token_max_days: 30 }",
                 users(TOKEN_WITHOUT_SEPARATION.formatted("0:1", ",ci@pve!run"))),
         TOKEN_EXPIRED(
                 "access.expired-tokens", "", users(TOKEN_WITHOUT_SEPARATION.formatted("1577836800:1", ",ci@pve!run"))),
-        ENTRIES_OF_NOBODY(
+        ORPHANED_ACL(
                 "access.orphaned-acls",
                 "",
                 users(TOKEN_WITHOUT_SEPARATION.formatted("0:1", "") + "acl:1:/vms/9999:ci@pve:PVEAuditor:\n")),
@@ -211,7 +210,7 @@ final class UndoTest extends OwnState {
                 users(TOKEN_WITHOUT_SEPARATION
                         .formatted("0:1", "")
                         .replace("/:anna.admin@pve", "/:anna.admin@pve,ci@pve"))),
-        POWER_OVER_ALL_GUESTS(
+        DESTRUCTIVE_REACH(
                 "access.destructive-reach",
                 "access: { administrators: [anna.admin@pve], lists: [ { users: [ { id: ci@pve } ], acl: [ { path: /vms/100, subject: ci@pve, role: PVEVMUser } ] } ] }",
                 users(TOKEN_WITHOUT_SEPARATION.formatted("0:1", ""))),
@@ -230,16 +229,16 @@ final class UndoTest extends OwnState {
             this.fault = fault;
         }
 
-        private static void installer(PracticeCluster cluster, PracticeNode node) {
+        private static void installer(SimulatedCluster cluster, SimulatedNode node) {
             cluster.withDemoFaults();
         }
 
-        private static void adrift(PracticeCluster cluster, PracticeNode node) {
+        private static void unsynchronized(SimulatedCluster cluster, SimulatedNode node) {
             node.file(
                     "/state/chrony-tracking", "00000000,,0,0.0,0.0,0.0,0.0,0.0,0.0,0.0,1.0,1.0,0.0,Not synchronised\n");
         }
 
-        private static void withoutFirewall(PracticeCluster cluster, PracticeNode node) {
+        private static void withoutFirewall(SimulatedCluster cluster, SimulatedNode node) {
             node.file(
                     "/etc/pve/firewall/cluster.fw",
                     "[OPTIONS]\n# not yet\nenable: 0\n\n[RULES]\nIN SSH(ACCEPT) -source 192.0.2.0/24\n");
@@ -251,7 +250,7 @@ final class UndoTest extends OwnState {
     }
 
     /** Returns the configuration, the permissions and the running services. */
-    private static SortedMap<String, String> state(PracticeNode node) {
+    private static SortedMap<String, String> state(SimulatedNode node) {
         SortedMap<String, String> state = new TreeMap<>(FixBench.configuration(node));
         if (node.has("/boot/grub/grub.cfg")) {
             state.put("/boot/grub/grub.cfg", node.read("/boot/grub/grub.cfg"));
@@ -278,14 +277,14 @@ final class UndoTest extends OwnState {
     }
 
     /** Fixes that cannot be undone. The undo must report that. */
-    private static final Set<Case> FOR_GOOD =
+    private static final Set<Case> IRREVERSIBLE =
             EnumSet.of(Case.ROLE_OF_ANOTHER_VERSION, Case.KERNEL_ON_NO_BOOT_PARTITION);
 
     /** Returns the problems of one case, or an empty list if the undo restored everything. */
-    private List<String> troubles(Case one) {
+    private List<String> problems(Case one) {
         boolean isBetweenMembers = one.check.equals("cluster.member-login");
-        try (PracticeCluster cluster = PracticeCluster.start(isBetweenMembers ? 3 : 1)) {
-            PracticeNode node = cluster.node(1);
+        try (SimulatedCluster cluster = SimulatedCluster.start(isBetweenMembers ? 3 : 1)) {
+            SimulatedNode node = cluster.node(1);
             one.fault.on(cluster, node);
             Map<String, String> before = state(node);
             Path policy = Files.writeString(
@@ -297,7 +296,7 @@ final class UndoTest extends OwnState {
                 return List.of("%s was not fixed: %s%s".formatted(one, fixed.out(), fixed.err()));
             }
             Invocation undone = run(cluster, "undo", journal(fixed).id(), "--yes");
-            if (FOR_GOOD.contains(one)) {
+            if (IRREVERSIBLE.contains(one)) {
                 return undone.out().contains("this change cannot be undone")
                         ? List.of()
                         : List.of(one + ": " + undone.out());
@@ -334,28 +333,28 @@ final class UndoTest extends OwnState {
     /** {@link EveryFixRealTest} covers all other fixes, but containers have no boot loader. */
     @Test
     void kernelFixesAreUndone() throws InterruptedException, ExecutionException {
-        assertUndone(Case.KERNEL_THAT_GRUB_DOES_NOT_KNOW, Case.KERNEL_ON_NO_BOOT_PARTITION);
+        assertUndone(Case.KERNEL_MISSING_FROM_GRUB, Case.KERNEL_ON_NO_BOOT_PARTITION);
     }
 
     private void assertUndone(Case... cases) throws InterruptedException, ExecutionException {
         // Most of the time is spent waiting for changes to take effect.
         try (ExecutorService threads = Executors.newFixedThreadPool(6)) {
             List<Future<List<String>>> all = Stream.of(cases)
-                    .map(one -> threads.submit(() -> troubles(one)))
+                    .map(one -> threads.submit(() -> problems(one)))
                     .toList();
-            List<String> troubles = new ArrayList<>();
+            List<String> problems = new ArrayList<>();
             for (Future<List<String>> one : all) {
-                troubles.addAll(one.get());
+                problems.addAll(one.get());
             }
-            assertThat(troubles).isEmpty();
+            assertThat(problems).isEmpty();
         }
     }
 
     @Test
     @Tag("exhaustive")
     void repeatedUndoDoesNotRevertLaterRun() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
-            PracticeNode node = cluster.node(1);
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            SimulatedNode node = cluster.node(1);
             Case.PASSWORDS.fault.on(cluster, node);
             String[] words = {"--yes", "--checks", Case.PASSWORDS.check};
             String first = journal(run(cluster, "fix", words)).id();

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
 import holdfast.journal.JournalException;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,14 +33,14 @@ final class WithdrawnScriptTest extends OwnState {
             cd /tmp && sqlite3 -batch -init /dev/null "$database" '.timeout 10000' '.backup config.db'
             """;
 
-    private static void assertReplaced(PracticeNode node) {
+    private static void assertReplaced(SimulatedNode node) {
         assertThat(node.read(PATH)).contains("to='/mnt/nas/holdfast'\nkeep=2\n").doesNotContain(".backup config.db");
     }
 
     @Test
     void fixReplacesScriptWhileLogIsStillDeleted() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
-            PracticeNode node = cluster.node(1).file(PATH, RELEASED).openFile(900, 5, "config.db-wal (deleted)");
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            SimulatedNode node = cluster.node(1).file(PATH, RELEASED).openFile(900, 5, "config.db-wal (deleted)");
 
             Invocation fixed = fix(cluster, "-t", "backup");
 
@@ -55,8 +55,8 @@ final class WithdrawnScriptTest extends OwnState {
 
     @Test
     void undoRestoresOtherFilesButNotScript() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
-            PracticeNode node = cluster.node(1).file(PATH, RELEASED).file("/etc/default/pveproxy", "CIPHERS=HIGH\n");
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            SimulatedNode node = cluster.node(1).file(PATH, RELEASED).file("/etc/default/pveproxy", "CIPHERS=HIGH\n");
             Invocation fixed = fix(cluster, "--checks", "backup.script,pveproxy.tls");
             assertThat(fixed.code()).as(fixed.out()).isZero();
 
@@ -71,8 +71,8 @@ final class WithdrawnScriptTest extends OwnState {
 
     @Test
     void rollbackRestoresOtherFilesButNotScript() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
-            PracticeNode node = cluster.node(1).file(PATH, RELEASED);
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
+            SimulatedNode node = cluster.node(1).file(PATH, RELEASED);
             node.file("/state/ssh-192.0.2.12.while", FixBench.ROOT_LOGIN);
 
             Invocation failed = fix(cluster, "-l", "pve1", "--checks", "backup.script,sshd.root-login");
@@ -88,8 +88,8 @@ final class WithdrawnScriptTest extends OwnState {
     void customTemplateBasedOnWithdrawnScriptIsRefused() throws IOException {
         Path templates = Files.createDirectories(directory.resolve("templates/backup"));
         Files.writeString(templates.resolve("copy.sh.ftl"), RELEASED + "# edited\n");
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
-            PracticeNode node = cluster.node(1).file(PATH, RELEASED);
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            SimulatedNode node = cluster.node(1).file(PATH, RELEASED);
 
             Invocation refused = fix(
                     cluster,

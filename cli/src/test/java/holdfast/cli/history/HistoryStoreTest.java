@@ -10,9 +10,9 @@ import holdfast.cli.console.Operator;
 import holdfast.cli.console.Sparkline;
 import holdfast.journal.Entry;
 import holdfast.journal.Journal;
+import holdfast.journal.JournalDirectory;
 import holdfast.journal.JournalEnd;
 import holdfast.journal.JournalException;
-import holdfast.journal.Runs;
 import holdfast.result.Finding;
 import holdfast.result.Fingerprint;
 import holdfast.result.NodeResult;
@@ -113,7 +113,7 @@ final class HistoryStoreTest {
     }
 
     private JournalEnd journal(int day) throws JournalException {
-        Runs runs = new Runs(state.resolve("runs"));
+        JournalDirectory runs = new JournalDirectory(state.resolve("runs"));
         try (Journal journal = runs.create(id(day))) {
             journal.add(new Entry.Started(
                     START.plusSeconds(86_400L * (day - 1)),
@@ -236,10 +236,10 @@ final class HistoryStoreTest {
     void missingHistoryAndTruncatedJournalFailVerification() throws StoreException, JournalException, IOException {
         fill();
         Path journal = state.resolve("runs").resolve(id(3)).resolve("journal.jsonl");
-        String whole = Files.readString(journal);
-        Files.writeString(journal, whole.lines().findFirst().orElseThrow() + "\n");
+        String original = Files.readString(journal);
+        Files.writeString(journal, original.lines().findFirst().orElseThrow() + "\n");
         golden("verify-journal", "history", "verify");
-        Files.writeString(journal, whole);
+        Files.writeString(journal, original);
         Files.move(state.resolve("history.db"), state.resolve("away.db"));
         golden("verify-missing", "history", "verify");
         Files.writeString(state.resolve("history.db"), "not a database at all".repeat(100));

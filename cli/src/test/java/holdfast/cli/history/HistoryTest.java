@@ -10,8 +10,8 @@ import holdfast.cli.console.StateDirectory;
 import holdfast.cli.console.UsageError;
 import holdfast.journal.Entry;
 import holdfast.journal.Journal;
+import holdfast.journal.JournalDirectory;
 import holdfast.journal.JournalException;
-import holdfast.journal.Runs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,8 +36,8 @@ final class HistoryTest {
     @SuppressWarnings("NullAway.Init")
     private Path state;
 
-    private Runs runs() {
-        return new Runs(state.resolve("runs"));
+    private JournalDirectory runs() {
+        return new JournalDirectory(state.resolve("runs"));
     }
 
     private void record(String id, Entry... entries) throws JournalException {

@@ -8,7 +8,7 @@ import holdfast.cli.Program;
 import holdfast.journal.Entry;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +72,7 @@ final class StoredRunsTest {
 
     @Test
     void undoOfFixCanBePlanned() throws IOException, JournalException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             Path inventory = Files.writeString(
                     directory.resolve("fleet"),
                     "cnode1 ansible_host=pve1\ncnode2 ansible_host=pve2\ncnode3 ansible_host=pve3\n");

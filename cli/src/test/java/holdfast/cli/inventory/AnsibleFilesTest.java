@@ -22,7 +22,7 @@ final class AnsibleFilesTest {
     private Path configuration;
 
     @BeforeEach
-    void aConfigurationOfAnsibles() throws IOException {
+    void writeAnsibleConfig() throws IOException {
         file("hosts", "[pve]\npve1 ansible_host=127.0.0.1 ansible_port=1\n[devices]\nsw1 ansible_connection=winrm\n");
         configuration = file(
                 "ansible.cfg",
@@ -116,21 +116,21 @@ final class AnsibleFilesTest {
 
     @Test
     void vaultPasswordFileIsReadOnlyWhenNeeded() throws IOException {
-        Path asked = directory.resolve("ran");
-        Path program = file("password", "#!/bin/sh\ntouch '%s'\nexit 3\n".formatted(asked));
+        Path marker = directory.resolve("ran");
+        Path program = file("password", "#!/bin/sh\ntouch '%s'\nexit 3\n".formatted(marker));
         assertThat(program.toFile().setExecutable(true)).isTrue();
         Files.writeString(configuration, "[defaults]\ninventory = hosts\nvault_password_file = password\n");
         String[] words = {"inventory", "list", "--ansible-config", configuration.toString()};
 
         assertThat(Invocation.of(words).code()).isZero();
-        assertThat(asked).doesNotExist();
+        assertThat(marker).doesNotExist();
 
         Files.createDirectories(directory.resolve("host_vars"));
         file("host_vars/pve1.yml", "ansible_user: !vault |\n  $ANSIBLE_VAULT;1.1;AES256\n  00\n");
         assertThat(Invocation.of(words).out())
                 .contains("ansible_user is encrypted with ansible-vault, but the password file %s (set in %s) failed"
                         .formatted(program, configuration));
-        assertThat(asked).exists();
+        assertThat(marker).exists();
     }
 
     @Test

@@ -87,8 +87,8 @@ class DiscoverRealTest {
                 .redirectErrorStream(true)
                 .start();
         ssh.getOutputStream().close();
-        String said = new String(ssh.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(ssh.waitFor(30, TimeUnit.SECONDS)).as(said).isTrue();
+        String output = new String(ssh.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(ssh.waitFor(30, TimeUnit.SECONDS)).as(output).isTrue();
         return ssh.exitValue();
     }
 

@@ -8,8 +8,8 @@ import holdfast.cli.console.OutputFile;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.lab.embedded.Fault;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -32,7 +32,7 @@ final class DiscoverTest {
     @TempDir
     private Path directory = Path.of("");
 
-    private Invocation discover(PracticeCluster cluster, String... more) {
+    private Invocation discover(SimulatedCluster cluster, String... more) {
         List<String> words = new ArrayList<>(List.of(
                 "inventory", "discover", "pve1", "-F", cluster.sshConfig().toString(), "--timeout", "3"));
         words.addAll(List.of(more));
@@ -48,20 +48,20 @@ final class DiscoverTest {
     }
 
     /** The simulated cluster's SSH configuration with a different known_hosts file. */
-    private Path trusting(PracticeCluster cluster, Path knownHosts) throws IOException {
+    private Path trusting(SimulatedCluster cluster, Path knownHosts) throws IOException {
         return Files.writeString(
                 directory.resolve("config"),
                 Files.readString(cluster.sshConfig())
                         .replaceAll("UserKnownHostsFile .*", "UserKnownHostsFile " + knownHosts));
     }
 
-    private static String pinnedBy(PracticeNode node) {
+    private static String pinnedBy(SimulatedNode node) {
         return node.name() + " " + PublicKeyEntry.toString(node.hostKey()) + "\n";
     }
 
     @Test
     void writtenInventoryAndKeysCanBeScanned() throws Exception {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             Invocation run = discover(cluster, "-o", yaml().toString());
             assertThat(run.code()).as(run.out() + run.err()).isZero();
             assertThat(run.err()).isEmpty();
@@ -87,15 +87,15 @@ final class DiscoverTest {
                     "--checks",
                     "cluster.quorum");
             assertThat(scan.code()).as(scan.out() + scan.err()).isZero();
-            assertThat(visits(cluster.node(2)))
+            assertThat(connections(cluster.node(2)))
                     .as("one connection from the scan, none from discover")
                     .hasSize(1);
-            assertThat(visits(cluster.node(1))).as("one connection each").hasSize(2);
+            assertThat(connections(cluster.node(1))).as("one connection each").hasSize(2);
         }
     }
 
     /** Ignores the extra clock query that a scan makes on a busy machine. */
-    private static List<String> visits(PracticeNode node) {
+    private static List<String> connections(SimulatedNode node) {
         return node.commands().stream()
                 .filter(command -> !command.contains("t=$(date "))
                 .toList();
@@ -103,7 +103,7 @@ final class DiscoverTest {
 
     @Test
     void keyFileDoesNotBreakInventoryDirectory() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             discover(cluster, "-o", yaml().toString());
             assertThat(Inventory.load(List.of(directory.toString())).hosts()).hasSize(2);
         }
@@ -112,24 +112,24 @@ final class DiscoverTest {
     @Test
     void opensshFindsWrittenKeys() throws Exception {
         Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/ssh-keygen")));
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             discover(cluster, "-o", yaml().toString());
-            for (PracticeNode node : cluster.nodes()) {
+            for (SimulatedNode node : cluster.nodes()) {
                 Process keygen = new ProcessBuilder(
                                 "ssh-keygen", "-F", "[127.0.0.1]:" + node.port(), "-f", keys().toString())
                         .redirectErrorStream(true)
                         .start();
-                String said = new String(keygen.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                String output = new String(keygen.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
                 assertThat(keygen.waitFor(20, TimeUnit.SECONDS)).isTrue();
-                assertThat(keygen.exitValue()).as(said).isZero();
-                assertThat(said).contains(PublicKeyEntry.toString(node.hostKey()));
+                assertThat(keygen.exitValue()).as(output).isZero();
+                assertThat(output).contains(PublicKeyEntry.toString(node.hostKey()));
             }
         }
     }
 
     @Test
     void standardOutputContainsOnlyInventory() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             Invocation run = discover(cluster, "-u", "ops", "-b");
             assertThat(run.code()).isZero();
             assertThat(run.err()).contains("✓ pve2", "next: add -o FILE.yml");
@@ -143,8 +143,8 @@ final class DiscoverTest {
 
     @Test
     void unexpectedHostKeyIsReportedAndOmitted() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            String wrong = PublicKeyEntry.toString(PracticeNode.newKey().getPublic());
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            String wrong = PublicKeyEntry.toString(SimulatedNode.newKey().getPublic());
             cluster.node(1).file("/etc/pve/nodes/pve2/ssh_known_hosts", "pve2 " + wrong + "\n");
             Invocation run = discover(cluster, "-o", yaml().toString());
             assertThat(run.code()).isEqualTo(1);
@@ -162,7 +162,7 @@ final class DiscoverTest {
 
     @Test
     void unreachableMemberIsListedWithKeyCommentedOut() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.node(3).refuse();
             Invocation run = discover(cluster, "-o", yaml().toString());
             assertThat(run.code()).isEqualTo(3);
@@ -179,7 +179,7 @@ final class DiscoverTest {
 
     @Test
     void memberWithoutTrustedKeyIsNotVerified() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             cluster.node(1).without("/etc/pve/nodes/pve2/ssh_known_hosts");
             Path own =
                     Files.writeString(directory.resolve("own"), cluster.node(1).knownHostsLine() + "\n");
@@ -203,8 +203,8 @@ final class DiscoverTest {
 
     @Test
     void legacyMergedKnownHostsFileIsUsed() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
-            for (PracticeNode node : cluster.nodes()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
+            for (SimulatedNode node : cluster.nodes()) {
                 cluster.node(1).without("/etc/pve/nodes/" + node.name() + "/ssh_known_hosts");
             }
             cluster.node(1)
@@ -221,7 +221,7 @@ final class DiscoverTest {
 
     @Test
     void standaloneNodeYieldsSingleHostInventory() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             Invocation run = discover(cluster, "-o", yaml().toString());
             assertThat(run.code()).as(run.out()).isZero();
             assertThat(run.out()).contains("standalone node, as reported by pve1");
@@ -241,7 +241,7 @@ final class DiscoverTest {
 
     @Test
     void firstMemberKeepsReachableAddress() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             // The node's cluster address is unreachable from this machine.
             cluster.node(2).refuse();
             Files.writeString(
@@ -265,7 +265,7 @@ final class DiscoverTest {
 
     @Test
     void hostileNamesReachNeitherFilesNorTerminal() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             String evil = "x: {ansible_host: 'evil'} #\u001b]0;pwned\u0007";
             cluster.node(1)
                     .file(
@@ -287,7 +287,7 @@ final class DiscoverTest {
 
     @Test
     void unreadableFirstMemberWritesNothing() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             cluster.node(1).fault(new Fault.RefuseLogins());
             Invocation run = discover(cluster, "-o", yaml().toString());
             assertThat(run.code()).isEqualTo(3);
@@ -305,7 +305,7 @@ final class DiscoverTest {
 
     @Test
     void existingFilesAreOverwrittenOnlyWithForce() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             Files.writeString(yaml(), "mine\n");
             Invocation run = discover(cluster, "-o", yaml().toString());
             assertThat(run.code()).isEqualTo(2);
@@ -324,7 +324,7 @@ final class DiscoverTest {
 
     @Test
     void revokedKeyIsNotAdded() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             String before = "@revoked * %s\n"
                     .formatted(PublicKeyEntry.toString(cluster.node(2).hostKey()));
             Path mine = Files.writeString(directory.resolve("mine"), before);
@@ -343,10 +343,10 @@ final class DiscoverTest {
     /** Simulates a file system without hard links. */
     @Test
     void fileIsWrittenButNotOverwrittenWithoutHardLinks() throws IOException {
-        Path elsewhere = Path.of("/dev/shm");
-        Assumptions.assumeTrue(
-                Files.isWritable(elsewhere) && !Files.getFileStore(elsewhere).equals(Files.getFileStore(directory)));
-        Path temporary = Files.createTempFile(elsewhere, "holdfast-test-", ".tmp");
+        Path otherFileSystem = Path.of("/dev/shm");
+        Assumptions.assumeTrue(Files.isWritable(otherFileSystem)
+                && !Files.getFileStore(otherFileSystem).equals(Files.getFileStore(directory)));
+        Path temporary = Files.createTempFile(otherFileSystem, "holdfast-test-", ".tmp");
         try {
             Files.writeString(temporary, "new");
             OutputFile.link(temporary, yaml());
@@ -361,9 +361,9 @@ final class DiscoverTest {
 
     @Test
     void knownHostsFileIsAppendedToAndNeverReplaced() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             String first = PublicKeyEntry.toString(cluster.node(1).hostKey());
-            String wrong = PublicKeyEntry.toString(PracticeNode.newKey().getPublic());
+            String wrong = PublicKeyEntry.toString(SimulatedNode.newKey().getPublic());
             String before = "# caf\u00e9\nelse %s\n[127.0.0.1]:%d %s\n[127.0.0.1]:%d %s"
                     .formatted(
                             first,
@@ -394,30 +394,31 @@ final class DiscoverTest {
 
     @Test
     void invalidArgumentsAreUsageErrors() throws IOException {
-        refused("Missing required parameter");
-        refused("(example: root@pve1.example.com)", "pve1,pve2");
-        refused("is not a valid host name", "pve1;reboot");
-        refused("is not a valid host name", "pve1 x");
-        refused("is not a valid user name", " x@pve1");
-        refused("the port must be between 1 and 65535", "pve1:0");
-        refused("the port must be between 1 and 65535", "pve1:99999");
-        refused("[USER@]HOST[:PORT]", "pve1:ssh");
-        refused("conflicts with -u ops", "root@pve1", "-u", "ops");
-        refused(
+        assertRejected("Missing required parameter");
+        assertRejected("(example: root@pve1.example.com)", "pve1,pve2");
+        assertRejected("is not a valid host name", "pve1;reboot");
+        assertRejected("is not a valid host name", "pve1 x");
+        assertRejected("is not a valid user name", " x@pve1");
+        assertRejected("the port must be between 1 and 65535", "pve1:0");
+        assertRejected("the port must be between 1 and 65535", "pve1:99999");
+        assertRejected("[USER@]HOST[:PORT]", "pve1:ssh");
+        assertRejected("conflicts with -u ops", "root@pve1", "-u", "ops");
+        assertRejected(
                 "does not exist; create it first",
                 "pve1",
                 "-o",
                 directory.resolve("no/such.yml").toString());
-        refused(
+        assertRejected(
                 "is not a regular file",
                 "pve1",
                 "-o",
                 Files.createDirectory(directory.resolve("d.yml")).toString());
-        refused("is not a regular file", "pve1", "--known-hosts", directory.toString());
-        refused("must be different files", "pve1", "-o", yaml().toString(), "--known-hosts", directory + "/./lab.yml");
+        assertRejected("is not a regular file", "pve1", "--known-hosts", directory.toString());
+        assertRejected(
+                "must be different files", "pve1", "-o", yaml().toString(), "--known-hosts", directory + "/./lab.yml");
     }
 
-    private static void refused(String message, String... more) {
+    private static void assertRejected(String message, String... more) {
         List<String> words = new ArrayList<>(List.of("inventory", "discover"));
         words.addAll(List.of(more));
         Invocation run = Invocation.of(words.toArray(String[]::new));

@@ -48,10 +48,10 @@ final class SshOptionGroupTest {
 
     @ParameterizedTest
     @CsvSource({"false, -b", "true, -K"})
-    void becomeOverriddenByInventoryIsReported(boolean ask, String option) {
+    void becomeOverriddenByInventoryIsReported(boolean prompt, String option) {
         SshOptionGroup ssh = new SshOptionGroup(Environment.ofProcess());
-        ssh.become = !ask;
-        ssh.askBecomePassword = ask;
+        ssh.become = !prompt;
+        ssh.askBecomePassword = prompt;
 
         ssh.assignments(
                 Inventory.load(List.of("pve1,"), List.of("ansible_become=false"), List.of())

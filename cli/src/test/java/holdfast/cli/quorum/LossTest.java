@@ -6,8 +6,8 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import holdfast.cli.Invocation;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import holdfast.report.QuorumReport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,7 +27,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("exhaustive")
 final class LossTest {
 
-    private static Invocation quorum(PracticeCluster cluster, String... more) {
+    private static Invocation quorum(SimulatedCluster cluster, String... more) {
         List<String> words = new ArrayList<>(List.of(
                 "quorum",
                 "-i",
@@ -40,27 +40,27 @@ final class LossTest {
         return Invocation.of(words.toArray(String[]::new));
     }
 
-    private static String said(PracticeCluster cluster, int code, String... more) {
+    private static String output(SimulatedCluster cluster, int code, String... more) {
         Invocation result = quorum(cluster, more);
         assertThat(result.code()).as(result.out() + result.err()).isEqualTo(code);
         return result.out().replaceAll("\\s+", " ");
     }
 
-    private static JsonNode json(PracticeCluster cluster, String... more) throws IOException {
+    private static JsonNode json(SimulatedCluster cluster, String... more) throws IOException {
         List<String> words = new ArrayList<>(List.of(more));
         words.addAll(List.of("--format", "json"));
-        Invocation said = quorum(cluster, words.toArray(String[]::new));
+        Invocation output = quorum(cluster, words.toArray(String[]::new));
         try (InputStream schema =
                 Objects.requireNonNull(QuorumReport.class.getResourceAsStream(QuorumReport.SCHEMA_RESOURCE))) {
             assertThat(SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
                             .getSchema(schema)
-                            .validate(said.out(), InputFormat.JSON))
+                            .validate(output.out(), InputFormat.JSON))
                     .isEmpty();
         }
-        return said.json().get("clusters").get(0);
+        return output.json().get("clusters").get(0);
     }
 
-    private static List<String> asked(PracticeNode node) {
+    private static List<String> cephCalls(SimulatedNode node) {
         return node.has("/state/ceph.calls")
                 ? node.read("/state/ceph.calls").lines().toList()
                 : List.of();
@@ -70,18 +70,18 @@ final class LossTest {
 
     @Test
     void cephIsQueriedOnRemainingMemberAboutAllAffectedDaemons() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(5).ceph()) {
-            assertThat(said(cluster, 0, "--without", "pve1"))
+        try (SimulatedCluster cluster = SimulatedCluster.start(5).ceph()) {
+            assertThat(output(cluster, 0, "--without", "pve1"))
                     .contains("Ceph can tolerate losing mon.pve1, osd.0, osd.1, mds.pve1");
-            assertThat(asked(cluster.node(1))).isEmpty();
-            assertThat(asked(cluster.node(2)))
+            assertThat(cephCalls(cluster.node(1))).isEmpty();
+            assertThat(cephCalls(cluster.node(2)))
                     .hasSize(6)
                     .anyMatch(call -> call.startsWith("node ls"))
                     .anyMatch(call -> call.startsWith("osd ok-to-stop 0 1 "));
             // Losing either one alone is tolerated.
-            assertThat(said(cluster, 0, "--without", "pve4"))
+            assertThat(output(cluster, 0, "--without", "pve4"))
                     .contains("Ceph can tolerate losing mon.pve4, osd.6, osd.7");
-            assertThat(said(cluster, 1, "--without", "pve4,pve5"))
+            assertThat(output(cluster, 1, "--without", "pve4,pve5"))
                     .contains(
                             "NO-GO",
                             "Ceph cannot tolerate losing osd.6, osd.7, osd.8, osd.9: unsafe to stop osd(s) at this time",
@@ -94,21 +94,21 @@ final class LossTest {
 
     @Test
     void cephReplicaLossIsNoGoDespiteEnoughVotes() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).ceph().stopCeph("osd.4")) {
-            assertThat(said(cluster, 1, "--without", "pve2"))
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).ceph().stopCeph("osd.4")) {
+            assertThat(output(cluster, 1, "--without", "pve2"))
                     .contains("Ceph cannot tolerate losing osd.2, osd.3")
                     .doesNotContain("votes would remain");
-            assertThat(said(cluster, 0, "--without", "pve3"))
+            assertThat(output(cluster, 0, "--without", "pve3"))
                     .contains("2 of 3 votes would remain", "Ceph can tolerate losing");
-            assertThat(said(cluster, 0, "--plan")).contains("! members run Ceph, which must recover");
+            assertThat(output(cluster, 0, "--plan")).contains("! members run Ceph, which must recover");
         }
     }
 
     @Test
     void unknownCephStateMakesResultUnknown() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).ceph()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).ceph()) {
             cluster.share("/state/ceph.mute", "");
-            assertThat(said(cluster, 3, "--without", "pve2"))
+            assertThat(output(cluster, 3, "--without", "pve2"))
                     .contains(
                             "UNKNOWN",
                             "could not determine whether Ceph can tolerate losing",
@@ -117,22 +117,22 @@ final class LossTest {
             cluster.nodes().forEach(node -> node.without("/state/ceph.mute"));
             // Ceph knows the host under another name. An empty daemon list must not count as approval.
             cluster.share("/state/ceph", cluster.node(1).read("/state/ceph").replace("pve2 mon", "storage2 mon"));
-            assertThat(said(cluster, 3, "--without", "pve2")).contains("Ceph does not list them there");
+            assertThat(output(cluster, 3, "--without", "pve2")).contains("Ceph does not list them there");
         }
     }
 
     @Test
     void unreachableMemberIsLookedUpInCephNodeList() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).ceph().stopCeph("osd.4")) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).ceph().stopCeph("osd.4")) {
             cluster.node(2).hangClusterFiles();
-            assertThat(said(cluster, 1, "--without", "pve2")).contains("Ceph cannot tolerate losing osd.2, osd.3");
+            assertThat(output(cluster, 1, "--without", "pve2")).contains("Ceph cannot tolerate losing osd.2, osd.3");
         }
     }
 
     @Test
     void cephIsNotQueriedForMemberWithoutDaemons() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            assertThat(said(cluster, 0, "--without", "pve2")).doesNotContain("Ceph");
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            assertThat(output(cluster, 0, "--without", "pve2")).doesNotContain("Ceph");
             assertThat(json(cluster, "--without", "pve2").has("ceph")).isFalse();
             cluster.ceph();
             cluster.node(3)
@@ -141,40 +141,40 @@ final class LossTest {
             cluster.node(3)
                     .matching("/var/lib/ceph/*/*/keyring")
                     .forEach(file -> cluster.node(3).without(file).without(file.replace("/keyring", "")));
-            assertThat(said(cluster, 0, "--without", "pve3")).doesNotContain("Ceph");
-            assertThat(said(cluster, 0, "--all-present")).doesNotContain("Ceph");
+            assertThat(output(cluster, 0, "--without", "pve3")).doesNotContain("Ceph");
+            assertThat(output(cluster, 0, "--all-present")).doesNotContain("Ceph");
             // The votes already make it a NO-GO, so Ceph is not queried.
-            assertThat(said(cluster, 1, "--without", "pve1,pve2")).doesNotContain("Ceph");
-            assertThat(cluster.nodes()).flatMap(LossTest::asked).noneMatch(call -> call.contains("ok-to-stop"));
+            assertThat(output(cluster, 1, "--without", "pve1,pve2")).doesNotContain("Ceph");
+            assertThat(cluster.nodes()).flatMap(LossTest::cephCalls).noneMatch(call -> call.contains("ok-to-stop"));
         }
     }
 
     @Test
     void daemonThatJustStoppedElsewhereCountsBeforeCephNotices() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).ceph().crashCeph("osd.4", "mon.pve3")) {
-            assertThat(said(cluster, 1, "--without", "pve2"))
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).ceph().crashCeph("osd.4", "mon.pve3")) {
+            assertThat(output(cluster, 1, "--without", "pve2"))
                     .contains(
                             "also counted as down, on other members: osd.4", "not enough monitors would be available");
-            assertThat(said(cluster, 0, "--without", "pve3")).contains("Ceph can tolerate losing");
+            assertThat(output(cluster, 0, "--without", "pve3")).contains("Ceph can tolerate losing");
         }
     }
 
     @Test
     void monitorsWithoutQuorumAreNoGoForEveryQuestion() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).ceph().stopCeph("mon.pve2", "mon.pve3")) {
-            assertThat(said(cluster, 1)).contains("Ceph's monitors have no quorum; not running: mon.pve2, mon.pve3");
-            assertThat(said(cluster, 1, "--without", "pve3")).contains("Ceph's monitors have no quorum");
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).ceph().stopCeph("mon.pve2", "mon.pve3")) {
+            assertThat(output(cluster, 1)).contains("Ceph's monitors have no quorum; not running: mon.pve2, mon.pve3");
+            assertThat(output(cluster, 1, "--without", "pve3")).contains("Ceph's monitors have no quorum");
         }
     }
 
     @Test
     void poolSizesAndFlagsAreReported() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).ceph().share("/state/ceph.pools", "vm 2 2\n")) {
-            assertThat(said(cluster, 1, "--without", "pve2"))
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).ceph().share("/state/ceph.pools", "vm 2 2\n")) {
+            assertThat(output(cluster, 1, "--without", "pve2"))
                     .contains("Ceph pool vm has size 2 and min_size 2", "pveceph pool set 'vm' --size 3")
                     .doesNotContain("ceph health detail");
             cluster.share("/state/ceph.pools", "vm 2 1\n").share("/state/ceph.flags", "noout\n");
-            assertThat(said(cluster, 0, "--without", "pve2"))
+            assertThat(output(cluster, 0, "--without", "pve2"))
                     .contains(
                             "! Ceph pool vm has size 2: only one replica is left",
                             "! Ceph reports HEALTH_WARN: noout flag(s) set");
@@ -185,27 +185,27 @@ final class LossTest {
 
     @Test
     void memberThatIsShuttingDownOrBootingCountsAsAbsent() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.systemState(cluster.node(3), "stopping");
-            assertThat(said(cluster, 1, "--without", "pve2"))
+            assertThat(output(cluster, 1, "--without", "pve2"))
                     .contains("1 of 3 votes would remain", "pve3 is shutting down and counts as absent");
-            assertThat(said(cluster, 0)).contains("! pve3 is shutting down");
-            said(cluster, 0, "--without", "pve3");
+            assertThat(output(cluster, 0)).contains("! pve3 is shutting down");
+            output(cluster, 0, "--without", "pve3");
             cluster.systemState(cluster.node(3), "starting");
-            assertThat(said(cluster, 1, "--all-present")).contains("pve3 is still booting", "systemctl list-jobs");
+            assertThat(output(cluster, 1, "--all-present")).contains("pve3 is still booting", "systemctl list-jobs");
             cluster.systemState(cluster.node(3), "unknown");
-            assertThat(said(cluster, 3, "--without", "pve2"))
+            assertThat(output(cluster, 3, "--without", "pve2"))
                     .contains("could not determine whether pve3 is shutting down");
             cluster.systemState(cluster.node(3), "degraded");
-            said(cluster, 0, "--without", "pve2", "--all-present");
+            output(cluster, 0, "--without", "pve2", "--all-present");
         }
     }
 
     @Test
     void cephDaemonsOfStoppingMemberCountAsDown() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(5).ceph()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(5).ceph()) {
             cluster.systemState(cluster.node(5), "stopping");
-            assertThat(said(cluster, 1, "--without", "pve4"))
+            assertThat(output(cluster, 1, "--without", "pve4"))
                     .contains("also counted as down, on other members: osd.8, osd.9");
         }
     }
@@ -213,13 +213,13 @@ final class LossTest {
     // ------------------------------------------------------------------ guests
 
     /** Adds a running guest: its process and its configuration. */
-    private static void runs(PracticeNode node, int id, String config) {
+    private static void runs(SimulatedNode node, int id, String config) {
         node.file("/run/qemu-server/%d.pid".formatted(id), id + "\n")
                 .file("/proc/%d/comm".formatted(id), "kvm\n")
                 .file("/etc/pve/local/qemu-server/%d.conf".formatted(id), config);
     }
 
-    private static PracticeCluster withStorage(PracticeCluster cluster) {
+    private static SimulatedCluster withStorage(SimulatedCluster cluster) {
         cluster.nodes()
                 .forEach(node -> node.file("/proc/meminfo", "MemTotal: 33554432 kB\nMemAvailable:   20971520 kB\n"));
         return cluster.share("/etc/pve/storage.cfg", """
@@ -235,15 +235,15 @@ final class LossTest {
 
     @Test
     void strandedGuestsAreNotedAndBlockOnlyWithGuestsOption() throws IOException {
-        try (PracticeCluster cluster = withStorage(PracticeCluster.start(3))) {
+        try (SimulatedCluster cluster = withStorage(SimulatedCluster.start(3))) {
             runs(cluster.node(2), 200, "memory: 16384\nscsi0: nas:200/disk.qcow2,size=8G\n[old]\nmemory: 1\n");
-            assertThat(said(cluster, 0, "--without", "pve2", "--guests"))
+            assertThat(output(cluster, 0, "--without", "pve2", "--guests"))
                     .contains("1 guest on pve2 needs 16 GiB, and the other members have 40 GiB free");
-            assertThat(said(cluster, 0, "--without", "pve2")).doesNotContain("GiB");
+            assertThat(output(cluster, 0, "--without", "pve2")).doesNotContain("GiB");
             runs(cluster.node(2), 201, "memory: 2048\nscsi0: local-lvm:vm-201-disk-0,size=8G\n");
-            assertThat(said(cluster, 0, "--without", "pve2"))
+            assertThat(output(cluster, 0, "--without", "pve2"))
                     .contains("! no other member has the disks in local-lvm for vm:201");
-            assertThat(said(cluster, 1, "--without", "pve2", "--guests"))
+            assertThat(output(cluster, 1, "--without", "pve2", "--guests"))
                     .contains(
                             "NO-GO",
                             "no other member has the disks in local-lvm for vm:201",
@@ -257,7 +257,7 @@ final class LossTest {
 
     @Test
     void memberInHaMaintenanceKeepsVoteAndAcceptsNoGuests() throws IOException {
-        try (PracticeCluster cluster = withStorage(PracticeCluster.start(3))) {
+        try (SimulatedCluster cluster = withStorage(SimulatedCluster.start(3))) {
             runs(cluster.node(2), 200, "scsi0: nas:200/disk.qcow2\n");
             cluster.share(
                     "/etc/pve/ha/rules.cfg", "node-affinity: a\n\tnodes pve2,pve3\n\tresources vm:200\n\tstrict 1\n");
@@ -265,17 +265,17 @@ final class LossTest {
                 cluster.share("/etc/pve/ha/manager_status", """
                         {"node_request":{"pve3":{"maintenance":1}},"node_status":{"pve1":"online","pve2":"online","pve3":"%s"}}
                         """.formatted(state));
-                assertThat(said(cluster, 1, "--without", "pve2", "--guests", "--all-present"))
+                assertThat(output(cluster, 1, "--without", "pve2", "--guests", "--all-present"))
                         .contains("pve3 cannot accept guests: it is in HA maintenance mode");
             }
-            assertThat(said(cluster, 0, "--without", "pve2", "--all-present"))
+            assertThat(output(cluster, 0, "--without", "pve2", "--all-present"))
                     .contains("2 of 3 votes would remain", "! pve3 is in HA maintenance mode");
         }
     }
 
     @Test
     void replicaCountsOnlyAfterRecentSuccessfulRun() throws IOException {
-        try (PracticeCluster cluster = withStorage(PracticeCluster.start(3))) {
+        try (SimulatedCluster cluster = withStorage(SimulatedCluster.start(3))) {
             cluster.share("/etc/pve/storage.cfg", "zfspool: tank\n\tpool tank\n")
                     .share("/etc/pve/replication.cfg", "local: 200-0\n\ttarget pve1\n");
             runs(cluster.node(2), 200, "scsi0: tank:vm-200-disk-0\n");
@@ -286,25 +286,25 @@ final class LossTest {
                                 "/var/lib/pve-manager/pve-replication-state.json",
                                 "{\"200\":{\"local/pve1\":{\"last_sync\":%d,\"fail_count\":%d}}}"
                                         .formatted(run[0], run[1]));
-                said(cluster, (int) run[2], "--without", "pve2", "--guests");
+                output(cluster, (int) run[2], "--without", "pve2", "--guests");
             }
         }
     }
 
     @Test
     void guestsOfUnreachableMemberAreUnknown() throws IOException {
-        try (PracticeCluster cluster = withStorage(PracticeCluster.start(3))) {
+        try (SimulatedCluster cluster = withStorage(SimulatedCluster.start(3))) {
             cluster.node(2).hangClusterFiles();
-            assertThat(said(cluster, 0, "--without", "pve2"))
+            assertThat(output(cluster, 0, "--without", "pve2"))
                     .contains("! could not determine whether the guests on pve2 can run elsewhere");
-            assertThat(said(cluster, 3, "--without", "pve2", "--guests")).contains("UNKNOWN");
+            assertThat(output(cluster, 3, "--without", "pve2", "--guests")).contains("UNKNOWN");
         }
     }
 
     @Test
     void guestsOptionRequiresWithoutOption() {
-        Invocation said = Invocation.of("quorum", "-i", "192.0.2.1,", "--guests");
-        assertThat(said.code()).isEqualTo(2);
-        assertThat(said.err()).contains("--without");
+        Invocation output = Invocation.of("quorum", "-i", "192.0.2.1,", "--guests");
+        assertThat(output.code()).isEqualTo(2);
+        assertThat(output.err()).contains("--without");
     }
 }

@@ -9,8 +9,8 @@ import holdfast.cli.GoldenTest;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
 import holdfast.lab.embedded.Fault;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import holdfast.report.QuorumReport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +30,7 @@ import tools.jackson.databind.JsonNode;
 @Tag("integration")
 final class QuorumCommandTest {
 
-    private static Invocation quorum(PracticeCluster cluster, String... more) {
+    private static Invocation quorum(SimulatedCluster cluster, String... more) {
         List<String> words = new ArrayList<>(List.of(
                 "quorum",
                 "-i",
@@ -43,39 +43,39 @@ final class QuorumCommandTest {
         return Invocation.of(words.toArray(String[]::new));
     }
 
-    private static void golden(String name, PracticeCluster cluster, String... more) {
-        Invocation said = quorum(cluster, more);
-        assertThat(said.err()).isEmpty();
-        GoldenTest.compare("quorum-" + name, said.code(), said.out().replaceAll("\\d+\\.\\d s\\b", "<time>"));
+    private static void golden(String name, SimulatedCluster cluster, String... more) {
+        Invocation result = quorum(cluster, more);
+        assertThat(result.err()).isEmpty();
+        GoldenTest.compare("quorum-" + name, result.code(), result.out().replaceAll("\\d+\\.\\d s\\b", "<time>"));
     }
 
     /** Returns the only cluster in the JSON output. */
-    private static JsonNode json(PracticeCluster cluster, String... more) throws IOException {
+    private static JsonNode json(SimulatedCluster cluster, String... more) throws IOException {
         List<String> words = new ArrayList<>(List.of(more));
         words.addAll(List.of("--format", "json"));
-        Invocation said = quorum(cluster, words.toArray(String[]::new));
+        Invocation result = quorum(cluster, words.toArray(String[]::new));
         try (InputStream schema =
                 Objects.requireNonNull(QuorumReport.class.getResourceAsStream(QuorumReport.SCHEMA_RESOURCE))) {
             assertThat(SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
                             .getSchema(schema)
-                            .validate(said.out(), InputFormat.JSON))
+                            .validate(result.out(), InputFormat.JSON))
                     .isEmpty();
         }
-        assertThat(said.json().get("clusters")).hasSize(1);
-        return said.json().get("clusters").get(0);
+        assertThat(result.json().get("clusters")).hasSize(1);
+        return result.json().get("clusters").get(0);
     }
 
-    private static String reason(PracticeCluster cluster, int code, String... more) {
-        Invocation said = quorum(cluster, more);
-        assertThat(said.code()).as(said.out() + said.err()).isEqualTo(code);
-        return said.out().lines().map(String::strip).reduce("", (one, other) -> one + " " + other);
+    private static String reason(SimulatedCluster cluster, int code, String... more) {
+        Invocation result = quorum(cluster, more);
+        assertThat(result.code()).as(result.out() + result.err()).isEqualTo(code);
+        return result.out().lines().map(String::strip).reduce("", (one, other) -> one + " " + other);
     }
 
     // ------------------------------------------------------------------ console output
 
     @Test
     void healthyClusterIsGo() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             golden("healthy", cluster);
             golden("without-one", cluster, "--without", "pve1");
             golden("without-two", cluster, "--without", "pve2,pve3");
@@ -85,12 +85,12 @@ final class QuorumCommandTest {
 
     @Test
     void twoNodeClusterOutputMatchesGoldenFiles() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             golden("two", cluster, "--plan");
             cluster.quorum("two_node: 1");
             golden("two-node", cluster, "--plan");
         }
-        try (PracticeCluster cluster = PracticeCluster.start(2).device("ffsplit")) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2).device("ffsplit")) {
             golden("device", cluster, "--plan");
             cluster.cutOffFromDevice(cluster.node(2));
             golden("device-deaf", cluster, "--without", "pve1");
@@ -101,7 +101,7 @@ final class QuorumCommandTest {
 
     @Test
     void partitionIsReportedFromBothSides() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(5)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(5)) {
             cluster.partition(cluster.node(4), cluster.node(5));
             golden("split", cluster);
         }
@@ -111,7 +111,7 @@ final class QuorumCommandTest {
 
     @Test
     void degradedButQuorateIsGo() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(5)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(5)) {
             cluster.stopCorosync(cluster.node(5));
             assertThat(reason(cluster, 0))
                     .contains("GO", "4 of 5 votes present, 3 needed, 1 vote to spare", "pve5 is missing");
@@ -125,7 +125,7 @@ final class QuorumCommandTest {
 
     @Test
     void lostQuorumIsNoGo() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.stopCorosync(cluster.node(2), cluster.node(3));
             assertThat(reason(cluster, 1)).contains("not quorate: 1 of 3 votes, 2 needed");
             assertThat(json(cluster).get("votes").get("margin").asInt()).isEqualTo(-1);
@@ -134,7 +134,7 @@ final class QuorumCommandTest {
 
     @Test
     void forcedQuorumIsNoGo() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.stopCorosync(cluster.node(2), cluster.node(3));
             cluster.lowerExpected(cluster.node(1), 1);
             assertThat(reason(cluster, 1)).contains("the value was lowered with 'pvecm expected'");
@@ -144,8 +144,8 @@ final class QuorumCommandTest {
     @Test
     @Tag("exhaustive")
     void hungEtcPveIsReportedAndItsNodeMayBeTakenDown() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            PracticeNode hung = cluster.node(3).hangClusterFiles();
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            SimulatedNode hung = cluster.node(3).hangClusterFiles();
             String[] ops = {"-u", "ops", "-b"};
             assertThat(reason(cluster, 1, ops))
                     .contains("pve3: /etc/pve is not responding", "next: ", "on pve3: systemctl restart pve-cluster");
@@ -164,7 +164,7 @@ final class QuorumCommandTest {
     @Test
     @Tag("exhaustive")
     void memberWithHangingRootLoginIsNotAssumedHealthy() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.node(3).hangClusterFiles();
             assertThat(reason(cluster, 3, "--without", "pve2"))
                     .contains(
@@ -180,14 +180,14 @@ final class QuorumCommandTest {
      */
     @Test
     void offlineMemberIsNotAwaited() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3);
-                ServerSocket mute = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3);
+                ServerSocket unresponsive = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             cluster.stopCorosync(cluster.node(3));
             Path inventory = Files.writeString(
                     cluster.directory().resolve("one-off.yml"),
                     Files.readString(cluster.inventory())
-                            .replace("" + cluster.node(3).port(), "" + mute.getLocalPort()));
-            Invocation said = Invocation.of(
+                            .replace("" + cluster.node(3).port(), "" + unresponsive.getLocalPort()));
+            Invocation result = Invocation.of(
                     "quorum",
                     "-i",
                     inventory.toString(),
@@ -197,8 +197,8 @@ final class QuorumCommandTest {
                     "60",
                     "--without",
                     "pve2");
-            assertThat(said.code()).as(said.out() + said.err()).isEqualTo(1);
-            assertThat(said.out().replaceAll("\\s+", " "))
+            assertThat(result.code()).as(result.out() + result.err()).isEqualTo(1);
+            assertThat(result.out().replaceAll("\\s+", " "))
                     .contains(
                             "1 of 3 votes would remain, 2 are needed; pve3 is offline and did not respond",
                             "stopped waiting because enough other members responded");
@@ -208,7 +208,7 @@ final class QuorumCommandTest {
     @Test
     @Tag("exhaustive")
     void tooFewResponsesMakeResultUnknown() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.node(2).fault(new Fault.RefuseLogins());
             assertThat(reason(cluster, 3, "--without", "pve1"))
                     .contains("pve2 did not respond, although corosync counts it as present", "restore access to pve2");
@@ -218,7 +218,7 @@ final class QuorumCommandTest {
             cluster.node(1).fault(new Fault.HangInAuthentication());
             assertThat(reason(cluster, 3)).contains("did not respond and is not a member of any cluster that did");
         }
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             assertThat(reason(cluster, 3, "-l", "pve1")).contains("not queried: pve2, pve3");
             assertThat(reason(cluster, 3, "--without", "pve9"))
                     .contains("no responding cluster has a member named 'pve9'");
@@ -227,7 +227,7 @@ final class QuorumCommandTest {
 
     @Test
     void removedMemberThatStillRunsIsNotCounted() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(4)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(4)) {
             cluster.remove(cluster.node(4));
             golden("removed", cluster);
             assertThat(reason(cluster, 0, "--without", "pve4")).contains("pve4 is not in a cluster");
@@ -239,8 +239,8 @@ final class QuorumCommandTest {
     @Test
     @Tag("exhaustive")
     void resultIsUnknownWhenEveryLoginHangs() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            cluster.nodes().forEach(PracticeNode::hangClusterFiles);
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            cluster.nodes().forEach(SimulatedNode::hangClusterFiles);
             assertThat(reason(cluster, 3))
                     .contains("a hung /etc/pve (which contains root's authorized_keys) can cause this");
         }
@@ -248,7 +248,7 @@ final class QuorumCommandTest {
 
     @Test
     void noGoIncludesNextSteps() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.stopCorosync(cluster.node(3));
             golden("stopped", cluster, "--without", "pve2");
             cluster.lowerExpected(cluster.node(1), 2);
@@ -268,7 +268,7 @@ final class QuorumCommandTest {
 
     @Test
     void memberCountingFewerVotesIsNamedInReason() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).device("lms")) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).device("lms")) {
             cluster.cutOffFromDevice(cluster.node(2));
             assertThat(reason(cluster, 1))
                     .contains("5 of 5 votes present, 3 needed, but pve2 counts only 3: no votes to spare");
@@ -278,7 +278,7 @@ final class QuorumCommandTest {
     @Test
     @Tag("exhaustive")
     void responsesFromAllRemainingMembersAreSufficient() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2).device("ffsplit")) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2).device("ffsplit")) {
             cluster.node(2).fault(new Fault.HangInAuthentication());
             assertThat(reason(cluster, 3)).contains("only pve1 responded");
             assertThat(reason(cluster, 0, "--without", "pve2")).contains("2 of 3 votes would remain");
@@ -288,7 +288,7 @@ final class QuorumCommandTest {
 
     @Test
     void unreadableHaStatusIsReportedAsUnknown() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.nodes().forEach(node -> node.file("/etc/pve/ha/manager_status", "{"));
             JsonNode loss = json(cluster, "--without", "pve1").get("losses").get(0);
             assertThat(loss.get("fenced").isNull()).isTrue();
@@ -302,7 +302,7 @@ final class QuorumCommandTest {
 
     @Test
     void memberIsMatchedByNameFqdnOrAddress() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             for (String name : List.of("pve2", "PVE2", "pve2.example.com", "192.0.2.12")) {
                 assertThat(reason(cluster, 0, "--without", name)).contains("without pve2: 2 of 3 votes");
             }
@@ -317,12 +317,12 @@ final class QuorumCommandTest {
 
     @Test
     void staleConfigurationIsNoGo() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.runOldConfiguration(cluster.node(3));
             assertThat(reason(cluster, 1)).contains("members are running different corosync configuration versions");
             assertThat(reason(cluster, 0, "--without", "pve3")).contains("GO");
         }
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.keepOldConfiguration(cluster.node(3));
             assertThat(reason(cluster, 1)).contains("pve3");
         }
@@ -330,7 +330,7 @@ final class QuorumCommandTest {
 
     @Test
     void weightedVotesAndCriticalMembersAreConsidered() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.votes(cluster.node(1), 3);
             assertThat(reason(cluster, 1)).contains("losing pve1 (3 votes) alone would break quorum");
             assertThat(reason(cluster, 0, "--without", "pve2,pve3"))
@@ -341,7 +341,7 @@ final class QuorumCommandTest {
 
     @Test
     void downLinkOnlyAddsNote() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).links(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).links(2)) {
             cluster.cutLink(1, cluster.node(2));
             assertThat(reason(cluster, 0)).contains("link 1 is down between pve1 and pve2, pve2 and pve3");
         }
@@ -350,7 +350,7 @@ final class QuorumCommandTest {
     // ------------------------------------------------------------------ waiting and usage errors
 
     /** Repairs the cluster as soon as the command reports that it is waiting. */
-    private static Invocation whileWaiting(PracticeCluster cluster, Runnable repair, String... more) {
+    private static Invocation whileWaiting(SimulatedCluster cluster, Runnable repair, String... more) {
         List<String> words = new ArrayList<>(List.of(
                 "quorum",
                 "-i",
@@ -365,35 +365,36 @@ final class QuorumCommandTest {
 
     @Test
     void waitingEndsWithGo() throws Exception {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.stopCorosync(cluster.node(3));
-            Invocation said = whileWaiting(
+            Invocation result = whileWaiting(
                     cluster, () -> cluster.startCorosync(cluster.node(3)), "--without", "pve2", "--wait", "60s");
-            assertThat(said.code()).as(said.out() + said.err()).isZero();
-            assertThat(said.err()).contains("note: waiting, NO-GO: practice: without pve2: 1 of 3 votes would remain");
+            assertThat(result.code()).as(result.out() + result.err()).isZero();
+            assertThat(result.err())
+                    .contains("note: waiting, NO-GO: practice: without pve2: 1 of 3 votes would remain");
         }
     }
 
     @Test
     @Tag("exhaustive")
     void waitingContinuesForNameInUnreachableCluster() throws Exception {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.nodes().forEach(node -> node.fault(new Fault.CutOff()));
-            Invocation said = whileWaiting(
+            Invocation result = whileWaiting(
                     cluster,
-                    () -> cluster.nodes().forEach(PracticeNode::withoutFaults),
+                    () -> cluster.nodes().forEach(SimulatedNode::withoutFaults),
                     "--without",
                     "192.0.2.12",
                     "--wait",
                     "90s");
-            assertThat(said.code()).as(said.out() + said.err()).isZero();
-            assertThat(said.err()).contains("note: waiting, UNKNOWN: ");
+            assertThat(result.code()).as(result.out() + result.err()).isZero();
+            assertThat(result.err()).contains("note: waiting, UNKNOWN: ");
         }
     }
 
     @Test
     void waitTimeoutReturnsLastResult() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             assertThat(quorum(cluster, "--wait", "1s").code()).isEqualTo(1);
         }
     }
@@ -413,35 +414,35 @@ final class QuorumCommandTest {
                 List.of("--forks", "0"))) {
             List<String> words = new ArrayList<>(List.of("quorum", "-i", "192.0.2.1,"));
             words.addAll(wrong);
-            Invocation said = Invocation.of(words.toArray(String[]::new));
-            assertThat(said.code()).as(wrong + said.err()).isEqualTo(2);
-            assertThat(said.out()).isEmpty();
-            assertThat(said.err()).startsWith("holdfast: ").contains(wrong.get(0));
+            Invocation result = Invocation.of(words.toArray(String[]::new));
+            assertThat(result.code()).as(wrong + result.err()).isEqualTo(2);
+            assertThat(result.out()).isEmpty();
+            assertThat(result.err()).startsWith("holdfast: ").contains(wrong.get(0));
         }
     }
 
     @Test
     void memberOutputIsSanitized() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
-            for (PracticeNode node : cluster.nodes()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            for (SimulatedNode node : cluster.nodes()) {
                 node.file(
                         "/etc/pve/.vmlist",
                         "{\"version\": 1, \"ids\": {\"100\": {\"node\": \"pve2\", \"type\": \"\\u001b[2Jx\", \"version\": 1}}}");
             }
-            Invocation said = quorum(cluster, "--without", "pve2");
-            assertThat(said.out().getBytes(StandardCharsets.UTF_8)).doesNotContain(0x1b);
+            Invocation result = quorum(cluster, "--without", "pve2");
+            assertThat(result.out().getBytes(StandardCharsets.UTF_8)).doesNotContain(0x1b);
             assertThat(json(cluster, "--without", "pve2").toString()).doesNotContain("\\u001b");
         }
     }
 
     @Test
     void nodeWithRunningCorosyncIsNotStandalone() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.stopCorosync(cluster.node(3));
             cluster.node(1).hangClusterFiles().without("/etc/corosync/corosync.conf");
-            Invocation said = quorum(cluster, "--without", "pve1");
-            assertThat(said.code()).as(said.out() + said.err()).isEqualTo(1);
-            assertThat(said.out()).contains("practice").doesNotContain("is not in a cluster");
+            Invocation result = quorum(cluster, "--without", "pve1");
+            assertThat(result.code()).as(result.out() + result.err()).isEqualTo(1);
+            assertThat(result.out()).contains("practice").doesNotContain("is not in a cluster");
         }
     }
 
@@ -450,14 +451,14 @@ final class QuorumCommandTest {
      */
     @Test
     void twoUnreachableNodesAreNotTreatedAsSameMember() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             Path inventory = Files.writeString(
                     cluster.directory().resolve("sites.yml"),
                     Files.readString(cluster.inventory()).replaceFirst("    pve3: .*\n", "")
                             + "    pve3.one.example: { ansible_host: 127.0.0.1, ansible_port: 1 }\n"
                             + "    pve3.two.example: { ansible_host: 127.0.0.1, ansible_port: 2 }\n");
             for (String name : List.of("pve3.one.example", "pve3.two.example")) {
-                Invocation said = Invocation.of(
+                Invocation result = Invocation.of(
                         "quorum",
                         "-i",
                         inventory.toString(),
@@ -467,8 +468,8 @@ final class QuorumCommandTest {
                         "2",
                         "--without",
                         name);
-                assertThat(said.code()).as(said.out() + said.err()).isEqualTo(3);
-                assertThat(said.out()).contains("UNKNOWN");
+                assertThat(result.code()).as(result.out() + result.err()).isEqualTo(3);
+                assertThat(result.out()).contains("UNKNOWN");
             }
             Invocation one = Invocation.of(
                     "quorum",

@@ -54,10 +54,10 @@ class RealQuorumTest {
     }
 
     /** Asserts the exit code, and returns the output as a single line. */
-    private String says(int code, String... more) {
-        Invocation said = quorum(more);
-        assertThat(said.code()).as(said.out() + said.err()).isEqualTo(code);
-        return said.out().strip().replaceAll("\\s+", " ");
+    private String output(int code, String... more) {
+        Invocation result = quorum(more);
+        assertThat(result.code()).as(result.out() + result.err()).isEqualTo(code);
+        return result.out().strip().replaceAll("\\s+", " ");
     }
 
     private void settle(int code, String... more) {
@@ -65,7 +65,7 @@ class RealQuorumTest {
         while (quorum(more).code() != code && System.nanoTime() < end) {
             pause();
         }
-        says(code, more);
+        output(code, more);
     }
 
     private static void pause() {
@@ -78,7 +78,7 @@ class RealQuorumTest {
     }
 
     /** Pauses the members and asserts that the prediction for their loss was correct. */
-    private void comesTrue(boolean survives, String... lost) {
+    private void assertPrediction(boolean survives, String... lost) {
         assertThat(quorum("--without", String.join(",", lost)).code()).isEqualTo(survives ? 0 : 1);
         List<RealNode> gone = Arrays.stream(lost).map(cluster::node).toList();
         gone.forEach(RealNode::pause);
@@ -107,18 +107,18 @@ class RealQuorumTest {
     void fiveMemberClusterIsAssessedInEveryState() {
         try (RealCluster five = RealCluster.start(5, Release.BOOKWORM)) {
             cluster = five;
-            assertThat(says(0, "--plan"))
+            assertThat(output(0, "--plan"))
                     .contains(
                             "GO lab 5 of 5 votes present, 3 needed, 2 votes to spare",
                             "plan: take down one node at a time")
                     .doesNotContain("not possible", "!");
-            comesTrue(true, "pve4", "pve5");
+            assertPrediction(true, "pve4", "pve5");
 
             // A real partition, seen from both sides. Then quorum is forced on the smaller side.
             cluster.partition(cluster.node("pve4"), cluster.node("pve5"));
             cluster.node("pve4").awaitNotQuorate();
             cluster.node("pve1").await("three left", "corosync-quorumtool -s | grep -q '^Nodes: *3$'");
-            assertThat(says(1))
+            assertThat(output(1))
                     .contains(
                             "pve4, pve5 are not quorate, but other members are",
                             "the cluster is partitioned: pve1, pve2, pve3 see pve1, pve2, pve3",
@@ -126,55 +126,55 @@ class RealQuorumTest {
             // corosync rejects a value below the number of votes present.
             cluster.lowerExpected(cluster.node("pve4"), 2);
             cluster.node("pve4").awaitQuorate();
-            assertThat(says(1))
+            assertThat(output(1))
                     .contains(
                             "expects",
                             "but 5 are configured: the value was lowered with 'pvecm expected'",
                             "the cluster is partitioned");
             // One side alone cannot see the partition, but its lowered expected votes reveal it.
-            assertThat(says(1, "-l", "pve4,pve5")).contains("the value was lowered with 'pvecm expected'");
+            assertThat(output(1, "-l", "pve4,pve5")).contains("the value was lowered with 'pvecm expected'");
             cluster.heal();
             settle(0, "--all-present");
 
             // A degraded cluster can still be a GO.
             cluster.node("pve5").stopCorosync();
             cluster.node("pve1").await("four left", "corosync-quorumtool -s | grep -q '^Nodes: *4$'");
-            assertThat(says(0)).contains("GO lab 4 of 5 votes present, 3 needed, 1 vote to spare", "pve5 is missing");
-            assertThat(says(1, "--all-present")).contains("pve5 is missing");
-            assertThat(says(0, "--without", "pve4")).contains("3 of 5 votes would remain, 3 are needed");
-            assertThat(says(1, "--without", "pve4,pve3")).contains("2 of 5 votes would remain");
+            assertThat(output(0)).contains("GO lab 4 of 5 votes present, 3 needed, 1 vote to spare", "pve5 is missing");
+            assertThat(output(1, "--all-present")).contains("pve5 is missing");
+            assertThat(output(0, "--without", "pve4")).contains("3 of 5 votes would remain, 3 are needed");
+            assertThat(output(1, "--without", "pve4,pve3")).contains("2 of 5 votes would remain");
             cluster.node("pve5").startCorosync();
             settle(0, "--all-present");
 
             // One member's sshd hangs, and SSH packets to another are dropped.
             cluster.node("pve5").hangSsh();
             cluster.node("pve4").dropSsh();
-            assertThat(says(3))
+            assertThat(output(3))
                     .contains(
                             "pve4 did not respond, although corosync counts it as present",
                             "pve5 did not respond, although corosync counts it as present");
-            assertThat(says(0, "--without", "pve4,pve5")).contains("3 of 5 votes would remain");
+            assertThat(output(0, "--without", "pve4,pve5")).contains("3 of 5 votes would remain");
             cluster.node("pve3").dropSsh();
-            assertThat(says(3)).contains("only pve1, pve2 responded, with 2 of 5 votes: too few");
+            assertThat(output(3)).contains("only pve1, pve2 responded, with 2 of 5 votes: too few");
         }
     }
 
     @Test
     void predictionMatchesCorosyncAfterMembersStop() {
         cluster = SharedCluster.fresh(Release.TRIXIE);
-        assertThat(says(0, "--plan")).contains("GO lab 3 of 3 votes present, 2 needed, 1 vote to spare");
-        assertThat(says(0, "--without", "pve3")).contains("2 of 3 votes would remain, 2 are needed");
-        assertThat(says(1, "--without", "pve2,pve3")).contains("1 of 3 votes would remain");
+        assertThat(output(0, "--plan")).contains("GO lab 3 of 3 votes present, 2 needed, 1 vote to spare");
+        assertThat(output(0, "--without", "pve3")).contains("2 of 3 votes would remain, 2 are needed");
+        assertThat(output(1, "--without", "pve2,pve3")).contains("1 of 3 votes would remain");
 
         cluster.node("pve3").stopCorosync();
         cluster.node("pve1")
                 .await("quorate with two", "s=$(corosync-quorumtool -s) && echo \"$s\" | grep -q '^Nodes: *2$'");
-        assertThat(says(1))
+        assertThat(output(1))
                 .contains("2 of 3 votes present, 2 needed: no votes to spare", "corosync is stopped on pve3");
 
         cluster.node("pve2").stopCorosync();
         cluster.node("pve1").awaitNotQuorate();
-        assertThat(says(1)).contains("1 of 3 votes");
+        assertThat(output(1)).contains("1 of 3 votes");
     }
 
     @Test
@@ -184,22 +184,22 @@ class RealQuorumTest {
             cluster = three;
             settle(0);
             cluster.node("pve2").hangClusterFiles();
-            assertThat(says(1)).contains("pve2: /etc/pve is not responding");
-            assertThat(says(0, "--without", "pve2")).contains("2 of 3 votes would remain, 2 are needed");
+            assertThat(output(1)).contains("pve2: /etc/pve is not responding");
+            assertThat(output(0, "--without", "pve2")).contains("2 of 3 votes would remain, 2 are needed");
             // Root's keys are stored there too, so its login hangs while corosync still counts the member.
-            assertThat(says(3, "-e", "ansible_user=root", "--without", "pve1"))
+            assertThat(output(3, "-e", "ansible_user=root", "--without", "pve1"))
                     .contains("the login to pve2 hangs, which for root can mean that /etc/pve is hung");
             cluster.node("pve2").resumeClusterFiles();
             settle(0);
 
             cluster.cutLink(1, cluster.node("pve3"));
             cluster.node("pve3").await("one link down", "corosync-cfgtool -s | grep -q disconnected");
-            assertThat(says(0)).contains("link 1 is down between", "pve3");
+            assertThat(output(0)).contains("link 1 is down between", "pve3");
             cluster.heal();
 
             cluster.runOldConfiguration(cluster.node("pve3"));
-            assertThat(says(1)).contains("members are running different corosync configuration versions");
-            assertThat(says(0, "--without", "pve3")).contains("GO");
+            assertThat(output(1)).contains("members are running different corosync configuration versions");
+            assertThat(output(0, "--without", "pve3")).contains("GO");
         }
     }
 
@@ -208,33 +208,34 @@ class RealQuorumTest {
     void twoMembersNeedTwoNodeModeOrQDevice() {
         try (RealCluster two = RealCluster.start(2, Release.BOOKWORM)) {
             cluster = two;
-            assertThat(says(1, "--plan")).contains("2 of 2 votes present, 2 needed: no votes to spare", "not possible");
-            assertThat(says(1, "--without", "pve2")).contains("1 of 2 votes would remain, 2 are needed");
+            assertThat(output(1, "--plan"))
+                    .contains("2 of 2 votes present, 2 needed: no votes to spare", "not possible");
+            assertThat(output(1, "--without", "pve2")).contains("1 of 2 votes would remain, 2 are needed");
         }
         try (RealCluster two =
                 RealCluster.of(2, Release.BOOKWORM).quorum("two_node: 1").start()) {
             cluster = two;
-            assertThat(says(0, "--plan")).contains("two_node allows a single member to keep quorum");
-            comesTrue(true, "pve2");
+            assertThat(output(0, "--plan")).contains("two_node allows a single member to keep quorum");
+            assertPrediction(true, "pve2");
         }
         try (RealCluster two =
                 RealCluster.of(2, Release.BOOKWORM).device("ffsplit").start()) {
             cluster = two;
             two.nodes().forEach(RealNode::awaitDevice);
-            assertThat(says(0, "--plan"))
+            assertThat(output(0, "--plan"))
                     .contains(
                             "3 of 3 votes present, 2 needed, 1 vote to spare",
                             "QDevice 1 vote, ffsplit",
                             "counted by all");
-            comesTrue(true, "pve2");
+            assertPrediction(true, "pve2");
             two.nodes().forEach(RealNode::awaitDevice);
             cluster.cutOffFromDevice(cluster.node("pve2"));
             cluster.node("pve2").awaitDeviceGone();
-            assertThat(says(1, "--without", "pve1")).contains("pve2 does not count the QDevice's vote");
-            assertThat(says(0, "--without", "pve2")).contains("2 of 3 votes would remain");
+            assertThat(output(1, "--without", "pve1")).contains("pve2 does not count the QDevice's vote");
+            assertThat(output(0, "--without", "pve2")).contains("2 of 3 votes would remain");
             cluster.stopDeviceHost();
             two.nodes().forEach(RealNode::awaitDeviceGone);
-            assertThat(says(1))
+            assertThat(output(1))
                     .contains("2 of 3 votes present, 2 needed: no votes to spare", "not counted by any member");
         }
     }
@@ -246,14 +247,14 @@ class RealQuorumTest {
                 RealCluster.of(3, Release.BOOKWORM).device("lms").start()) {
             cluster = three;
             three.nodes().forEach(RealNode::awaitDevice);
-            comesTrue(true, "pve2", "pve3");
+            assertPrediction(true, "pve2", "pve3");
         }
         try (RealCluster four = RealCluster.of(4, Release.BOOKWORM)
                 .quorum("auto_tie_breaker: 1", "wait_for_all: 1")
                 .start()) {
             cluster = four;
-            comesTrue(true, "pve3", "pve4");
-            comesTrue(false, "pve1", "pve2");
+            assertPrediction(true, "pve3", "pve4");
+            assertPrediction(false, "pve1", "pve2");
         }
     }
 }

@@ -6,7 +6,7 @@ import holdfast.cli.CopyableAdvice;
 import holdfast.cli.Invocation;
 import holdfast.lab.access.AccessFault;
 import holdfast.lab.access.LargeAccess;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ final class AccessScanTest {
             Map.entry(AccessFault.ADMINISTRATOR_ON_ROOT, "access.administrators"),
             Map.entry(AccessFault.ORPHANED_ACL, "access.orphaned-acls"),
             Map.entry(AccessFault.SINGLE_GUESTS, "access.guest-grants"),
-            Map.entry(AccessFault.USER_WITHOUT_RIGHTS, "access.idle-users"),
+            Map.entry(AccessFault.USER_WITHOUT_PERMISSIONS, "access.idle-users"),
             Map.entry(AccessFault.USER_NEVER_USED, "access.unused-users"),
             Map.entry(AccessFault.USER_EXPIRED, "access.expired-users"),
             Map.entry(AccessFault.ADMINISTRATOR_WITHOUT_SECOND_FACTOR, "access.second-factor"),
@@ -54,7 +54,7 @@ final class AccessScanTest {
             Map.entry(AccessFault.REALM_WITHOUT_VERIFICATION, "access.realm-encryption"),
             Map.entry(AccessFault.WEBAUTHN_FOR_ANOTHER_NAME, "access.webauthn"),
             Map.entry(AccessFault.NO_ACCESS_DEFEATED, "access.ineffective-no-access"),
-            Map.entry(AccessFault.MAY_RAISE_OWN_RIGHTS, "access.self-elevation"),
+            Map.entry(AccessFault.PRIVILEGE_ESCALATION, "access.self-elevation"),
             Map.entry(AccessFault.OUTSIDE_OF_TENANT, "access.tenant-isolation")));
 
     /** Faults whose evidence has exactly one line per affected entry. */
@@ -66,7 +66,7 @@ final class AccessScanTest {
             AccessFault.TOKEN_EXPIRED,
             AccessFault.ADMINISTRATOR_ON_ROOT,
             AccessFault.SINGLE_GUESTS,
-            AccessFault.USER_WITHOUT_RIGHTS,
+            AccessFault.USER_WITHOUT_PERMISSIONS,
             AccessFault.REALM_WITHOUT_ENFORCED_TFA,
             AccessFault.TFA_LOCKED,
             AccessFault.UNUSED_ROLE,
@@ -76,7 +76,7 @@ final class AccessScanTest {
             AccessFault.OUTSIDE_OF_TENANT);
 
     /** A suggested holdfast command can be pasted as is, and does not repeat secrets. */
-    private static void reachesTheSameNodes(PracticeCluster cluster) {
+    private static void reachesTheSameNodes(SimulatedCluster cluster) {
         Invocation screen = Invocation.of(
                 "scan",
                 "-i",
@@ -111,7 +111,7 @@ final class AccessScanTest {
                                 String.join(", ", tenant.pools()),
                                 String.join(", ", tenant.storages()))));
         Path file = Files.writeString(directory.resolve("policy.yml"), policy.append("] }\n"));
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.share(large.files());
             Invocation run = Invocation.of(
                     "scan",
@@ -140,7 +140,7 @@ final class AccessScanTest {
                 }
                 for (String culprit : large.culprits(fault)) {
                     // An administrator has nothing to escalate to, and is reported as an administrator instead.
-                    if (fault == AccessFault.MAY_RAISE_OWN_RIGHTS
+                    if (fault == AccessFault.PRIVILEGE_ESCALATION
                             && large.culprits(AccessFault.ADMINISTRATOR_ON_ROOT).contains(culprit)) {
                         continue;
                     }

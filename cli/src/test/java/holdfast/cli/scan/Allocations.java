@@ -35,7 +35,7 @@ record Allocations(Map<String, Long> bytes) {
         for (RecordedEvent event : RecordingFile.readAllEvents(file)) {
             if (event.hasField("allocationSize")) {
                 bytes.merge(
-                        asker(event),
+                        allocator(event),
                         event.getLong(event.hasField("tlabSize") ? "tlabSize" : "allocationSize"),
                         Long::sum);
             }
@@ -43,7 +43,7 @@ record Allocations(Map<String, Long> bytes) {
         return new Allocations(bytes);
     }
 
-    private static String asker(RecordedEvent event) {
+    private static String allocator(RecordedEvent event) {
         return Stream.ofNullable(event.getStackTrace())
                 .flatMap(stack -> stack.getFrames().stream())
                 .map(frame -> frame.getMethod().getType().getName())
@@ -56,8 +56,8 @@ record Allocations(Map<String, Long> bytes) {
     /** The allocation per additional node, compared with a scan of {@code fewer} fewer nodes. */
     Allocations perNode(Allocations smaller, int fewer) {
         Map<String, Long> more = new HashMap<>(bytes);
-        smaller.bytes.forEach((asker, size) -> more.merge(asker, -size, Long::sum));
-        more.replaceAll((asker, size) -> size / fewer);
+        smaller.bytes.forEach((allocator, size) -> more.merge(allocator, -size, Long::sum));
+        more.replaceAll((allocator, size) -> size / fewer);
         return new Allocations(more);
     }
 

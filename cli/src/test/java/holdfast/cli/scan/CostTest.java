@@ -3,8 +3,8 @@ package holdfast.cli.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +35,7 @@ final class CostTest {
     void scanStaysWithinCostLimits(@TempDir Path directory) throws Exception {
         Map<String, Long> counted = new TreeMap<>();
         Allocations perNode;
-        try (PracticeCluster cluster = PracticeCluster.start(NODES)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(NODES)) {
             overTheWire(cluster, directory, counted);
             // Measured without JFR, which loads additional classes.
             counted.put("classes", scanAlone(cluster, List.of()));
@@ -57,9 +57,9 @@ final class CostTest {
         assertThat(limits().keySet()).isEqualTo(counted.keySet());
     }
 
-    private static void overTheWire(PracticeCluster cluster, Path directory, Map<String, Long> counted)
+    private static void overTheWire(SimulatedCluster cluster, Path directory, Map<String, Long> counted)
             throws IOException {
-        PracticeNode node = cluster.node(1);
+        SimulatedNode node = cluster.node(1);
         try (CountingRelay relay = new CountingRelay(node.port())) {
             Path config = Files.writeString(
                     directory.resolve("ssh_config"),
@@ -86,13 +86,13 @@ final class CostTest {
         }
     }
 
-    private static Allocations allocated(PracticeCluster cluster, Path recording, String... more) throws Exception {
+    private static Allocations allocated(SimulatedCluster cluster, Path recording, String... more) throws Exception {
         scanAlone(cluster, Allocations.recordedTo(recording), more);
         return Allocations.read(recording);
     }
 
     /** Scans in a separate JVM with these options and returns the number of loaded classes. */
-    private static long scanAlone(PracticeCluster cluster, List<String> options, String... more) throws Exception {
+    private static long scanAlone(SimulatedCluster cluster, List<String> options, String... more) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -102,7 +102,7 @@ final class CostTest {
         command.addAll(options);
         command.add(Counted.class.getName());
         // Sequential, so that each node always reuses what was cached for the previous one.
-        command.addAll(PracticeScan.words(cluster, "--store", "none", "-f", "1"));
+        command.addAll(SimulatedScan.words(cluster, "--store", "none", "-f", "1"));
         command.addAll(List.of(more));
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)

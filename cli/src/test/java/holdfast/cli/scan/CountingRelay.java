@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A TCP relay between a client and a node that counts the traffic. */
 final class CountingRelay implements AutoCloseable {
 
-    private final ServerSocket door;
+    private final ServerSocket listener;
     private final int node;
 
     final AtomicInteger connections = new AtomicInteger();
@@ -25,36 +25,36 @@ final class CountingRelay implements AutoCloseable {
 
     CountingRelay(int node) throws IOException {
         this.node = node;
-        door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         Thread.ofPlatform().daemon().name("relay").start(this::serve);
     }
 
     int port() {
-        return door.getLocalPort();
+        return listener.getLocalPort();
     }
 
     private void serve() {
-        while (!door.isClosed()) {
+        while (!listener.isClosed()) {
             try {
-                Socket client = door.accept();
+                Socket client = listener.accept();
                 connections.incrementAndGet();
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), node);
                 client.setTcpNoDelay(true);
                 server.setTcpNoDelay(true);
                 AtomicInteger turn = new AtomicInteger();
-                carry(client, server, sent, () -> {
+                forward(client, server, sent, () -> {
                     if (turn.getAndSet(1) != 1) {
                         roundTrips.incrementAndGet();
                     }
                 });
-                carry(server, client, received, () -> turn.set(2));
+                forward(server, client, received, () -> turn.set(2));
             } catch (IOException e) {
                 // The test has ended, or the node has stopped.
             }
         }
     }
 
-    private static void carry(Socket from, Socket to, AtomicLong bytes, Runnable turn) {
+    private static void forward(Socket from, Socket to, AtomicLong bytes, Runnable turn) {
         Thread.ofPlatform().daemon().name("relay-copy").start(() -> {
             byte[] buffer = new byte[64 * 1024];
             try (from;
@@ -74,6 +74,6 @@ final class CountingRelay implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        door.close();
+        listener.close();
     }
 }

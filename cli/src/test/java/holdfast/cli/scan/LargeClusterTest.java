@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,16 +19,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("exhaustive")
 final class LargeClusterTest extends OwnState {
 
-    private static Invocation scan(PracticeCluster cluster, String check) {
-        return PracticeScan.run(cluster, "--format", "json", "--checks", check);
+    private static Invocation scan(SimulatedCluster cluster, String check) {
+        return SimulatedScan.run(cluster, "--format", "json", "--checks", check);
     }
 
     /** Prepends shell code to a program on a node. */
-    private static void before(PracticeNode node, String program, String text) {
+    private static void before(SimulatedNode node, String program, String text) {
         node.file(program, "#!/bin/sh\n" + text + "\n" + node.read(program));
     }
 
-    private static long scripts(PracticeNode node) {
+    private static long scripts(SimulatedNode node) {
         return node.exchanges().stream()
                 .filter(one -> one.printed().contains(" index\n"))
                 .count();
@@ -49,8 +49,8 @@ final class LargeClusterTest extends OwnState {
     @Test
     void slowBackupServerIsQueriedByFiveMembersPerClusterAtOnce(@TempDir Path server) throws IOException {
         Path log = server.resolve("log");
-        try (PracticeCluster fleet = PracticeCluster.fleet(7, 7)) {
-            for (PracticeNode node : fleet.nodes()) {
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(7, 7)) {
+            for (SimulatedNode node : fleet.nodes()) {
                 before(
                         node,
                         "/bin/pvesh",
@@ -59,22 +59,22 @@ final class LargeClusterTest extends OwnState {
             }
             Invocation run = scan(fleet, "backup.guests");
             assertThat(run.with("pass")).as(run.out()).hasSize(2);
-            List<String> asked = Files.readAllLines(log);
-            assertThat(asked).hasSize(2 * 14);
-            assertThat(mostAtOnce(asked, "c1")).isBetween(2, 5);
-            assertThat(mostAtOnce(asked, "c2")).isBetween(2, 5);
-            assertThat(mostAtOnce(asked, "c"))
+            List<String> queries = Files.readAllLines(log);
+            assertThat(queries).hasSize(2 * 14);
+            assertThat(mostAtOnce(queries, "c1")).isBetween(2, 5);
+            assertThat(mostAtOnce(queries, "c2")).isBetween(2, 5);
+            assertThat(mostAtOnce(queries, "c"))
                     .as("one cluster does not wait for the other")
                     .isGreaterThan(5);
 
             assertThat(scan(fleet, "backup.guests").with("pass")).hasSize(2);
-            assertThat(Files.readAllLines(log)).as("once a day").isEqualTo(asked);
+            assertThat(Files.readAllLines(log)).as("once a day").isEqualTo(queries);
         }
     }
 
     @Test
     void currentStorageFaultIsNotDatedByCachedDiskStatus() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             scan(cluster, "storage.redundancy");
             assertThat(scan(cluster, "storage.redundancy").out()).contains("(as of ");
             cluster.node(1).file("/state/df", "96\n");
@@ -86,8 +86,8 @@ final class LargeClusterTest extends OwnState {
 
     @Test
     void smallClustersAndMembersWithoutServerGetOneScript() throws IOException {
-        try (PracticeCluster fleet = PracticeCluster.fleet(5, 6)) {
-            fleet.nodes().forEach(PracticeNode::record);
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(5, 6)) {
+            fleet.nodes().forEach(SimulatedNode::record);
             fleet.nodes()
                     .subList(5, 11)
                     .forEach(node ->
@@ -95,14 +95,14 @@ final class LargeClusterTest extends OwnState {
             scan(fleet, "backup.guests");
             assertThat(fleet.nodes())
                     .filteredOn(node -> scripts(node) != 1)
-                    .extracting(PracticeNode::name)
+                    .extracting(SimulatedNode::name)
                     .containsExactly("c2n6");
         }
     }
 
     @Test
     void memberLoginRejectedByBusySshdIsRetried(@TempDir Path sshd) throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             before(cluster.node(1), "/bin/ssh", """
                     if mkdir %s/full 2>/dev/null; then
                         printf 'kex_exchange_identification: read: Connection reset by peer\\r\\nConnection reset by 192.0.2.12 port 22\\r\\n' >&2
@@ -116,7 +116,7 @@ final class LargeClusterTest extends OwnState {
     @Test
     void persistentRejectionFailsAndFailedLoginIsNotRetried(@TempDir Path sshd) throws IOException {
         Path log = sshd.resolve("log");
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             before(
                     cluster.node(1),
                     "/bin/ssh",

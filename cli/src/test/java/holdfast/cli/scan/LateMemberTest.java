@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.OwnState;
 import holdfast.lab.embedded.Fault;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +18,7 @@ final class LateMemberTest extends OwnState {
 
     @Test
     void removedMemberGivesSameResultRegardlessOfResponseOrder() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.remove(cluster.node(3));
             JsonNode others = clusters(cluster, "-l", "pve1,pve2");
             // Sequential: the first two members list only each other.
@@ -32,8 +32,8 @@ final class LateMemberTest extends OwnState {
         }
     }
 
-    private static JsonNode clusters(PracticeCluster cluster, String option, String value) {
-        return PracticeScan.report(cluster, "cluster.config,cluster.partition", "--store", "none", option, value)
+    private static JsonNode clusters(SimulatedCluster cluster, String option, String value) {
+        return SimulatedScan.report(cluster, "cluster.config,cluster.partition", "--store", "none", option, value)
                 .get("clusters");
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.OwnState;
 import holdfast.lab.embedded.Fault;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +25,7 @@ final class ManyScansTest extends OwnState {
 
     @Test
     void repeatedScansLeakNothing() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.node(2).fault(new Fault.CutOff());
             cluster.node(3).fault(new Fault.DropAfter(60));
             for (int i = 0; i < WARM_UP; i++) {
@@ -47,8 +47,8 @@ final class ManyScansTest extends OwnState {
         }
     }
 
-    private static void scan(PracticeCluster cluster) {
-        assertThat(PracticeScan.report(cluster, "certificate.expiry").get("nodes"))
+    private static void scan(SimulatedCluster cluster) {
+        assertThat(SimulatedScan.report(cluster, "certificate.expiry").get("nodes"))
                 .hasSize(3);
     }
 

@@ -309,14 +309,20 @@ class RealNodesTest {
     void everyBecomeMethodWorksOrGivesAdvice() {
         assertThat(scan("noisy", "-t", "sshd").with("pass")).hasSize(3 * 5);
 
-        Invocation asks = scan("carl", "-t", "sshd", "-l", "pve1");
-        assertThat(asks.code()).isEqualTo(3);
-        assertThat(asks.json().get("nodes").get(0).get("error").get("message").asString())
+        Invocation needsPassword = scan("carl", "-t", "sshd", "-l", "pve1");
+        assertThat(needsPassword.code()).isEqualTo(3);
+        assertThat(needsPassword
+                        .json()
+                        .get("nodes")
+                        .get(0)
+                        .get("error")
+                        .get("message")
+                        .asString())
                 .contains("missing sudo password for carl: use -K");
 
-        Invocation mayNot = scan("plain", "-t", "sshd", "-l", "pve1");
-        assertThat(mayNot.code()).isEqualTo(3);
-        assertThat(mayNot.json().get("nodes").get(0).get("error").get("phase").asString())
+        Invocation noSudo = scan("plain", "-t", "sshd", "-l", "pve1");
+        assertThat(noSudo.code()).isEqualTo(3);
+        assertThat(noSudo.json().get("nodes").get(0).get("error").get("phase").asString())
                 .isEqualTo("become");
     }
 
@@ -324,15 +330,15 @@ class RealNodesTest {
     @Tag("exhaustive")
     void sudoPasswordIsSentOnlyOnStandardInput() throws Exception {
         Secret right = Secret.of(cluster.keys().carlPassword().toCharArray());
-        assertThat(visitAsCarl(right).state()).isEqualTo(NodeResult.State.OK);
+        assertThat(scanAsCarl(right).state()).isEqualTo(NodeResult.State.OK);
         assertThat(node(1).sh("journalctl -o cat --no-pager"))
                 .doesNotContain(cluster.keys().carlPassword());
 
-        NodeResult wrong = visitAsCarl(Secret.of("wrong".toCharArray()));
+        NodeResult wrong = scanAsCarl(Secret.of("wrong".toCharArray()));
         assertThat(wrong.error().orElseThrow().message()).contains("incorrect sudo password for carl");
     }
 
-    private NodeResult visitAsCarl(Secret password) throws Exception {
+    private NodeResult scanAsCarl(Secret password) throws Exception {
         Path config = Files.writeString(
                 directory.resolve("carl_config"),
                 "Host *\n  UserKnownHostsFile %s\n  IdentityAgent none\n".formatted(cluster.knownHosts()));

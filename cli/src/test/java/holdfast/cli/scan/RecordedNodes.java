@@ -1,9 +1,9 @@
 package holdfast.cli.scan;
 
 import holdfast.cli.Invocation;
-import holdfast.lab.embedded.Input;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.CommandInput;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -45,15 +45,15 @@ final class RecordedNodes implements AutoCloseable {
     /** As long as a machine-id: sizes precede the data, so replacements must preserve the length. */
     private static final String MACHINE = "m".repeat(32);
 
-    private final List<String> answers;
+    private final List<String> responses;
     private final Path directory;
     private final SshServer server;
-    private final Map<String, AtomicInteger> visits = new ConcurrentHashMap<>();
+    private final Map<String, AtomicInteger> queries = new ConcurrentHashMap<>();
 
-    private RecordedNodes(List<String> answers, Path directory) throws IOException {
-        this.answers = answers;
+    private RecordedNodes(List<String> responses, Path directory) throws IOException {
+        this.responses = responses;
         this.directory = directory;
-        KeyPair hostKey = PracticeNode.newKey();
+        KeyPair hostKey = SimulatedNode.newKey();
         server = SshServer.setUpDefaultServer();
         // Needed to cover all of 127.0.0.0/8; connections to other addresses are closed.
         server.setHost("0.0.0.0");
@@ -99,9 +99,9 @@ final class RecordedNodes implements AutoCloseable {
      * @param checks all checks that later scans may run
      */
     static RecordedNodes start(Path directory, int members, String checks) throws IOException {
-        List<String> answers = new ArrayList<>();
-        try (PracticeCluster cluster = PracticeCluster.start(members)) {
-            cluster.nodes().forEach(PracticeNode::record);
+        List<String> responses = new ArrayList<>();
+        try (SimulatedCluster cluster = SimulatedCluster.start(members)) {
+            cluster.nodes().forEach(SimulatedNode::record);
             Invocation.of(
                     "scan",
                     "-i",
@@ -114,16 +114,16 @@ final class RecordedNodes implements AutoCloseable {
                     "none",
                     "--quiet");
             Files.copy(cluster.directory().resolve("id_ed25519"), directory.resolve("id_ed25519"));
-            for (PracticeNode node : cluster.nodes()) {
-                PracticeNode.Exchange exchange = node.exchanges().stream()
+            for (SimulatedNode node : cluster.nodes()) {
+                SimulatedNode.Exchange exchange = node.exchanges().stream()
                         .max(Comparator.comparingInt(one -> one.printed().length()))
                         .orElseThrow();
-                answers.add(exchange.printed()
+                responses.add(exchange.printed()
                         .replace(nonce(exchange.input()), "NONCE")
                         .replace(node.read("/etc/machine-id").strip(), MACHINE));
             }
         }
-        return new RecordedNodes(answers, directory);
+        return new RecordedNodes(responses, directory);
     }
 
     private static String nonce(String input) {
@@ -147,7 +147,7 @@ final class RecordedNodes implements AutoCloseable {
         StringBuilder text = new StringBuilder(grouped ? "" : "[all]\n");
         List<String> addresses = addresses(count);
         for (int i = 0; i < count; i++) {
-            text.append(grouped && i % answers.size() == 0 ? "[c%d]\n".formatted(i / answers.size()) : "")
+            text.append(grouped && i % responses.size() == 0 ? "[c%d]\n".formatted(i / responses.size()) : "")
                     .append(addresses.get(i))
                     .append('\n');
         }
@@ -155,24 +155,25 @@ final class RecordedNodes implements AutoCloseable {
     }
 
     /** How often each address was queried. */
-    Map<String, AtomicInteger> visits() {
-        return visits;
+    Map<String, AtomicInteger> queries() {
+        return queries;
     }
 
-    private String answer(String address, String nonce) {
-        visits.computeIfAbsent(address, name -> new AtomicInteger()).incrementAndGet();
+    private String response(String address, String nonce) {
+        queries.computeIfAbsent(address, name -> new AtomicInteger()).incrementAndGet();
         String[] octets = address.split("\\.");
         int number = (Integer.parseInt(octets[1]) - 1) * 62_500
                 + (Integer.parseInt(octets[2]) - 1) * 250
                 + Integer.parseInt(octets[3])
                 - 1;
-        int cluster = number / answers.size();
-        String said = answers.get(number % answers.size())
+        int cluster = number / responses.size();
+        String output = responses
+                .get(number % responses.size())
                 .replace("NONCE", nonce)
                 .replace(MACHINE, "%032x".formatted(number + 1))
                 .replace("practice", "prac%04d".formatted(cluster % 10_000))
                 .replace("192.0.2.", "1%02d.%d.%d.".formatted(cluster / 100 % 100, cluster / 10 % 10, cluster % 10));
-        return CLOCK.matcher(said).replaceFirst("$1" + clock());
+        return CLOCK.matcher(output).replaceFirst("$1" + clock());
     }
 
     private static String clock() {
@@ -219,15 +220,15 @@ final class RecordedNodes implements AutoCloseable {
                     return;
                 }
                 try {
-                    String input = new Input(stdin.readAllBytes()).text();
+                    String input = new CommandInput(stdin.readAllBytes()).text();
                     String address = ((InetSocketAddress) local(channel.getSession()))
                             .getAddress()
                             .getHostAddress();
                     // A single line is a repeated clock query.
-                    String answer = input.indexOf('\n') == input.length() - 1
+                    String response = input.indexOf('\n') == input.length() - 1
                             ? input.strip() + " " + clock() + "\n"
-                            : nodes.answer(address, nonce(input));
-                    stdout.write(answer.getBytes(StandardCharsets.ISO_8859_1));
+                            : nodes.response(address, nonce(input));
+                    stdout.write(response.getBytes(StandardCharsets.ISO_8859_1));
                     stdout.flush();
                     exit.onExit(0);
                 } catch (IOException e) {

@@ -3,7 +3,7 @@ package holdfast.cli.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ final class RememberedUseTest {
                                 .format(DateTimeFormatter.ofPattern("dd/MM/yyyy")));
     }
 
-    private static JsonNode finding(PracticeCluster cluster, Path policy, String store, String... more) {
+    private static JsonNode finding(SimulatedCluster cluster, Path policy, String store, String... more) {
         Invocation scan = Invocation.of(Stream.concat(
                         Stream.of(
                                 "scan",
@@ -56,7 +56,7 @@ final class RememberedUseTest {
     void useMissingFromLogsCountsUntilItExpires(@TempDir Path directory) throws IOException {
         Path policy = Files.writeString(directory.resolve("policy.yml"), "access: { unused_days: 6 }\n");
         String store = directory.resolve("history.db").toString();
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             cluster.share("/etc/pve/user.cfg", "user:ann@pve:1:0::::::\nuser:bob@pve:1:0::::::\n");
             cluster.node(1).file(LOG, call("ann@pve", 7) + call("ann@pve", 0));
             cluster.node(2).file(LOG, call("ann@pve", 7) + call("bob@pve", 5));

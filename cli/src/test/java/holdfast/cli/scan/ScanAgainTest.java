@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,17 +18,17 @@ final class ScanAgainTest extends OwnState {
     private static final String CHECK = "sshd.password-authentication";
 
     /** A line of sshd's output. */
-    private static final String SAID = "passwordauthentication no";
+    private static final String SSHD_LINE = "passwordauthentication no";
 
-    private static JsonNode finding(PracticeCluster cluster, String... more) {
-        return PracticeScan.report(cluster, CHECK, more)
+    private static JsonNode finding(SimulatedCluster cluster, String... more) {
+        return SimulatedScan.report(cluster, CHECK, more)
                 .get("nodes")
                 .get(0)
                 .get("findings")
                 .get(0);
     }
 
-    private static PracticeNode.Exchange last(PracticeNode node) {
+    private static SimulatedNode.Exchange last(SimulatedNode node) {
         return node.exchanges().stream()
                 .filter(one -> one.printed().contains(" index\n"))
                 .toList()
@@ -37,20 +37,20 @@ final class ScanAgainTest extends OwnState {
 
     @Test
     void repeatedScanReportsSameFindingUntilNodeChanges() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
-            PracticeNode node = cluster.node(1).record();
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            SimulatedNode node = cluster.node(1).record();
             JsonNode first = finding(cluster);
             assertThat(first.get("status").asString()).isEqualTo("pass");
             assertThat(first.get("evidence")).isEmpty();
             assertThat(last(node).line()).contains("gzip");
-            assertThat(last(node).printed()).contains(SAID);
+            assertThat(last(node).printed()).contains(SSHD_LINE);
 
             // Neither a scan of other checks nor elapsed time changes the finding.
-            PracticeScan.report(cluster, "time.synchronized");
+            SimulatedScan.report(cluster, "time.synchronized");
             node.file("/proc/uptime", "100000.50 190001.00\n");
             assertThat(finding(cluster)).isEqualTo(first);
             assertThat(finding(cluster, "--deep")).isEqualTo(first);
-            assertThat(last(node).printed()).contains(SAID);
+            assertThat(last(node).printed()).contains(SSHD_LINE);
 
             node.file("/etc/ssh/sshd_config", "PasswordAuthentication yes\n");
             JsonNode changed = finding(cluster);
@@ -60,21 +60,21 @@ final class ScanAgainTest extends OwnState {
 
     @Test
     void nodeWithoutGzipIsStillScanned() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             JsonNode first = finding(cluster);
-            PracticeNode node = cluster.node(1).without("/bin/gzip").record();
+            SimulatedNode node = cluster.node(1).without("/bin/gzip").record();
 
             assertThat(finding(cluster)).isEqualTo(first);
             assertThat(last(node).line()).doesNotContain("gzip");
-            assertThat(last(node).printed()).contains(SAID);
+            assertThat(last(node).printed()).contains(SSHD_LINE);
         }
     }
 
     @Test
     void fixSuggestedByDeepScanOmitsDeepOption() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1).file("/etc/ssh/sshd_config", "Include sshd_config.d/*.conf\nPasswordAuthentication yes\n");
-            Invocation run = PracticeScan.run(cluster, "--deep", "--checks", CHECK);
+            Invocation run = SimulatedScan.run(cluster, "--deep", "--checks", CHECK);
             assertThat(run.out().lines().filter(line -> line.contains("next: ")))
                     .singleElement()
                     .asString()

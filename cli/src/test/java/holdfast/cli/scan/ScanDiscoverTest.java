@@ -3,7 +3,7 @@ package holdfast.cli.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ final class ScanDiscoverTest {
     @TempDir
     private Path directory = Path.of("");
 
-    private Invocation scan(PracticeCluster cluster, Path inventory, String... more) {
+    private Invocation scan(SimulatedCluster cluster, Path inventory, String... more) {
         List<String> words = new ArrayList<>(List.of(
                 "scan",
                 "-i",
@@ -36,7 +36,7 @@ final class ScanDiscoverTest {
         return Invocation.of(words.toArray(String[]::new));
     }
 
-    private Path inventory(PracticeCluster cluster, String without) throws IOException {
+    private Path inventory(SimulatedCluster cluster, String without) throws IOException {
         return Files.writeString(
                 directory.resolve("hosts.yml"),
                 String.join(
@@ -50,7 +50,7 @@ final class ScanDiscoverTest {
 
     @Test
     void completeInventoryIsConfirmed() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             Invocation run = scan(cluster, cluster.inventory(), "--discover");
             assertThat(run.out()).contains("discovery: the inventory contains all members of 1 cluster");
             assertThat(run.code()).as(run.out()).isZero();
@@ -65,7 +65,7 @@ final class ScanDiscoverTest {
 
     @Test
     void memberMissingFromInventoryIsReported() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             Path two = inventory(cluster, "pve3");
             Invocation run = scan(cluster, two, "--discover");
             assertThat(run.code()).isEqualTo(1);
@@ -86,7 +86,7 @@ final class ScanDiscoverTest {
 
     @Test
     void hostsUnknownToTheirClusterAreReported() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(4)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(4)) {
             for (int i = 1; i <= 3; i++) {
                 // As after pvecm delnode pve4 while pve4 was powered off.
                 cluster.node(i)
@@ -117,7 +117,7 @@ final class ScanDiscoverTest {
 
     @Test
     void unreachableUnlistedHostIsReportedWithExitCode3() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             Path more = Files.writeString(
                     directory.resolve("hosts.yml"),
                     Files.readString(cluster.inventory()) + "    pve9: { ansible_host: 127.0.0.1, ansible_port: 1 }\n");
@@ -129,7 +129,7 @@ final class ScanDiscoverTest {
 
     @Test
     void unknownMembershipIsNotMatch() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             cluster.node(2).file("/etc/corosync/corosync.conf", "totem {\n");
             Invocation run = scan(cluster, cluster.inventory(), "--discover");
             assertThat(run.code()).isEqualTo(3);
@@ -139,7 +139,7 @@ final class ScanDiscoverTest {
 
     @Test
     void hostileNamesAreEscaped() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             cluster.node(1)
                     .file(
                             "/etc/pve/.members",

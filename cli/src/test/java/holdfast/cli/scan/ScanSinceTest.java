@@ -198,8 +198,8 @@ class ScanSinceTest extends OwnState {
     @Test
     void webhookUrlIsNotPrinted() {
         stopFirewall();
-        for (String way : List.of("webhook=https://localhost:1/T0PSECRET", "https://localhost:1/T0PSECRET?a=b")) {
-            Invocation run = scan("--notify", way);
+        for (String channel : List.of("webhook=https://localhost:1/T0PSECRET", "https://localhost:1/T0PSECRET?a=b")) {
+            Invocation run = scan("--notify", channel);
             assertThat(run.out()).doesNotContain("T0PSECRET");
             assertThat(run.err()).doesNotContain("T0PSECRET");
         }
@@ -215,8 +215,9 @@ class ScanSinceTest extends OwnState {
         Invocation compared = program().run("report", "diff", "last", "last", "--format", "json");
         assertThat(JsonSchemas.errors(DriftReport.SCHEMA_RESOURCE, compared.out()))
                 .isEmpty();
-        assertThat(told()).hasSize(1);
-        assertThat(JsonSchemas.errors(Notice.SCHEMA_RESOURCE, told().get(0).toString()))
+        assertThat(notifications()).hasSize(1);
+        assertThat(JsonSchemas.errors(
+                        Notice.SCHEMA_RESOURCE, notifications().get(0).toString()))
                 .isEmpty();
     }
 
@@ -265,7 +266,7 @@ class ScanSinceTest extends OwnState {
 
     // ------------------------------------------------------------------ notifications
 
-    private List<JsonNode> told() throws IOException {
+    private List<JsonNode> notifications() throws IOException {
         Path file = directory.resolve("notifications");
         List<JsonNode> notices = new ArrayList<>();
         if (Files.exists(file)) {
@@ -283,18 +284,18 @@ class ScanSinceTest extends OwnState {
     @Test
     void eachEventIsNotifiedOnce() throws IOException {
         scan("--notify", command());
-        assertThat(told()).isEmpty();
+        assertThat(notifications()).isEmpty();
         stopFirewall();
         scan("--notify", command());
         scan("--notify", command());
-        assertThat(told()).hasSize(1);
-        JsonNode notice = told().get(0);
+        assertThat(notifications()).hasSize(1);
+        JsonNode notice = notifications().get(0);
         assertThat(notice.path("headline").asString()).isEqualTo("holdfast: 1 newly failing");
         assertThat(notice.at("/events/0/check").asString()).isEqualTo("firewall.enabled");
         cluster.restore();
         scan("--notify", command());
-        assertThat(told()).hasSize(2);
-        assertThat(told().get(1).at("/events/0/event").asString()).isEqualTo("ended");
+        assertThat(notifications()).hasSize(2);
+        assertThat(notifications().get(1).at("/events/0/event").asString()).isEqualTo("ended");
     }
 
     /** A failed delivery must not look like success: the exit code reports it, and the next run retries. */
@@ -308,7 +309,7 @@ class ScanSinceTest extends OwnState {
         assertThat(failed.err()).contains("failed to deliver the notification").contains("next run");
         Files.delete(blocker);
         assertThat(scan("--notify", command()).code()).isEqualTo(1);
-        assertThat(told()).hasSize(1);
+        assertThat(notifications()).hasSize(1);
     }
 
     @Test
@@ -318,15 +319,15 @@ class ScanSinceTest extends OwnState {
             Invocation failed = program().run("scan", "-i", inventory.toString(), "--notify", command());
             assertThat(failed.code()).isEqualTo(2);
         }
-        assertThat(told()).hasSize(1);
-        assertThat(told().get(0).at("/events/0/kind").asString()).isEqualTo("run-failed");
+        assertThat(notifications()).hasSize(1);
+        assertThat(notifications().get(0).at("/events/0/kind").asString()).isEqualTo("run-failed");
     }
 
     @Test
     void invalidOptionTriggersNotification() throws IOException {
         assertThat(scan("--fail-on", "never", "--notify", command()).err())
                 .contains("--fail-on expects low, medium, high or critical, not 'never'");
-        assertThat(told().get(0).toString()).contains("--fail-on expects low");
+        assertThat(notifications().get(0).toString()).contains("--fail-on expects low");
     }
 
     @Test
@@ -338,20 +339,21 @@ class ScanSinceTest extends OwnState {
         cluster.restore();
         scan("--notify", command());
         List<String> events = new ArrayList<>();
-        told().forEach(notice -> notice.path("events")
-                .forEach(event -> events.add(event.path("kind").asString() + " "
-                        + event.path("event").asString())));
+        notifications()
+                .forEach(notice -> notice.path("events")
+                        .forEach(event -> events.add(event.path("kind").asString() + " "
+                                + event.path("event").asString())));
         assertThat(events).contains("lost began", "lost ended").noneMatch(event -> event.startsWith("failing"));
-        assertThat(told()).hasSize(2);
+        assertThat(notifications()).hasSize(2);
     }
 
     @Test
     void invalidChannelsAreRejectedBeforeConnecting() {
         int before = cluster.logins();
-        for (String way : List.of(
+        for (String channel : List.of(
                 "mail", "mail=", "mail=-oQ/tmp", "webhook=http://example.com/", "webhook=@/nowhere", "pigeon=home")) {
-            Invocation refused = scan("--notify", way);
-            assertThat(refused.code()).as(way).isEqualTo(2);
+            Invocation refused = scan("--notify", channel);
+            assertThat(refused.code()).as(channel).isEqualTo(2);
             assertThat(refused.err()).contains("--notify");
         }
         assertThat(scan("--notify-on", "drift").code()).isEqualTo(2);

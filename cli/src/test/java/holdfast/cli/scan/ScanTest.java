@@ -9,7 +9,7 @@ import holdfast.checks.Catalogue;
 import holdfast.cli.Invocation;
 import holdfast.cli.JsonSchemas;
 import holdfast.lab.embedded.Fault;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.report.json.JsonReport;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,12 +25,12 @@ final class ScanTest {
 
     private static final Schema SCHEMA = JsonSchemas.at(JsonReport.SCHEMA_RESOURCE);
 
-    private static Invocation scan(PracticeCluster cluster, String... more) {
-        return PracticeScan.run(cluster, more);
+    private static Invocation scan(SimulatedCluster cluster, String... more) {
+        return SimulatedScan.run(cluster, more);
     }
 
     /** Scans with JSON output and validates the report against its schema. */
-    private static Invocation report(PracticeCluster cluster, String... more) {
+    private static Invocation report(SimulatedCluster cluster, String... more) {
         Invocation run = scan(
                 cluster,
                 Stream.concat(Stream.of("--format", "json"), Stream.of(more)).toArray(String[]::new));
@@ -68,7 +68,7 @@ final class ScanTest {
 
     @Test
     void healthyClusterHasNoFindings() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             Invocation run = report(cluster);
             assertThat(run.with("fail")).isEmpty();
             assertThat(run.with("unknown")).isEmpty();
@@ -82,7 +82,7 @@ final class ScanTest {
 
     @Test
     void exactlyDemoFaultsAreFound() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3).withDemoFaults()) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             Invocation run = report(cluster);
             assertThat(run.with("fail"))
                     .containsExactly(
@@ -101,7 +101,7 @@ final class ScanTest {
 
     @Test
     void standaloneNodeSkipsClusterChecks() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             Invocation run = report(cluster);
             assertThat(run.with("skip"))
                     .containsExactly(
@@ -134,7 +134,7 @@ final class ScanTest {
 
     @Test
     void nonProxmoxHostRunsOnlyGenericChecks() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1).without("/state/packages").without("/etc/pve/.members");
             Invocation run = report(cluster);
             assertThat(run.with("pass"))
@@ -158,7 +158,7 @@ final class ScanTest {
     /** Corosync from Pacemaker, or started automatically by the Debian package, is not a Proxmox VE cluster. */
     @Test
     void corosyncWithoutProxmoxIsNotCluster() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             cluster.nodes()
                     .forEach(node -> node.without("/bin/pmxcfs")
                             .without("/state/packages")
@@ -206,7 +206,7 @@ final class ScanTest {
 
     @Test
     void corruptFileMakesOnlyThatNodeUnknown() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             cluster.node(1).file("/etc/corosync/corosync.conf", "totem {\n  version: 2\n");
             Invocation run = report(cluster, "--checks", "cluster.quorum");
             assertThat(run.message("pve1", "cluster.quorum")).contains("corosync.conf ends inside the section totem");
@@ -219,7 +219,7 @@ final class ScanTest {
 
     @Test
     void refusingNodeIsUnreachableAndOthersAreEvaluated() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.node(2).refuse();
             Invocation run = report(cluster);
             assertThat(status(run, "pve2")).isEqualTo("unreachable");
@@ -235,7 +235,7 @@ final class ScanTest {
 
     @Test
     void hungLoginTimesOutInAuthenticatePhase() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
             cluster.node(1).fault(new Fault.HangInAuthentication());
             Invocation run = report(cluster, "--timeout", "2", "--checks", "time.synchronized");
             assertThat(status(run, "pve1")).isEqualTo("unreachable");
@@ -247,7 +247,7 @@ final class ScanTest {
 
     @Test
     void droppedConnectionNeverPasses() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.node(1).fault(new Fault.DropAfter(10));
             cluster.node(2).fault(new Fault.DropAfter(1500));
             Invocation run = report(cluster, "--checks", "time.synchronized,sshd.*");
@@ -265,7 +265,7 @@ final class ScanTest {
         for (int i = 0; i < noise.length; i++) {
             noise[i] = (byte) (i * 31);
         }
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1).fault(new Fault.Noise(noise, noise));
             Invocation run = report(cluster);
             assertThat(run.with("fail")).isEmpty();
@@ -277,7 +277,7 @@ final class ScanTest {
     @Test
     @Tag("exhaustive")
     void slowNodeIsAwaited() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1).fault(new Fault.Slow(Duration.ofSeconds(2)));
             Invocation run = report(cluster, "--checks", "sshd.root-login");
             assertThat(run.with("pass")).containsExactly("pve1 sshd.root-login");
@@ -287,7 +287,7 @@ final class ScanTest {
 
     @Test
     void wrongExitStatusIsIgnoredWhenOutputIsComplete() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1).fault(new Fault.ExitStatus(7));
             Invocation run = report(cluster, "--checks", "sshd.root-login");
             assertThat(run.with("pass")).containsExactly("pve1 sshd.root-login");
@@ -299,7 +299,7 @@ final class ScanTest {
     @Test
     void nodeOutputIsEscapedOnTerminal() throws IOException {
         String hostile = "\u001b]0;owned\u0007\u001b[2J\u009b31m\u202e<script>alert(1)</script>\ufffd";
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1)
                     .file("/proc/sys/kernel/hostname", hostile)
                     .file("/etc/os-release", "PRETTY_NAME=\"" + hostile + "\"\n")

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.checks.Catalogue;
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,8 +45,8 @@ final class ShardsTest extends OwnState {
     }
 
     @BeforeEach
-    void remember() {
-        nodes.visits().clear();
+    void resetCounts() {
+        nodes.queries().clear();
     }
 
     private Invocation scan(Path inventory, String... more) {
@@ -88,7 +88,7 @@ final class ShardsTest extends OwnState {
         assertThat(runs()).isZero();
         assertThat(scan(inventory, "--shard", "2/3").err()).contains("all 3 shards finished", "(120 nodes)");
 
-        assertThat(nodes.visits())
+        assertThat(nodes.queries())
                 .hasSize(120)
                 .allSatisfy((address, count) -> assertThat(count).hasValue(1));
         assertThat(runs()).isEqualTo(1);
@@ -101,14 +101,14 @@ final class ShardsTest extends OwnState {
 
     @Test
     void adviceNeverSuggestsRerunningShard() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1).file("/etc/ssh/sshd_config", "Include sshd_config.d/*.conf\nPermitRootLogin yes\n");
-            assertThat(PracticeScan.run(cluster, "--checks", CHECKS).out()).contains("to see the evidence");
-            assertThat(PracticeScan.run(cluster, "--checks", CHECKS, "--shard", "1/1")
+            assertThat(SimulatedScan.run(cluster, "--checks", CHECKS).out()).contains("to see the evidence");
+            assertThat(SimulatedScan.run(cluster, "--checks", CHECKS, "--shard", "1/1")
                             .out())
                     .contains("next: holdfast checks")
                     .doesNotContain("--shard");
-            assertThat(PracticeScan.run(cluster, "--checks", "sshd.password-authentication", "--shard", "1/1")
+            assertThat(SimulatedScan.run(cluster, "--checks", "sshd.password-authentication", "--shard", "1/1")
                             .out())
                     .contains("next (covers all shards): holdfast fix")
                     .doesNotContain("--shard");
@@ -119,9 +119,9 @@ final class ShardsTest extends OwnState {
     void adviceAfterShardsLeadsToEvidence() throws IOException {
         String store = directory.resolve("common.db").toString();
         String report = directory.resolve("shard.json").toString();
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1).file("/etc/ssh/sshd_config", "PermitRootLogin yes\n");
-            PracticeScan.run(
+            SimulatedScan.run(
                     cluster, "--checks", CHECKS, "--shard", "1/1", "--store", store, "--report", "json=" + report);
         }
         Invocation stored = followed(followed(followed(program().run("history", "--store", store))));
@@ -157,11 +157,11 @@ final class ShardsTest extends OwnState {
         assertThat(merged.code()).isEqualTo(3);
         assertThat(merged.json()).isEqualTo(last());
 
-        Set<String> asked = new TreeSet<>();
+        Set<String> scanned = new TreeSet<>();
         for (String shard : List.of("2/2", "1/2")) {
             Invocation scan =
                     scan(inventory, "--shard", shard, "--round", "tuesday", "--since", "last", "--format", "json");
-            asked.addAll(names(scan.json()));
+            scanned.addAll(names(scan.json()));
             assertThat(scan.json().path("drift").path("differences"))
                     .noneMatch(one ->
                             Set.of("new", "gone").contains(one.path("kind").asString()));
@@ -170,14 +170,14 @@ final class ShardsTest extends OwnState {
                     .forEach(cluster ->
                             assertThat(cluster.path("members").size()).isEqualTo(3));
         }
-        assertThat(asked).hasSize(12);
+        assertThat(scanned).hasSize(12);
         assertThat(last().path("summary").path("unknown").asInt()).isZero();
         assertThat(runs()).isEqualTo(2);
     }
 
     @Test
     void splitClusterDoesNotPass() throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(3)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             assertThat(codes(cluster, "cluster.partition")).containsExactly(0, 3);
             assertThat(codes(cluster, "cluster.partition"))
                     .as("the cluster is known now")
@@ -188,7 +188,7 @@ final class ShardsTest extends OwnState {
         }
     }
 
-    private List<Integer> codes(PracticeCluster cluster, String check) throws IOException {
+    private List<Integer> codes(SimulatedCluster cluster, String check) throws IOException {
         Path ungrouped = Files.writeString(cluster.directory().resolve("ungrouped"), "pve1\npve2\npve3\n");
         return Stream.of("1/2", "2/2")
                 .map(shard -> program()
@@ -220,13 +220,13 @@ final class ShardsTest extends OwnState {
 
         List<String> more = RecordedNodes.addresses(12);
         Files.write(inventory, more);
-        Path told = directory.resolve("notifications");
+        Path output = directory.resolve("notifications");
         Invocation last =
-                scan(inventory, "--shard", "2/2", "--round", "b", "--notify", "command=cat >>'%s'".formatted(told));
+                scan(inventory, "--shard", "2/2", "--round", "b", "--notify", "command=cat >>'%s'".formatted(output));
         assertThat(last.err()).contains("do not form a complete run", "shard 1/2");
         assertThat(last.code()).isEqualTo(3);
         assertThat(names(last()).size()).isBetween(1, 11);
-        assertThat(told).content().contains("run-failed", "do not form a complete run");
+        assertThat(output).content().contains("run-failed", "do not form a complete run");
     }
 
     @Test
@@ -246,11 +246,11 @@ final class ShardsTest extends OwnState {
     void zeroBasedShardIndexIsRejectedWithHint() throws IOException {
         Path inventory = nodes.inventory(3, true);
         assertThat(scan(inventory, "--shard", "0/8"))
-                .satisfies(told -> assertThat(told.code()).isEqualTo(2))
-                .satisfies(told -> assertThat(told.err()).contains("from 1", "JOB_COMPLETION_INDEX", "add 1"));
+                .satisfies(output -> assertThat(output.code()).isEqualTo(2))
+                .satisfies(output -> assertThat(output.err()).contains("from 1", "JOB_COMPLETION_INDEX", "add 1"));
         assertThat(scan(inventory, "--shard", "9/8").err()).contains("not '9/8'");
         assertThat(scan(inventory, "--round", "x").err()).contains("--round requires --shard");
-        assertThat(nodes.visits()).isEmpty();
+        assertThat(nodes.queries()).isEmpty();
     }
 
     @Test

@@ -3,8 +3,8 @@ package holdfast.cli.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -17,7 +17,7 @@ final class SshdScanTest {
 
     private static final String MATCH = "Match Group staff\n    PermitRootLogin no\n";
 
-    private static final Map<String, Consumer<PracticeNode>> FAULTS = Map.of(
+    private static final Map<String, Consumer<SimulatedNode>> FAULTS = Map.of(
             "ring1.invalid in corosync.conf does not resolve on this node",
             node -> node.file(
                     "/etc/corosync/corosync.conf",
@@ -32,8 +32,8 @@ final class SshdScanTest {
 
     @Test
     void missingInformationMakesResultUnknown() throws IOException {
-        for (Map.Entry<String, Consumer<PracticeNode>> fault : FAULTS.entrySet()) {
-            try (PracticeCluster cluster = PracticeCluster.start(2)) {
+        for (Map.Entry<String, Consumer<SimulatedNode>> fault : FAULTS.entrySet()) {
+            try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
                 assertThat(rootLogin(cluster).with("pass")).containsExactly("pve1 sshd.root-login");
 
                 fault.getValue().accept(cluster.node(1));
@@ -45,7 +45,7 @@ final class SshdScanTest {
         }
     }
 
-    private static Invocation rootLogin(PracticeCluster cluster) {
+    private static Invocation rootLogin(SimulatedCluster cluster) {
         return Invocation.of(
                 "scan",
                 "-i",

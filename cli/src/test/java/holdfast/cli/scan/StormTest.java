@@ -6,9 +6,9 @@ import com.google.errorprone.annotations.Immutable;
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
 import holdfast.lab.embedded.Fault;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
-import holdfast.session.SideBySide;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
+import holdfast.session.Parallel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -50,12 +50,12 @@ final class StormTest extends OwnState {
      */
     private static final int TIMEOUT = Integer.getInteger("storm.timeout", 10);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(30);
 
     /** Injects a fault into a node. */
     @Immutable
-    interface Plant {
-        void on(PracticeNode node);
+    interface Injector {
+        void on(SimulatedNode node);
     }
 
     private enum Kind {
@@ -67,28 +67,28 @@ final class StormTest extends OwnState {
                         "Welcome\u0000 hello \u001b[2J\n".repeat(50).getBytes(StandardCharsets.UTF_8),
                         "logout\n".getBytes(StandardCharsets.UTF_8)))),
         STRANGE_EXIT("ok", node -> node.fault(new Fault.ExitStatus(7))),
-        FILES_HANG("ok", PracticeNode::hangClusterFiles),
-        REFUSED("unreachable connect", PracticeNode::refuse),
-        GONE("unreachable connect", PracticeNode::vanish),
-        SILENT("unreachable connect", node -> node.fault(new Fault.Silent())),
+        FILES_HANG("ok", SimulatedNode::hangClusterFiles),
+        REFUSED("unreachable connect", SimulatedNode::refuse),
+        GONE("unreachable connect", SimulatedNode::vanish),
+        NO_RESPONSE("unreachable connect", node -> node.fault(new Fault.Unresponsive())),
         HANGS_UP("unreachable connect", node -> node.fault(new Fault.HangUp())),
         OTHER_PROTOCOL("unreachable connect", node -> node.fault(new Fault.OtherProtocol())),
         OTHER_HOST_KEY("unreachable host-key", node -> node.fault(new Fault.OtherHostKey())),
         LOGIN_HANGS("unreachable authenticate", node -> node.fault(new Fault.HangInAuthentication())),
         LOGIN_REFUSED("unreachable authenticate", node -> node.fault(new Fault.RefuseLogins())),
         LOGIN_CUT_OFF("unreachable authenticate", node -> node.fault(new Fault.CutOff())),
-        SUDO_ASKS("error become", node -> node.file("/state/sudo-asks", "")),
+        SUDO_NEEDS_PASSWORD("error become", node -> node.file("/state/sudo-asks", "")),
         CUT_OFF("error probe", node -> node.fault(new Fault.DropAfter(60))),
         ENDLESS("error probe", node -> node.fault(new Fault.Endless())),
         TRICKLE("error probe", node -> node.fault(new Fault.Trickle(Duration.ofMillis(500)))),
         COMMAND_HANGS("error probe", node -> node.fault(new Fault.HangInCommand()));
 
-        private final String answer;
-        private final Plant plant;
+        private final String outcome;
+        private final Injector injector;
 
-        Kind(String answer, Plant plant) {
-            this.answer = answer;
-            this.plant = plant;
+        Kind(String outcome, Injector injector) {
+            this.outcome = outcome;
+            this.injector = injector;
         }
     }
 
@@ -97,13 +97,14 @@ final class StormTest extends OwnState {
         long sockets = Leftovers.now().sockets();
         int[] sizes = new int[NODES];
         Arrays.fill(sizes, 1);
-        try (PracticeCluster fleet = PracticeCluster.fleet(sizes)) {
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(sizes)) {
             Map<String, Kind> drawn = draw(fleet);
             Path inventory = inventory(fleet, drawn);
-            Set<Integer> ports = fleet.nodes().stream().map(PracticeNode::port).collect(Collectors.toSet());
+            Set<Integer> ports = fleet.nodes().stream().map(SimulatedNode::port).collect(Collectors.toSet());
             fleet.nodes()
-                    .forEach(node ->
-                            Objects.requireNonNull(drawn.get(node.name())).plant.on(node));
+                    .forEach(node -> Objects.requireNonNull(drawn.get(node.name()))
+                            .injector
+                            .on(node));
             long connections = Leftovers.connections(ports);
 
             Invocation run = Invocation.of(
@@ -121,22 +122,22 @@ final class StormTest extends OwnState {
                     "--format",
                     "json");
 
-            List<String> told = new ArrayList<>();
-            List<String> strange = new ArrayList<>();
+            List<String> reported = new ArrayList<>();
+            List<String> unexpected = new ArrayList<>();
             for (JsonNode node : run.json().get("nodes")) {
                 String name = node.get("name").asString();
                 JsonNode error = node.get("error");
-                String answer = (node.get("status").asString() + " "
+                String outcome = (node.get("status").asString() + " "
                                 + error.path("phase").asString(""))
                         .strip();
-                told.add(name);
-                if (!answer.equals(Objects.requireNonNull(drawn.get(name)).answer)) {
-                    strange.add("%s, %s: %s after %s ms: %s"
-                            .formatted(name, drawn.get(name), answer, node.get("durationMs"), error.path("message")));
+                reported.add(name);
+                if (!outcome.equals(Objects.requireNonNull(drawn.get(name)).outcome)) {
+                    unexpected.add("%s, %s: %s after %s ms: %s"
+                            .formatted(name, drawn.get(name), outcome, node.get("durationMs"), error.path("message")));
                 }
             }
-            assertThat(told).as("each node once").containsExactlyInAnyOrderElementsOf(drawn.keySet());
-            assertThat(strange)
+            assertThat(reported).as("each node once").containsExactlyInAnyOrderElementsOf(drawn.keySet());
+            assertThat(unexpected)
                     .as("results that do not match the injected faults, seed %d", SEED)
                     .isEmpty();
 
@@ -145,8 +146,8 @@ final class StormTest extends OwnState {
                 assertThat(Leftovers.now().processes())
                         .as("processes on the nodes")
                         .isZero();
-                assertThat(visits()).as("threads").isEmpty();
-                for (PracticeNode node : fleet.nodes()) {
+                assertThat(collectionThreads()).as("threads").isEmpty();
+                for (SimulatedNode node : fleet.nodes()) {
                     assertThat(node.matching("/run/holdfast.*"))
                             .as("files on %s", node.name())
                             .isEmpty();
@@ -159,9 +160,9 @@ final class StormTest extends OwnState {
 
     @Test
     void runningCollectionThreadIsDetected() throws InterruptedException {
-        List<List<String>> seen = SideBySide.visit(1, List.of("pve1"), (node, ticket) -> {
+        List<List<String>> seen = Parallel.onNodes(1, List.of("pve1"), (node, ticket) -> {
             try {
-                return visits();
+                return collectionThreads();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -170,16 +171,16 @@ final class StormTest extends OwnState {
     }
 
     /** An assertion that is retried. */
-    private interface Look {
-        void take() throws IOException;
+    private interface Assertion {
+        void run() throws IOException;
     }
 
     /** Retries the assertion, because resources take a moment to be released. */
-    private static void eventually(Look look) throws IOException, InterruptedException {
-        Instant end = Instant.now().plus(PATIENCE);
+    private static void eventually(Assertion assertion) throws IOException, InterruptedException {
+        Instant end = Instant.now().plus(CLEANUP_TIMEOUT);
         while (true) {
             try {
-                look.take();
+                assertion.run();
                 return;
             } catch (AssertionError e) {
                 if (Instant.now().isAfter(end)) {
@@ -191,7 +192,7 @@ final class StormTest extends OwnState {
     }
 
     /** The threads that collection uses, on the controller or on a simulated node. */
-    private static List<String> visits() throws IOException {
+    private static List<String> collectionThreads() throws IOException {
         return Leftovers.now().threads().stream()
                 .filter(name -> name.startsWith("node-")
                         || name.startsWith("evaluate-")
@@ -202,20 +203,21 @@ final class StormTest extends OwnState {
                 .toList();
     }
 
-    private static Map<String, Kind> draw(PracticeCluster fleet) {
+    private static Map<String, Kind> draw(SimulatedCluster fleet) {
         Random random = new Random(SEED);
         Map<String, Kind> drawn = new HashMap<>();
-        for (PracticeNode node : fleet.nodes()) {
+        for (SimulatedNode node : fleet.nodes()) {
             drawn.put(node.name(), Kind.values()[random.nextInt(Kind.values().length)]);
         }
         return drawn;
     }
 
-    private Path inventory(PracticeCluster fleet, Map<String, Kind> drawn) throws IOException {
+    private Path inventory(SimulatedCluster fleet, Map<String, Kind> drawn) throws IOException {
         StringBuilder hosts = new StringBuilder();
-        for (PracticeNode node : fleet.nodes()) {
+        for (SimulatedNode node : fleet.nodes()) {
             // A login as root would also hang.
-            boolean sudo = drawn.get(node.name()) == Kind.SUDO_ASKS || drawn.get(node.name()) == Kind.FILES_HANG;
+            boolean sudo =
+                    drawn.get(node.name()) == Kind.SUDO_NEEDS_PASSWORD || drawn.get(node.name()) == Kind.FILES_HANG;
             hosts.append("%s ansible_host=127.0.0.1 ansible_port=%d%s\n"
                     .formatted(node.name(), node.port(), sudo ? " ansible_user=ops ansible_become=true" : ""));
         }

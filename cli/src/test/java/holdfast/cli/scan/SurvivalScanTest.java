@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.Immutable;
 import holdfast.cli.Invocation;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,8 +20,8 @@ final class SurvivalScanTest {
 
     /** Injects a fault into a node. */
     @Immutable
-    interface Plant {
-        void on(PracticeNode node);
+    interface Injector {
+        void on(SimulatedNode node);
     }
 
     enum Fault {
@@ -46,22 +46,22 @@ final class SurvivalScanTest {
                 "pve1 host.boots",
                 "/boot/initrd.img-6.8.12-11-pve is empty",
                 node -> node.file("/boot/initrd.img-6.8.12-11-pve", "")),
-        NAME_OF_THE_LOOPBACK(
+        HOST_NAME_ON_LOOPBACK(
                 "pve1 host.boots",
                 "pve1 resolves to 127.0.1.1",
                 node -> node.file("/etc/hosts", "127.0.0.1 localhost\n127.0.1.1 pve1.example.com pve1\n")),
-        DISK_THAT_IS_GONE(
+        MISSING_DISK(
                 "pve1 host.boots",
                 "/etc/fstab mounts UUID=0c7f at /mnt/backup",
                 node -> node.file(
                         "/etc/fstab",
                         "# a comment\nUUID=6d1e0f9a-root / ext4 errors=remount-ro 0 1\nUUID=0c7f /mnt/backup ext4 defaults 0 2\n")),
-        NETWORK_SETTINGS_THAT_WAIT(
+        PENDING_NETWORK_CHANGES(
                 "pve1 host.boots",
                 "/etc/network/interfaces.new",
                 node -> node.file("/etc/network/interfaces", "auto lo\n")
                         .file("/etc/network/interfaces.new", "auto vmbr1\n")),
-        ARRAY_WITHOUT_A_DISK(
+        DEGRADED_ARRAY(
                 "pve1 storage.redundancy",
                 "RAID array md0 (raid1) has only 1 of 2 disks",
                 node -> node.file(
@@ -71,7 +71,7 @@ final class SurvivalScanTest {
                 "pve1 storage.redundancy",
                 "ZFS pool rpool is DEGRADED",
                 node -> node.file("/proc/spl/kstat/zfs/rpool/state", "DEGRADED\n")),
-        DISK_THAT_EXPECTS_TO_FAIL(
+        FAILING_DISK(
                 "pve1 storage.redundancy",
                 "SMART predicts that disk sda will fail soon",
                 node -> node.file("/state/smart-sda", "8\n")),
@@ -82,27 +82,27 @@ final class SurvivalScanTest {
                 node -> node.file(
                         "/state/packages",
                         node.read("/state/packages").replace("qemu-kvm 9.2.0-7", "qemu-kvm 8.1.5-6"))),
-        MEMBER_THAT_REFUSES(
+        MEMBER_LOGIN_REJECTED(
                 "cluster practice cluster.member-login",
                 "root on pve1 cannot log in to pve2: Host key verification failed.",
                 node -> node.file("/state/ssh-192.0.2.12", "Host key verification failed.\n"));
 
         private final String finding;
-        private final String words;
-        private final Plant plant;
+        private final String message;
+        private final Injector injector;
 
-        Fault(String finding, String words, Plant plant) {
+        Fault(String finding, String message, Injector injector) {
             this.finding = finding;
-            this.words = words;
-            this.plant = plant;
+            this.message = message;
+            this.injector = injector;
         }
     }
 
     @ParameterizedTest
     @EnumSource
     void faultIsReportedOnlyByMatchingCheck(Fault fault) throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(2)) {
-            fault.plant.on(cluster.node(1));
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
+            fault.injector.on(cluster.node(1));
 
             Invocation run = Invocation.of(
                     "scan",
@@ -115,9 +115,9 @@ final class SurvivalScanTest {
                     "--format",
                     "json");
 
-            assertThat(run.with(fault.words.isEmpty() ? "unknown" : "fail")).containsExactly(fault.finding);
-            assertThat(run.with(fault.words.isEmpty() ? "fail" : "unknown")).isEmpty();
-            assertThat(run.out()).contains(fault.words);
+            assertThat(run.with(fault.message.isEmpty() ? "unknown" : "fail")).containsExactly(fault.finding);
+            assertThat(run.with(fault.message.isEmpty() ? "fail" : "unknown")).isEmpty();
+            assertThat(run.out()).contains(fault.message);
         }
     }
 }

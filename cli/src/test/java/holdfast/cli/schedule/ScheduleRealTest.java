@@ -2,7 +2,7 @@ package holdfast.cli.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.lab.container.Ran;
+import holdfast.lab.container.ExecOutcome;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
@@ -35,7 +35,7 @@ final class ScheduleRealTest {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         Path java = Path.of(System.getProperty("java.home")).toRealPath();
-        lab = RealCluster.apart(1, Release.BOOKWORM)
+        lab = RealCluster.standaloneBuilder(1, Release.BOOKWORM)
                 .readable(program(java, directory), Path.of("/opt/holdfast"))
                 .readable(java, java)
                 .start();
@@ -103,7 +103,7 @@ final class ScheduleRealTest {
         }
     }
 
-    private Ran holdfast(String arguments) {
+    private ExecOutcome holdfast(String arguments) {
         return node.exec("cd /etc/holdfast && " + PROGRAM + " " + arguments);
     }
 
@@ -124,9 +124,10 @@ final class ScheduleRealTest {
         node.sh("mkdir -p /var/lib/private/holdfast/reports && ln -s private/holdfast /var/lib/holdfast"
                 + " && chown -R 61234:61234 /var/lib/private/holdfast");
         // Relative paths, as typed in /etc/holdfast.
-        Ran installed = holdfast("schedule install --name nightly --on-calendar 04:30 --credential ssh-key=/root/key"
-                + " -- -i fleet.yml -F ssh_config --private-key %d/ssh-key -t sshd"
-                + " --report html=/var/lib/holdfast/reports/fleet.html");
+        ExecOutcome installed =
+                holdfast("schedule install --name nightly --on-calendar 04:30 --credential ssh-key=/root/key"
+                        + " -- -i fleet.yml -F ssh_config --private-key %d/ssh-key -t sshd"
+                        + " --report html=/var/lib/holdfast/reports/fleet.html");
         assertThat(installed.exit()).as(installed.out() + installed.err()).isZero();
         assertThat(installed.out()).contains("holdfast-nightly.timer is active; next run: ");
         node.sh("[ -d /var/lib/holdfast ] && [ ! -L /var/lib/holdfast ] && [ -O /var/lib/holdfast ]");
@@ -135,7 +136,7 @@ final class ScheduleRealTest {
         assertThat(property("holdfast-nightly.service", "DynamicUser")).isEqualTo("yes");
 
         // Findings do not fail the unit. The history and report are in the service's private state directory.
-        Ran started = node.exec("systemctl start holdfast-nightly.service");
+        ExecOutcome started = node.exec("systemctl start holdfast-nightly.service");
         assertThat(started.exit())
                 .as(node.exec("journalctl -o cat --no-pager -u holdfast-nightly")
                         .out())
@@ -147,7 +148,7 @@ final class ScheduleRealTest {
         assertThat(node.readFile("/etc/systemd/system/holdfast-nightly.service"))
                 .doesNotContain("PRIVATE KEY");
 
-        Ran status = holdfast("schedule status nightly");
+        ExecOutcome status = holdfast("schedule status nightly");
         assertThat(status.out()).contains("active, enabled", "completed with findings (exit code 1)");
         assertThat(status.out()).doesNotContain("modified", "unmanaged");
         assertThat(status.exit()).isZero();
@@ -160,7 +161,7 @@ final class ScheduleRealTest {
         node.sh("sed -i 's/ansible_host: [0-9.]*/ansible_host: 127.0.0.1, ansible_port: 9/' /etc/holdfast/fleet.yml");
         assertThat(node.exec("systemctl start holdfast-nightly.service").exit()).isNotZero();
         assertThat(property("holdfast-nightly.service", "ExecMainStatus")).isEqualTo("3");
-        Ran failed = holdfast("schedule status");
+        ExecOutcome failed = holdfast("schedule status");
         assertThat(failed.out())
                 .contains(
                         "failed: unknown results, or the run could not be stored or a notification sent (exit code 3)");
@@ -172,15 +173,15 @@ final class ScheduleRealTest {
         node.sh("sed -i 's/^Nice=5$/Nice=10/' /etc/systemd/system/holdfast-nightly.service");
         assertThat(holdfast("schedule status nightly").out())
                 .contains("modified    /etc/systemd/system/holdfast-nightly.service");
-        Ran again = holdfast("schedule install --name nightly --credential ssh-key=/root/key" + SCAN);
+        ExecOutcome again = holdfast("schedule install --name nightly --credential ssh-key=/root/key" + SCAN);
         assertThat(again.exit()).isEqualTo(2);
         assertThat(again.err()).contains("was edited manually", "drop-in");
-        Ran kept = holdfast("schedule remove nightly");
+        ExecOutcome kept = holdfast("schedule remove nightly");
         assertThat(kept.exit()).isEqualTo(2);
         assertThat(kept.err()).contains("was edited manually", "--force");
         assertThat(property("holdfast-nightly.timer", "ActiveState")).isEqualTo("active");
 
-        Ran removed = holdfast("schedule remove nightly --force");
+        ExecOutcome removed = holdfast("schedule remove nightly --force");
         assertThat(removed.exit()).as(removed.out() + removed.err()).isZero();
         assertThat(removed.out()).contains("retained: the history and reports in /var/lib/holdfast-schedule");
         assertThat(
@@ -195,7 +196,7 @@ final class ScheduleRealTest {
     void failedInstallationLeavesNoUnits() {
         node.writeFile(
                 "/etc/systemd/system/holdfast-broken.timer.d/odd.conf", "[Timer]\nOnCalendar=\nOnCalendar=nonsense\n");
-        Ran installed = holdfast("schedule install --name broken --credential ssh-key=/root/key" + SCAN);
+        ExecOutcome installed = holdfast("schedule install --name broken --credential ssh-key=/root/key" + SCAN);
         assertThat(installed.exit()).isEqualTo(2);
         assertThat(installed.err()).contains("holdfast-broken.timer", "nothing was installed");
         assertThat(node.exec("ls /etc/systemd/system/holdfast-broken.service /etc/systemd/system/holdfast-broken.timer")
@@ -207,7 +208,8 @@ final class ScheduleRealTest {
     @Test
     void filesUnreadableByServiceUserAreReportedBeforeInstalling() {
         node.sh("mkdir -p /root/closed && chmod 700 /root/closed && cp /etc/holdfast/fleet.yml /root/closed/");
-        Ran installed = holdfast("schedule install --name closed -- -i /root/closed/fleet.yml --private-key /root/key");
+        ExecOutcome installed =
+                holdfast("schedule install --name closed -- -i /root/closed/fleet.yml --private-key /root/key");
         assertThat(installed.exit()).isEqualTo(2);
         assertThat(installed.err())
                 .contains(
@@ -225,12 +227,13 @@ final class ScheduleRealTest {
         String scan = "-i /etc/holdfast/fleet.yml -F /etc/holdfast/ssh_config --private-key /var/lib/watcher/key"
                 + " -t sshd --store /var/lib/watcher/state/history.db";
         assertThat(node.exec(as + PROGRAM + " scan " + scan).exit()).isEqualTo(1);
-        Ran approved = node.exec(as + PROGRAM + " approve last --why first --store /var/lib/watcher/state/history.db");
+        ExecOutcome approved =
+                node.exec(as + PROGRAM + " approve last --why first --store /var/lib/watcher/state/history.db");
         assertThat(approved.exit()).as(approved.out() + approved.err()).isZero();
-        Ran installed = holdfast(
+        ExecOutcome installed = holdfast(
                 "schedule install --name drift --user watcher -- " + scan + " --since approved --fail-on-drift");
         assertThat(installed.exit()).as(installed.out() + installed.err()).isZero();
-        Ran started = node.exec("systemctl start holdfast-drift.service");
+        ExecOutcome started = node.exec("systemctl start holdfast-drift.service");
         assertThat(started.exit())
                 .as(node.exec("journalctl -o cat --no-pager -u holdfast-drift").out())
                 .isZero();

@@ -37,16 +37,16 @@ final class SettingsReaderTest {
         Files.createDirectories(directory.resolve(".config"));
     }
 
-    private Path own(String text) throws IOException {
+    private Path userConfig(String text) throws IOException {
         return Files.writeString(directory.resolve(".config/config.yml"), text);
     }
 
-    private Path projects(String text) throws IOException {
+    private Path projectConfig(String text) throws IOException {
         return Files.writeString(directory.resolve("project/holdfast.yml"), text);
     }
 
     private Settings read(Map<String, String> environment) {
-        return new SettingsReader(new Surroundings(
+        return new SettingsReader(new SettingsLocations(
                         project,
                         Optional.of(directory),
                         Optional.of(directory.resolve(".config/config.yml")),
@@ -58,64 +58,67 @@ final class SettingsReaderTest {
         return read(Map.of());
     }
 
-    private static List<String> values(Settings settings, Key key) {
+    private static List<String> values(Settings settings, SettingKey key) {
         return settings.get(key).map(Setting::values).orElse(List.of());
     }
 
-    private List<String> mistakes() {
-        ProblemsException refused = catchThrowableOfType(ProblemsException.class, () -> read().get(Key.INVENTORY));
+    private List<String> errors() {
+        ProblemsException refused =
+                catchThrowableOfType(ProblemsException.class, () -> read().get(SettingKey.INVENTORY));
         assertThat(refused).isNotNull();
         return refused.problems().stream().map(Problem::toString).collect(Collectors.toList());
     }
 
     @Test
     void environmentOverridesProjectAndProjectOverridesUserConfig() throws IOException {
-        own("inventory: ~/fleet\npolicy: own.yml\nforks: 20\nstore: none\n");
-        projects("inventory: [nodes.yml, 'pve1,pve2']\npolicy: policies\n");
+        userConfig("inventory: ~/fleet\npolicy: own.yml\nforks: 20\nstore: none\n");
+        projectConfig("inventory: [nodes.yml, 'pve1,pve2']\npolicy: policies\n");
         Settings settings = read(Map.of("HOLDFAST_POLICY", "other.yml", "HOLDFAST_STORE", "  "));
-        assertThat(values(settings, Key.INVENTORY)).containsExactly(directory + "/project/nodes.yml", "pve1,pve2");
-        assertThat(values(settings, Key.POLICY)).containsExactly("other.yml");
-        assertThat(values(settings, Key.FORKS)).containsExactly("20");
-        assertThat(values(settings, Key.STORE)).containsExactly("none");
-        assertThat(settings.get(Key.INVENTORY).orElseThrow().source()).isEqualTo(directory + "/project/holdfast.yml:1");
+        assertThat(values(settings, SettingKey.INVENTORY))
+                .containsExactly(directory + "/project/nodes.yml", "pve1,pve2");
+        assertThat(values(settings, SettingKey.POLICY)).containsExactly("other.yml");
+        assertThat(values(settings, SettingKey.FORKS)).containsExactly("20");
+        assertThat(values(settings, SettingKey.STORE)).containsExactly("none");
+        assertThat(settings.get(SettingKey.INVENTORY).orElseThrow().source())
+                .isEqualTo(directory + "/project/holdfast.yml:1");
         Files.delete(directory.resolve("project/holdfast.yml"));
-        assertThat(values(read(), Key.INVENTORY)).containsExactly(directory + "/fleet");
-        assertThat(values(read(), Key.POLICY)).containsExactly(directory + "/.config/own.yml");
+        assertThat(values(read(), SettingKey.INVENTORY)).containsExactly(directory + "/fleet");
+        assertThat(values(read(), SettingKey.POLICY)).containsExactly(directory + "/.config/own.yml");
     }
 
     @Test
     void onlyTrustedProjectCanConfigurePrograms() throws IOException {
-        projects("inventory: nodes.yml\nssh_config: ssh\nnotify: command=./tell --all\n");
-        Settings stranger = read();
-        assertThat(stranger.get(Key.SSH_CONFIG)).isEmpty();
-        assertThat(stranger.get(Key.NOTIFY)).isEmpty();
-        assertThat(stranger.get(Key.INVENTORY).orElseThrow().trusted()).isFalse();
-        assertThat(stranger.ignored())
+        projectConfig("inventory: nodes.yml\nssh_config: ssh\nnotify: command=./tell --all\n");
+        Settings untrusted = read();
+        assertThat(untrusted.get(SettingKey.SSH_CONFIG)).isEmpty();
+        assertThat(untrusted.get(SettingKey.NOTIFY)).isEmpty();
+        assertThat(untrusted.get(SettingKey.INVENTORY).orElseThrow().trusted()).isFalse();
+        assertThat(untrusted.ignored())
                 .singleElement()
                 .asString()
                 .contains("is not trusted and cannot set ssh_config, notify", "trust: " + directory + "/project");
 
         // Trust also applies through a symbolic link.
         Files.createSymbolicLink(directory.resolve("link"), directory.resolve("project"));
-        own("trust: ~/link\n");
+        userConfig("trust: ~/link\n");
         Settings trusted = read();
-        assertThat(values(trusted, Key.NOTIFY)).containsExactly("command=" + directory + "/project/tell --all");
-        assertThat(trusted.get(Key.INVENTORY).orElseThrow().trusted()).isTrue();
+        assertThat(values(trusted, SettingKey.NOTIFY)).containsExactly("command=" + directory + "/project/tell --all");
+        assertThat(trusted.get(SettingKey.INVENTORY).orElseThrow().trusted()).isTrue();
         assertThat(trusted.ignored()).isEmpty();
 
         // A directory with the same name prefix is not trusted.
         Files.createDirectories(directory.resolve("proj"));
-        own("trust: ~/proj\n");
-        assertThat(read().get(Key.NOTIFY)).isEmpty();
+        userConfig("trust: ~/proj\n");
+        assertThat(read().get(SettingKey.NOTIFY)).isEmpty();
     }
 
     @Test
     void symlinkDoesNotExtendTrust() throws IOException {
         Path fleet = Files.createDirectories(directory.resolve("fleet"));
         Files.writeString(fleet.resolve("holdfast.yml"), "inventory: hosts.sh\n");
-        own("trust: ~/fleet\n");
+        userConfig("trust: ~/fleet\n");
         Files.createSymbolicLink(directory.resolve("project/holdfast.yml"), Path.of("../fleet/holdfast.yml"));
-        assertThat(values(read(), Key.INVENTORY)).containsExactly(fleet + "/hosts.sh");
+        assertThat(values(read(), SettingKey.INVENTORY)).containsExactly(fleet + "/hosts.sh");
     }
 
     @ParameterizedTest
@@ -126,25 +129,25 @@ final class SettingsReaderTest {
                 "profile: enhanced\nsshd:\n  root_login: no\naccess: {}\ntime: {}\nfirewall: {}\n"
             })
     void inventoryOrPolicyWithSettingsFileNameIsIgnored(String text) throws IOException {
-        projects(text);
-        assertThat(read().get(Key.INVENTORY)).isEmpty();
-        assertThat(read().get(Key.FORKS)).isEmpty();
+        projectConfig(text);
+        assertThat(read().get(SettingKey.INVENTORY)).isEmpty();
+        assertThat(read().get(SettingKey.FORKS)).isEmpty();
         assertThat(read().ignored()).singleElement().asString().contains("contains no known settings");
     }
 
     @Test
     void projectErrorAffectsOnlyProjectSettings() throws IOException {
-        projects("inventory: x\npolicy:\t: y\n");
+        projectConfig("inventory: x\npolicy:\t: y\n");
         Settings settings = read(Map.of("HOLDFAST_POLICY", "mine.yml"));
-        assertThat(settings.get(Key.FORKS)).isEmpty();
-        assertThat(values(settings, Key.POLICY)).containsExactly("mine.yml");
-        assertThat(mistakes()).singleElement().asString().contains("project/holdfast.yml:2");
+        assertThat(settings.get(SettingKey.FORKS)).isEmpty();
+        assertThat(values(settings, SettingKey.POLICY)).containsExactly("mine.yml");
+        assertThat(errors()).singleElement().asString().contains("project/holdfast.yml:2");
     }
 
     @Test
     void userConfigWritableByOthersIsIgnored() throws IOException {
-        Files.setPosixFilePermissions(own("trust: /\nforks: 7\n"), PosixFilePermissions.fromString("rw-rw-rw-"));
-        assertThat(read().get(Key.FORKS)).isEmpty();
+        Files.setPosixFilePermissions(userConfig("trust: /\nforks: 7\n"), PosixFilePermissions.fromString("rw-rw-rw-"));
+        assertThat(read().get(SettingKey.FORKS)).isEmpty();
         assertThat(read().ignored())
                 .singleElement()
                 .asString()
@@ -153,9 +156,9 @@ final class SettingsReaderTest {
 
     @Test
     void projectFileWritableByOthersIsIgnored() throws IOException {
-        Path file = projects("inventory: nodes.yml\n");
+        Path file = projectConfig("inventory: nodes.yml\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
-        assertThat(read().get(Key.INVENTORY)).isEmpty();
+        assertThat(read().get(SettingKey.INVENTORY)).isEmpty();
         assertThat(read().ignored()).singleElement().asString().contains("ignoring ", "writable by others");
     }
 
@@ -172,9 +175,9 @@ final class SettingsReaderTest {
                 "[a, b] | expected one setting per line, such as \"inventory: fleet.yml\", but found a list",
                 "'a:\tb: c' | :1"
             })
-    void errorIsReportedWithLocation(String text, String told) throws IOException {
-        own(text);
-        assertThat(mistakes()).singleElement().asString().contains(told.strip());
+    void errorIsReportedWithLocation(String text, String message) throws IOException {
+        userConfig(text);
+        assertThat(errors()).singleElement().asString().contains(message.strip());
     }
 
     @Test
@@ -185,19 +188,19 @@ final class SettingsReaderTest {
 
     @Test
     void projectCannotTrustItself() throws IOException {
-        projects("trust: .\n");
-        assertThat(mistakes()).singleElement().asString().contains("a project cannot trust itself");
+        projectConfig("trust: .\n");
+        assertThat(errors()).singleElement().asString().contains("a project cannot trust itself");
     }
 
     @Test
     void byteOrderMarksAndCrlfAreAccepted() throws IOException {
         Path file = directory.resolve(".config/config.yml");
         Files.write(file, "\uFEFFforks: 7\r\npolicy: ~/p\u00e4.yml\r\n".getBytes(StandardCharsets.UTF_8));
-        assertThat(values(read(), Key.FORKS)).containsExactly("7");
-        assertThat(values(read(), Key.POLICY)).containsExactly(directory + "/p\u00e4.yml");
+        assertThat(values(read(), SettingKey.FORKS)).containsExactly("7");
+        assertThat(values(read(), SettingKey.POLICY)).containsExactly(directory + "/p\u00e4.yml");
         Files.write(file, "\uFEFFforks: 8\r\n".getBytes(StandardCharsets.UTF_16LE));
-        assertThat(values(read(), Key.FORKS)).containsExactly("8");
+        assertThat(values(read(), SettingKey.FORKS)).containsExactly("8");
         Files.writeString(file, "");
-        assertThat(read().get(Key.FORKS)).isEmpty();
+        assertThat(read().get(SettingKey.FORKS)).isEmpty();
     }
 }

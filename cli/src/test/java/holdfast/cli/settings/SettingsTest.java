@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Launched;
 import holdfast.cli.OrdinaryUser;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,16 +31,16 @@ final class SettingsTest {
     void scanNeedsNoOptionsWithSettings() throws IOException, InterruptedException {
         Path config = Files.createDirectories(directory.resolve("config/holdfast"));
         Files.createDirectories(directory.resolve("project"));
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             OrdinaryUser.give(cluster.directory());
             Files.writeString(
                     config.resolve("config.yml"),
                     "inventory: %s\nssh_config: %s\nstore: none\nforks: \"12\"\n"
                             .formatted(cluster.inventory(), cluster.sshConfig()));
             Launched scan = start("scan", "--checks", "time.*");
-            assertThat(scan.code()).as(scan.said()).isZero();
-            assertThat(scan.said()).contains("1 node: 1 clean");
-            assertThat(start("config").said()).contains(cluster.inventory() + "", "config.yml:1");
+            assertThat(scan.code()).as(scan.output()).isZero();
+            assertThat(scan.output()).contains("1 node: 1 clean");
+            assertThat(start("config").output()).contains(cluster.inventory() + "", "config.yml:1");
         }
     }
 
@@ -54,8 +54,8 @@ final class SettingsTest {
                 """);
         for (String format : new String[] {"console", "json"}) {
             Launched shown = start("config", "--format", format);
-            assertThat(shown.code()).as(shown.said()).isZero();
-            assertThat(shown.said())
+            assertThat(shown.code()).as(shown.output()).isZero();
+            assertThat(shown.output())
                     .contains("hooks.example.com/…", "command=tell …", "contains a password")
                     .doesNotContain("hunter2");
         }
@@ -71,20 +71,20 @@ final class SettingsTest {
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.writeString(project.resolve("holdfast.yml"), "inventory: nodes\n");
 
-        Launched stranger = start("inventory", "list");
-        assertThat(stranger.code()).as(stranger.said()).isEqualTo(2);
-        assertThat(stranger.said()).contains("an untrusted holdfast.yml cannot run this inventory script");
+        Launched untrusted = start("inventory", "list");
+        assertThat(untrusted.code()).as(untrusted.output()).isEqualTo(2);
+        assertThat(untrusted.output()).contains("an untrusted holdfast.yml cannot run this inventory script");
         // A scheduled scan does not treat it as the user's choice either.
         Launched scheduled = start("schedule", "print", "--program", "/bin/true", "--", "--store", "none");
-        assertThat(scheduled.code()).as(scheduled.said()).isEqualTo(2);
-        assertThat(scheduled.said()).contains("holdfast.yml:1, which is not trusted");
+        assertThat(scheduled.code()).as(scheduled.output()).isEqualTo(2);
+        assertThat(scheduled.output()).contains("holdfast.yml:1, which is not trusted");
         assertThat(ran).doesNotExist();
 
         Path config = Files.createDirectories(directory.resolve("config/holdfast"));
         Files.writeString(config.resolve("config.yml"), "trust: %s\n".formatted(project));
         Launched trusted = start("inventory", "list");
-        assertThat(trusted.code()).as(trusted.said()).isZero();
-        assertThat(trusted.said()).contains("pve1");
+        assertThat(trusted.code()).as(trusted.output()).isZero();
+        assertThat(trusted.output()).contains("pve1");
         assertThat(ran).exists();
     }
 }

@@ -61,12 +61,12 @@ final class RealTokenTest extends OwnState {
 
     // ------------------------------------------------------------------ helpers
 
-    private Invocation run(RealCluster asked, String... more) {
+    private Invocation run(RealCluster target, String... more) {
         try {
-            Path inventory = Files.writeString(directory.resolve("ops.yml"), asked.inventory("ops"));
+            Path inventory = Files.writeString(directory.resolve("ops.yml"), target.inventory("ops"));
             Path config = Files.writeString(
                     directory.resolve("ssh_config"),
-                    "Host *\n  UserKnownHostsFile %s\n  IdentityAgent none\n".formatted(asked.knownHosts()));
+                    "Host *\n  UserKnownHostsFile %s\n  IdentityAgent none\n".formatted(target.knownHosts()));
             List<String> words = new ArrayList<>(List.of("token"));
             words.addAll(List.of(more));
             words.addAll(List.of("-i", inventory.toString(), "-F", config.toString(), "--timeout", "8"));
@@ -77,10 +77,10 @@ final class RealTokenTest extends OwnState {
     }
 
     /** Asserts the exit code, and returns all output as a single line. */
-    private String says(int code, String... more) {
-        Invocation said = run(cluster, more);
-        assertThat(said.code()).as(said.out() + said.err()).isEqualTo(code);
-        return (said.out() + said.err()).strip().replaceAll("\\s+", " ");
+    private String output(int code, String... more) {
+        Invocation result = run(cluster, more);
+        assertThat(result.code()).as(result.out() + result.err()).isEqualTo(code);
+        return (result.out() + result.err()).strip().replaceAll("\\s+", " ");
     }
 
     private String[] create(String id, String... more) {
@@ -113,15 +113,15 @@ final class RealTokenTest extends OwnState {
         return first().readFile("/etc/pve/priv/token.cfg");
     }
 
-    private static String shown(String id, String secret) {
+    private static String authorization(String id, String secret) {
         return "PVEAPIToken=" + id + "=" + secret;
     }
 
     private static int version(RealNode node, String id, String secret) {
-        return node.ask(shown(id, secret), "GET", "/version").status();
+        return node.callApi(authorization(id, secret), "GET", "/version").status();
     }
 
-    private String made(String user, String name, String... options) {
+    private String createToken(String user, String name, String... options) {
         List<String> all = new ArrayList<>(List.of(options));
         all.add(DESCRIBED);
         String secret = cluster.token(user, name, all.toArray(String[]::new));
@@ -133,7 +133,7 @@ final class RealTokenTest extends OwnState {
         return "--expire " + Instant.now().plusSeconds(days * 86_400L).getEpochSecond();
     }
 
-    private Path kept(String name, String secret) throws IOException {
+    private Path secretFile(String name, String secret) throws IOException {
         return Files.writeString(directory.resolve(name), secret + "\n");
     }
 
@@ -161,7 +161,7 @@ final class RealTokenTest extends OwnState {
     void tokenIsCreatedVerifiedAndDelivered() throws IOException {
         String before = users();
         Path file = directory.resolve("deploy.secret");
-        assertThat(says(4, create("ci@pve!deploy", "--secret-file", file.toString())))
+        assertThat(output(4, create("ci@pve!deploy", "--secret-file", file.toString())))
                 .contains(
                         "nothing was changed",
                         "ci@pve lacks ",
@@ -173,7 +173,7 @@ final class RealTokenTest extends OwnState {
 
         first().sh("pveum acl modify /pool/web --users ci@pve --roles PVEVMUser");
         cluster.nodes().forEach(RealTokenTest::watchProcesses);
-        assertThat(says(0, create("ci@pve!deploy", "--secret-file", file.toString())))
+        assertThat(output(0, create("ci@pve!deploy", "--secret-file", file.toString())))
                 .contains(
                         "created ci@pve!deploy",
                         "status 200 for /version on pve1, pve2, pve3",
@@ -191,16 +191,16 @@ final class RealTokenTest extends OwnState {
         }
         assertThat(users()).contains("token:ci@pve!deploy:", "owner=ops");
 
-        assertThat(says(0, "list"))
+        assertThat(output(0, "list"))
                 .contains("ci@pve!deploy owner: ops; purpose: a test; expires on", "PVEVMUser on /pool/web");
-        assertThat(says(0, "verify", "ci@pve!deploy", "--secret-from", file.toString()))
+        assertThat(output(0, "verify", "ci@pve!deploy", "--secret-from", file.toString()))
                 .contains("status 200 for /version", "pve1, pve2, pve3", "403 for /cluster/status");
-        assertThat(says(
+        assertThat(output(
                         1,
                         "verify",
                         "ci@pve!deploy",
                         "--secret-from",
-                        kept("wrong", UUID.randomUUID().toString()).toString()))
+                        secretFile("wrong", UUID.randomUUID().toString()).toString()))
                 .contains("pve1 returned 401", "pve2 returned 401", "pve3 returned 401");
     }
 
@@ -208,20 +208,20 @@ final class RealTokenTest extends OwnState {
     @Tag("exhaustive")
     void failedSecretDeliveryRemovesToken() throws IOException, InterruptedException {
         Path vault = directory.resolve("vault");
-        assertThat(says(
+        assertThat(output(
                         0,
                         create(
                                 "rev@pve!vault",
                                 "--secret-command",
                                 "umask 077; { echo \"$HOLDFAST_TOKEN\"; cat; } > '%s'".formatted(vault))))
                 .contains("piped to the command");
-        List<String> handed = Files.readAllLines(vault);
-        assertThat(handed).hasSize(2).first().isEqualTo("rev@pve!vault");
-        assertThat(version(first(), "rev@pve!vault", handed.get(1))).isEqualTo(200);
+        List<String> delivered = Files.readAllLines(vault);
+        assertThat(delivered).hasSize(2).first().isEqualTo("rev@pve!vault");
+        assertThat(version(first(), "rev@pve!vault", delivered.get(1))).isEqualTo(200);
 
         String usersBefore = users();
         String secretsBefore = secrets();
-        assertThat(says(4, create("rev@pve!lost", "--secret-command", "cat >/dev/null; exit 1")))
+        assertThat(output(4, create("rev@pve!lost", "--secret-command", "cat >/dev/null; exit 1")))
                 .contains(
                         "--secret-command exited with status 1",
                         "token rev@pve!lost was not created or has been removed");
@@ -231,7 +231,7 @@ final class RealTokenTest extends OwnState {
         Path away = Files.createDirectory(directory.resolve("away"));
         // Token verification waits for the API, so the directory is deleted before the secret is written.
         first().sh("systemctl kill -s STOP pveproxy");
-        Thread thief = Thread.ofPlatform().start(() -> {
+        Thread deleter = Thread.ofPlatform().start(() -> {
             first().await("made", "grep -q 'rev@pve!lost' /etc/pve/user.cfg");
             try {
                 Files.delete(away);
@@ -240,14 +240,14 @@ final class RealTokenTest extends OwnState {
             }
             first().sh("systemctl kill -s CONT pveproxy");
         });
-        assertThat(says(
+        assertThat(output(
                         4,
                         create(
                                 "rev@pve!lost",
                                 "--secret-file",
                                 away.resolve("lost.secret").toString())))
                 .contains("failed to deliver the secret", "token rev@pve!lost was not created or has been removed");
-        thief.join();
+        deleter.join();
         assertThat(users()).isEqualTo(usersBefore);
         assertThat(secrets()).isEqualTo(secretsBefore);
     }
@@ -257,7 +257,7 @@ final class RealTokenTest extends OwnState {
     void memberWithStoppedApiIsReportedAndDoesNotBlockCreation() {
         RealNode down = cluster.node("pve2");
         down.stopProxy();
-        assertThat(says(
+        assertThat(output(
                         0,
                         create(
                                 "diag@pve!two",
@@ -269,20 +269,21 @@ final class RealTokenTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void nothingIsChangedWithoutQuorum() {
-        made("rev@pve", "stays", in(30));
+        createToken("rev@pve", "stays", in(30));
         cluster.node("pve3").stopCorosync();
         first().await("two left", "corosync-quorumtool -s | grep -q '^Nodes: *2$'");
         // The last two members are just enough for quorum, and a write does not cost a vote.
-        made("rev@pve", "urgent", in(30));
-        assertThat(says(0, "revoke", "rev@pve!urgent", "--yes", "--watch", "0")).contains("revoked rev@pve!urgent in");
+        createToken("rev@pve", "urgent", in(30));
+        assertThat(output(0, "revoke", "rev@pve!urgent", "--yes", "--watch", "0"))
+                .contains("revoked rev@pve!urgent in");
         String before = users();
         cluster.node("pve2").stopCorosync();
         first().awaitNotQuorate();
         String file = directory.resolve("none.secret").toString();
-        assertThat(says(4, create("rev@pve!none", "--secret-file", file))).contains("nothing was changed");
-        assertThat(says(4, "revoke", "rev@pve!stays", "--yes")).contains("nothing was changed");
-        assertThat(says(4, "rotate", "rev@pve!stays", "--secret-file", file)).contains("nothing was changed");
-        assertThat(says(4, "drill")).contains("nothing was changed");
+        assertThat(output(4, create("rev@pve!none", "--secret-file", file))).contains("nothing was changed");
+        assertThat(output(4, "revoke", "rev@pve!stays", "--yes")).contains("nothing was changed");
+        assertThat(output(4, "rotate", "rev@pve!stays", "--secret-file", file)).contains("nothing was changed");
+        assertThat(output(4, "drill")).contains("nothing was changed");
         assertThat(users()).isEqualTo(before);
         assertThat(Path.of(file)).doesNotExist();
     }
@@ -292,25 +293,25 @@ final class RealTokenTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void rotationFinishesWhenClientsUseNewToken() throws IOException {
-        String old = made("rot@pve", "ci", in(30));
+        String old = createToken("rot@pve", "ci", in(30));
         assertThat(version(first(), "rot@pve!ci", old)).isEqualTo(200);
         Path file = directory.resolve("r2.secret");
-        assertThat(says(0, "rotate", "rot@pve!ci", "--secret-file", file.toString()))
+        assertThat(output(0, "rotate", "rot@pve!ci", "--secret-file", file.toString()))
                 .contains("created rot@pve!ci-r2", "PVEVMUser on /pool/web", "rot@pve!ci still works");
         assertThat(users()).contains("rotated=", "replaces=ci");
         String next = Files.readString(file).strip();
 
-        assertThat(says(1, "rotate", "rot@pve!ci"))
+        assertThat(output(1, "rotate", "rot@pve!ci"))
                 .contains("the access log shows no use of rot@pve!ci-r2 yet", "repeat this command later");
         // holdfast's own verification requests do not count as use.
-        says(0, "verify", "rot@pve!ci-r2", "--secret-from", file.toString());
-        assertThat(says(1, "rotate", "rot@pve!ci")).contains("the access log shows no use of rot@pve!ci-r2 yet");
+        output(0, "verify", "rot@pve!ci-r2", "--secret-from", file.toString());
+        assertThat(output(1, "rotate", "rot@pve!ci")).contains("the access log shows no use of rot@pve!ci-r2 yet");
         assertThat(version(first(), "rot@pve!ci", old)).isEqualTo(200);
 
         assertThat(version(cluster.node("pve3"), "rot@pve!ci-r2", next)).isEqualTo(200);
-        assertThat(says(1, "rotate", "rot@pve!ci")).contains("but rot@pve!ci is still used", "can be revoked after");
+        assertThat(output(1, "rotate", "rot@pve!ci")).contains("but rot@pve!ci is still used", "can be revoked after");
         first().sh("sed -i '/ rot@pve!ci \\[/s,\\[[0-9/]*:,[01/12/2026:,' /var/log/pveproxy/access.log");
-        assertThat(says(0, "rotate", "rot@pve!ci"))
+        assertThat(output(0, "rotate", "rot@pve!ci"))
                 .contains(
                         "rot@pve!ci-r2 is in use (last",
                         "revoked rot@pve!ci in",
@@ -321,7 +322,7 @@ final class RealTokenTest extends OwnState {
         }
         assertThat(users()).contains("token:rot@pve!ci-r2:").doesNotContain("rot@pve!ci:", "replaces=");
         assertThat(secrets()).doesNotContain(old);
-        assertThat(first().ask(shown("rot@pve!ci-r2", next), "GET", "/nodes/pve1/qemu/100/config")
+        assertThat(first().callApi(authorization("rot@pve!ci-r2", next), "GET", "/nodes/pve1/qemu/100/config")
                         .status())
                 .isEqualTo(200);
     }
@@ -329,17 +330,17 @@ final class RealTokenTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void tokenStillInUseIsRevokedOnlyWithFinish() throws IOException {
-        String old = made("rot@pve", "busy", in(30));
+        String old = createToken("rot@pve", "busy", in(30));
         Path file = directory.resolve("busy.secret");
-        assertThat(says(2, "rotate", "rot@pve!busy", "--finish"))
+        assertThat(output(2, "rotate", "rot@pve!busy", "--finish"))
                 .contains("no rotation of rot@pve!busy is in progress");
-        says(0, "rotate", "rot@pve!busy", "--secret-file", file.toString());
+        output(0, "rotate", "rot@pve!busy", "--secret-file", file.toString());
         String next = Files.readString(file).strip();
         assertThat(version(first(), "rot@pve!busy-r2", next)).isEqualTo(200);
         assertThat(version(first(), "rot@pve!busy", old)).isEqualTo(200);
-        assertThat(says(1, "rotate", "rot@pve!busy"))
+        assertThat(output(1, "rotate", "rot@pve!busy"))
                 .contains("but rot@pve!busy is still used from " + cluster.controller(), "--finish");
-        assertThat(says(0, "rotate", "rot@pve!busy", "--finish")).contains("revoked rot@pve!busy in");
+        assertThat(output(0, "rotate", "rot@pve!busy", "--finish")).contains("revoked rot@pve!busy in");
         assertThat(version(first(), "rot@pve!busy", old)).isEqualTo(401);
         assertThat(version(first(), "rot@pve!busy-r2", next)).isEqualTo(200);
     }
@@ -349,7 +350,7 @@ final class RealTokenTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void clientStillUsingRevokedTokenIsReported() throws InterruptedException {
-        String secret = made("rev@pve", "leaked", in(30));
+        String secret = createToken("rev@pve", "leaked", in(30));
         assertThat(version(first(), "rev@pve!leaked", secret)).isEqualTo(200);
         AtomicBoolean trying = new AtomicBoolean(true);
         Thread client = Thread.ofPlatform().start(() -> {
@@ -358,7 +359,7 @@ final class RealTokenTest extends OwnState {
             }
         });
         try {
-            assertThat(says(1, "revoke", "rev@pve!leaked", "--yes", "--watch", "8s"))
+            assertThat(output(1, "revoke", "rev@pve!leaked", "--yes", "--watch", "8s"))
                     .contains(
                             "revoked rev@pve!leaked in",
                             "removal verified on pve1, pve2, pve3",
@@ -373,21 +374,21 @@ final class RealTokenTest extends OwnState {
         // The token's ACL entry has no effect, and is dropped with the next change of any kind.
         first().sh("pveum user modify rev@pve --comment leaked");
         assertThat(users()).doesNotContain("rev@pve!leaked");
-        assertThat(says(2, "revoke", "rev@pve!leaked", "--yes")).contains("no token rev@pve!leaked");
+        assertThat(output(2, "revoke", "rev@pve!leaked", "--yes")).contains("no token rev@pve!leaked");
     }
 
     @Test
     void traceShowsRequestsAndTasks() {
-        String secret = made("trace@pve", "bot", in(30));
-        String credential = shown("trace@pve!bot", secret);
-        assertThat(first().ask(credential, "POST", "/nodes/pve1/qemu/100/status/start")
+        String secret = createToken("trace@pve", "bot", in(30));
+        String credential = authorization("trace@pve!bot", secret);
+        assertThat(first().callApi(credential, "POST", "/nodes/pve1/qemu/100/status/start")
                         .status())
                 .isEqualTo(200);
         assertThat(cluster.node("pve3")
-                        .ask(credential, "GET", "/cluster/status")
+                        .callApi(credential, "GET", "/cluster/status")
                         .status())
                 .isEqualTo(403);
-        assertThat(says(0, "trace", "trace@pve!bot"))
+        assertThat(output(0, "trace", "trace@pve!bot"))
                 .contains(
                         "trace@pve!bot: 2 requests and 1 task ",
                         "2 requests from " + cluster.controller(),
@@ -403,7 +404,7 @@ final class RealTokenTest extends OwnState {
         // pveum rewrites the file in its own format.
         first().sh("pveum user modify root@pam --comment drill");
         String before = users();
-        assertThat(says(0, "drill"))
+        assertThat(output(0, "drill"))
                 .contains("created root@pam!holdfast-drill-", "revoked root@pam!holdfast-drill-")
                 .containsPattern("pve1: rejected the token [0-9.]+ s after the revocation started")
                 .containsPattern("pve2: rejected the token [0-9.]+ s after the revocation started")
@@ -417,10 +418,10 @@ final class RealTokenTest extends OwnState {
     private Map<String, String> diagnosed(int code, String id, String... more) {
         List<String> words = new ArrayList<>(List.of("diagnose", id, "--format", "json"));
         words.addAll(List.of(more));
-        Invocation said = run(cluster, words.toArray(String[]::new));
-        assertThat(said.code()).as(said.out() + said.err()).isEqualTo(code);
+        Invocation result = run(cluster, words.toArray(String[]::new));
+        assertThat(result.code()).as(result.out() + result.err()).isEqualTo(code);
         Map<String, String> steps = new LinkedHashMap<>();
-        for (JsonNode step : said.json().get("steps")) {
+        for (JsonNode step : result.json().get("steps")) {
             steps.put(
                     step.get("step").asString(),
                     step.get("state").asString() + " " + step.get("because").asString());
@@ -431,7 +432,7 @@ final class RealTokenTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void diagnoseConfirmsWorkingToken() throws IOException {
-        String secret = made("diag@pve", "works", in(30));
+        String secret = createToken("diag@pve", "works", in(30));
         Map<String, String> steps = diagnosed(
                 0,
                 "diag@pve!works",
@@ -440,7 +441,7 @@ final class RealTokenTest extends OwnState {
                 "--path",
                 "/vms/100",
                 "--secret-from",
-                kept("works", secret).toString());
+                secretFile("works", secret).toString());
         assertThat(steps.values()).hasSize(9).allMatch(step -> step.startsWith("right"));
         assertThat(diagnosed(
                         1,
@@ -448,14 +449,14 @@ final class RealTokenTest extends OwnState {
                         "--path",
                         "/vms/4711",
                         "--secret-from",
-                        kept("works", secret).toString()))
+                        secretFile("works", secret).toString()))
                 .containsEntry("path", "wrong guest 4711 does not exist in this cluster")
                 .hasEntrySatisfying("authentication", step -> assertThat(step).startsWith("right"));
         assertThat(diagnosed(
                         1,
                         "diag@pve!works",
                         "--secret-from",
-                        kept("wrong", UUID.randomUUID().toString()).toString()))
+                        secretFile("wrong", UUID.randomUUID().toString()).toString()))
                 .hasEntrySatisfying("token", step -> assertThat(step).startsWith("right"))
                 .hasEntrySatisfying(
                         "authentication",
@@ -467,17 +468,17 @@ final class RealTokenTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void diagnoseExplainsWhyTokenIsRejected() {
-        made("diag@pve", "over", in(-3));
+        createToken("diag@pve", "over", in(-3));
         assertThat(diagnosed(1, "diag@pve!over"))
                 .hasEntrySatisfying("token", step -> assertThat(step).startsWith("wrong the token expired on 20"));
-        made("diag@pve", "unborn", "--expire 31536000");
+        createToken("diag@pve", "unborn", "--expire 31536000");
         assertThat(diagnosed(1, "diag@pve!unborn").get("token"))
                 .startsWith("wrong the token expired on 1971-01-01: it was never valid");
-        made("off@pve", "ci", in(30));
+        createToken("off@pve", "ci", in(30));
         first().sh("pveum user modify off@pve --enable 0");
         assertThat(diagnosed(1, "off@pve!ci").get("token"))
                 .isEqualTo("wrong user off@pve is disabled, so all of its tokens are rejected");
-        made("diag@pve", "empty", in(30));
+        createToken("diag@pve", "empty", in(30));
         first().sh(
                         "grep -v '^diag@pve!empty ' /etc/pve/priv/token.cfg >/root/left; cat /root/left >/etc/pve/priv/token.cfg");
         assertThat(diagnosed(1, "diag@pve!empty").get("token"))
@@ -488,7 +489,7 @@ final class RealTokenTest extends OwnState {
 
     @Test
     void tokenLacksPrivilegesThatItsUserLacks() throws IOException {
-        String secret = made("bare@pve", "ci", in(30));
+        String secret = createToken("bare@pve", "ci", in(30));
         assertThat(diagnosed(
                         1,
                         "bare@pve!ci",
@@ -497,7 +498,7 @@ final class RealTokenTest extends OwnState {
                         "--path",
                         "/vms/100",
                         "--secret-from",
-                        kept("bare", secret).toString()))
+                        secretFile("bare", secret).toString()))
                 .hasEntrySatisfying("authentication", step -> assertThat(step).startsWith("right"))
                 .hasEntrySatisfying("authorization", step -> assertThat(step).startsWith("wrong"))
                 .hasEntrySatisfying(
@@ -510,14 +511,14 @@ final class RealTokenTest extends OwnState {
     @Test
     @Tag("exhaustive")
     void diagnoseReportsStoppedProxy() throws IOException {
-        String secret = made("diag@pve", "proxy", in(30));
+        String secret = createToken("diag@pve", "proxy", in(30));
         RealNode down = cluster.node("pve2");
         down.stopProxy();
         assertThat(diagnosed(
                         1,
                         "diag@pve!proxy",
                         "--secret-from",
-                        kept("proxy", secret).toString()))
+                        secretFile("proxy", secret).toString()))
                 .containsEntry("API reachable", "wrong pve2: nothing is listening on port 8006")
                 .containsEntry("services", "wrong pve2: pveproxy.service is inactive")
                 .hasEntrySatisfying("authentication", step -> assertThat(step).startsWith("unknown pve2:"));
@@ -534,25 +535,25 @@ final class RealTokenTest extends OwnState {
             nine.shortenDelays();
             nine.access(USER_CFG);
             Path file = directory.resolve("nine.secret");
-            assertThat(says(0, create("diag@pve!nine", "--secret-file", file.toString())))
+            assertThat(output(0, create("diag@pve!nine", "--secret-file", file.toString())))
                     .contains("created diag@pve!nine", "200 for /version", "403 for /cluster/status");
             assertThat(diagnosed(0, "diag@pve!nine", "--secret-from", file.toString())
                             .get("authentication"))
                     .startsWith("right");
             Path next = directory.resolve("nine-r2.secret");
-            says(0, "rotate", "diag@pve!nine", "--secret-file", next.toString());
-            assertThat(says(1, "rotate", "diag@pve!nine"))
+            output(0, "rotate", "diag@pve!nine", "--secret-file", next.toString());
+            assertThat(output(1, "rotate", "diag@pve!nine"))
                     .contains("the access log shows no use of diag@pve!nine-r2 yet");
             String secret = Files.readString(next).strip();
             assertThat(version(first(), "diag@pve!nine-r2", secret)).isEqualTo(200);
-            assertThat(says(0, "rotate", "diag@pve!nine"))
+            assertThat(output(0, "rotate", "diag@pve!nine"))
                     .contains("revoked diag@pve!nine in", "removal verified on pve1");
-            assertThat(says(0, "revoke", "diag@pve!nine-r2", "--yes", "--watch", "0"))
+            assertThat(output(0, "revoke", "diag@pve!nine-r2", "--yes", "--watch", "0"))
                     .contains("removal verified on pve1");
             assertThat(version(first(), "diag@pve!nine-r2", secret)).isEqualTo(401);
-            assertThat(says(0, "drill"))
+            assertThat(output(0, "drill"))
                     .containsPattern("pve1: rejected the token [0-9.]+ s after the revocation started");
-            assertThat(says(0, "list")).contains("0 tokens");
+            assertThat(output(0, "list")).contains("0 tokens");
         } finally {
             cluster = members;
         }

@@ -1,6 +1,6 @@
 package holdfast.cli.token;
 
-import static holdfast.cli.token.TokenNodes.says;
+import static holdfast.cli.token.TokenNodes.output;
 import static holdfast.cli.token.TokenNodes.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,8 +15,8 @@ import holdfast.cli.Program;
 import holdfast.cli.console.Terminal;
 import holdfast.lab.access.HealthyAccess;
 import holdfast.lab.access.LargeAccess;
-import holdfast.lab.embedded.PracticeCluster;
-import holdfast.lab.embedded.PracticeNode;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
 import holdfast.report.TokenReport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -52,7 +52,7 @@ final class TokenCommandTest extends OwnState {
             DateTimeFormatter.ofPattern("dd/MM/uuuu:HH:mm:ss xx").withZone(ZoneOffset.UTC);
 
     @BeforeAll
-    static void needs() {
+    static void requirePerl() {
         TokenNodes.assumePerl();
     }
 
@@ -64,7 +64,7 @@ final class TokenCommandTest extends OwnState {
         return Files.readString(directory.resolve(name)).strip();
     }
 
-    private static void used(PracticeNode node, String id, String address, Instant at, String request, int status) {
+    private static void used(SimulatedNode node, String id, String address, Instant at, String request, int status) {
         String log = "/var/log/pveproxy/access.log";
         node.file(
                 log,
@@ -73,7 +73,7 @@ final class TokenCommandTest extends OwnState {
                                 .formatted(address, id, LOGGED.format(at), request, status));
     }
 
-    private static List<String> records(PracticeCluster cluster) {
+    private static List<String> records(SimulatedCluster cluster) {
         return cluster.nodes().stream()
                 .flatMap(node -> Stream.of(node.read("/etc/pve/user.cfg"), node.read("/etc/pve/priv/token.cfg")))
                 .toList();
@@ -83,8 +83,8 @@ final class TokenCommandTest extends OwnState {
 
     @Test
     void tokenIsCreatedVerifiedRotatedAndRevoked() throws IOException {
-        try (PracticeCluster cluster = TokenNodes.start(2)) {
-            assertThat(says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one"))))
+        try (SimulatedCluster cluster = TokenNodes.start(2)) {
+            assertThat(output(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one"))))
                     .contains(
                             "created " + ID,
                             "PVEVMUser on /pool/production for " + ID,
@@ -94,16 +94,16 @@ final class TokenCommandTest extends OwnState {
             assertThat(UUID.fromString(one)).hasToString(one);
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("one"))))
                     .isEqualTo("rw-------");
-            assertThat(says(cluster, 4, TokenNodes.create(ID, "--secret-file", file("again"))))
+            assertThat(output(cluster, 4, TokenNodes.create(ID, "--secret-file", file("again"))))
                     .contains("nothing was changed", "already exists; to replace it, run: holdfast token rotate " + ID);
             assertThat(directory.resolve("again")).doesNotExist();
 
-            assertThat(says(cluster, 0, "verify", ID, "--secret-from", file("one")))
+            assertThat(output(cluster, 0, "verify", ID, "--secret-from", file("one")))
                     .contains("status 200 for /version", "pve1, pve2", "403 for /cluster/status");
             Files.writeString(directory.resolve("wrong"), UUID.randomUUID().toString());
-            assertThat(says(cluster, 1, "verify", ID, "--secret-from", file("wrong")))
+            assertThat(output(cluster, 1, "verify", ID, "--secret-from", file("wrong")))
                     .contains("pve1 returned 401", "pve2 returned 401");
-            assertThat(says(cluster, 0, "list"))
+            assertThat(output(cluster, 0, "list"))
                     .contains(
                             "practice: 2 tokens",
                             HealthyAccess.TOKEN + " owner: ops; purpose: monitoring; expires on",
@@ -112,31 +112,32 @@ final class TokenCommandTest extends OwnState {
                             ID + " owner: ops; purpose: nightly deploy; expires on",
                             "PVEVMUser on /pool/production");
 
-            assertThat(says(cluster, 0, "rotate", ID, "--secret-file", file("two")))
+            assertThat(output(cluster, 0, "rotate", ID, "--secret-file", file("two")))
                     .contains("created " + ID + "-r2", ID + " still works");
-            assertThat(says(cluster, 1, "rotate", ID)).contains("the access log shows no use of " + ID + "-r2 yet");
+            assertThat(output(cluster, 1, "rotate", ID)).contains("the access log shows no use of " + ID + "-r2 yet");
             used(cluster.node(2), ID + "-r2", "198.51.100.7", Instant.now(), "GET /api2/json/nodes", 200);
-            assertThat(says(cluster, 0, "rotate", ID))
+            assertThat(output(cluster, 0, "rotate", ID))
                     .contains(ID + "-r2 is in use (last", "revoked " + ID + " in", "removal verified on pve1, pve2");
             assertThat(records(cluster)).noneMatch(text -> text.contains(ID + ":") || text.contains("replaces="));
-            assertThat(says(cluster, 1, "verify", ID, "--secret-from", file("one")))
+            assertThat(output(cluster, 1, "verify", ID, "--secret-from", file("one")))
                     .contains("401");
-            says(cluster, 0, "verify", ID + "-r2", "--secret-from", file("two"));
+            output(cluster, 0, "verify", ID + "-r2", "--secret-from", file("two"));
 
-            assertThat(says(cluster, 0, "revoke", ID + "-r2", "--yes", "--watch", "0"))
+            assertThat(output(cluster, 0, "revoke", ID + "-r2", "--yes", "--watch", "0"))
                     .contains("revoked " + ID + "-r2 in", "removal verified on pve1, pve2");
             assertThat(cluster.node(1).read("/etc/pve/user.cfg")).doesNotContain(ID);
-            assertThat(says(cluster, 2, "revoke", ID + "-r2", "--yes")).contains("has no token", "nothing was changed");
-            assertThat(says(cluster, 1, "verify", ID + "-r2", "--secret-from", file("two")))
+            assertThat(output(cluster, 2, "revoke", ID + "-r2", "--yes"))
+                    .contains("has no token", "nothing was changed");
+            assertThat(output(cluster, 1, "verify", ID + "-r2", "--secret-from", file("two")))
                     .contains("401");
         }
     }
 
     @Test
     void secretIsDeliveredToCommandOrTerminal() throws IOException {
-        try (PracticeCluster cluster = TokenNodes.start(1)) {
+        try (SimulatedCluster cluster = TokenNodes.start(1)) {
             String vault = directory.resolve("vault").toString();
-            assertThat(says(
+            assertThat(output(
                             cluster,
                             0,
                             TokenNodes.create(
@@ -164,16 +165,16 @@ final class TokenCommandTest extends OwnState {
 
     @Test
     void failedSecretDeliveryLeavesFilesUnchanged() throws IOException {
-        try (PracticeCluster cluster = TokenNodes.start(2)) {
+        try (SimulatedCluster cluster = TokenNodes.start(2)) {
             // The first write sorts the file, and later writes keep that order.
-            says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
+            output(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
             List<String> before = records(cluster);
-            assertThat(says(cluster, 4, TokenNodes.create(ID + "2", "--secret-command", "cat >/dev/null; exit 3")))
+            assertThat(output(cluster, 4, TokenNodes.create(ID + "2", "--secret-command", "cat >/dev/null; exit 3")))
                     .contains(
                             "failed to deliver the secret: --secret-command exited with status 3",
                             "token %s2 was not created or has been removed".formatted(ID));
             assertThat(records(cluster)).isEqualTo(before);
-            assertThat(says(cluster, 4, TokenNodes.create(ID + "2", "--secret-file", file("x".repeat(300)))))
+            assertThat(output(cluster, 4, TokenNodes.create(ID + "2", "--secret-file", file("x".repeat(300)))))
                     .contains("failed to deliver the secret", "was not created or has been removed");
             assertThat(records(cluster)).isEqualTo(before);
         }
@@ -181,16 +182,16 @@ final class TokenCommandTest extends OwnState {
 
     @Test
     void syslogFailureIsIgnored() throws IOException {
-        try (PracticeCluster cluster = TokenNodes.start(1)) {
+        try (SimulatedCluster cluster = TokenNodes.start(1)) {
             cluster.node(1).file("/bin/logger", "#!/bin/sh\nexit 1\n");
-            says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
-            says(cluster, 0, "verify", ID, "--secret-from", file("one"));
+            output(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
+            output(cluster, 0, "verify", ID, "--secret-from", file("one"));
         }
     }
 
     @Test
     void secretPrintedByFailingCommandIsRedacted() throws IOException {
-        try (PracticeCluster cluster = TokenNodes.start(1)) {
+        try (SimulatedCluster cluster = TokenNodes.start(1)) {
             String leaked = UUID.randomUUID().toString();
             String pveum = cluster.node(1).read("/bin/pveum");
             cluster.node(1)
@@ -200,7 +201,7 @@ final class TokenCommandTest extends OwnState {
                                     "\n",
                                     "\ncase \"\\$*\" in *'token add'*) echo '{\"value\":\"%s\"}'; exit 7;; esac\n"
                                             .formatted(leaked)));
-            assertThat(says(cluster, 4, TokenNodes.create(ID, "--secret-file", file("one"))))
+            assertThat(output(cluster, 4, TokenNodes.create(ID, "--secret-file", file("one"))))
                     .contains("user token add", "(secret redacted)", "was not created or has been removed")
                     .doesNotContain(leaked);
             try (Stream<Path> own = Files.walk(directory);
@@ -216,8 +217,8 @@ final class TokenCommandTest extends OwnState {
 
     @Test
     void drillReportsEveryMemberAndLeavesNothingBehind() throws IOException {
-        try (PracticeCluster cluster = TokenNodes.start(3)) {
-            assertThat(says(cluster, 0, "drill"))
+        try (SimulatedCluster cluster = TokenNodes.start(3)) {
+            assertThat(output(cluster, 0, "drill"))
                     .contains("created root@pam!holdfast-drill-")
                     .containsPattern("pve1: rejected the token [0-9.]+ s after the revocation started")
                     .containsPattern("pve3: rejected the token [0-9.]+ s after the revocation started");
@@ -227,43 +228,43 @@ final class TokenCommandTest extends OwnState {
 
     @Test
     void nothingIsChangedWithoutQuorum() throws IOException {
-        try (PracticeCluster cluster = TokenNodes.start(3)) {
+        try (SimulatedCluster cluster = TokenNodes.start(3)) {
             cluster.stopCorosync(cluster.node(2), cluster.node(3));
             List<String> before = records(cluster);
-            assertThat(says(cluster, 4, TokenNodes.create(ID, "--secret-file", file("one"))))
+            assertThat(output(cluster, 4, TokenNodes.create(ID, "--secret-file", file("one"))))
                     .contains("nothing was changed: no member of cluster practice is currently writable");
-            says(cluster, 4, "revoke", HealthyAccess.TOKEN, "--yes");
-            says(cluster, 4, "rotate", HealthyAccess.TOKEN, "--secret-file", file("one"));
-            says(cluster, 4, "drill");
+            output(cluster, 4, "revoke", HealthyAccess.TOKEN, "--yes");
+            output(cluster, 4, "rotate", HealthyAccess.TOKEN, "--secret-file", file("one"));
+            output(cluster, 4, "drill");
             assertThat(records(cluster)).isEqualTo(before);
             assertThat(directory.resolve("one")).doesNotExist();
             // Read-only commands still work.
-            says(cluster, 0, "list");
+            output(cluster, 0, "list");
         }
     }
 
     @Test
     void clusterWithoutSpareVoteCanStillRevoke() throws IOException {
-        try (PracticeCluster cluster = TokenNodes.start(3)) {
+        try (SimulatedCluster cluster = TokenNodes.start(3)) {
             cluster.stopCorosync(cluster.node(3));
-            says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
-            assertThat(says(cluster, 0, "revoke", ID, "--yes", "--watch", "0"))
+            output(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
+            assertThat(output(cluster, 0, "revoke", ID, "--yes", "--watch", "0"))
                     .contains("removal verified on pve1, pve2, pve3");
         }
     }
 
     @Test
     void expiredSuccessorCannotFinishRotation() throws IOException {
-        try (PracticeCluster cluster = TokenNodes.start(1)) {
-            says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
-            says(cluster, 0, "rotate", ID, "--secret-file", file("two"));
-            assertThat(says(cluster, 1, "rotate", ID))
+        try (SimulatedCluster cluster = TokenNodes.start(1)) {
+            output(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
+            output(cluster, 0, "rotate", ID, "--secret-file", file("two"));
+            assertThat(output(cluster, 1, "rotate", ID))
                     .contains("if you never received the secret of " + ID + "-r2, do not finish");
-            PracticeNode node = cluster.node(1);
+            SimulatedNode node = cluster.node(1);
             node.file(
                     "/etc/pve/user.cfg",
                     node.read("/etc/pve/user.cfg").replaceAll("(deploy-r2):\\d+:", "$1:1577836800:"));
-            assertThat(says(cluster, 2, "rotate", ID, "--finish"))
+            assertThat(output(cluster, 2, "rotate", ID, "--finish"))
                     .contains("has expired; run holdfast token revoke '" + ID + "-r2', then rotate again");
             assertThat(node.read("/etc/pve/user.cfg")).contains("token:" + ID + ":");
         }
@@ -271,33 +272,33 @@ final class TokenCommandTest extends OwnState {
 
     @Test
     void rotationRequiresLogsOfAllMembers() throws IOException {
-        try (PracticeCluster cluster = TokenNodes.start(2)) {
-            says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
-            says(cluster, 0, "rotate", ID, "--secret-file", file("two"));
+        try (SimulatedCluster cluster = TokenNodes.start(2)) {
+            output(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
+            output(cluster, 0, "rotate", ID, "--secret-file", file("two"));
             used(cluster.node(1), ID + "-r2", "198.51.100.7", Instant.now(), "GET /api2/json/nodes", 200);
             used(cluster.node(2), ID, "198.51.100.8", Instant.now().plusSeconds(5), "GET /api2/json/nodes", 200);
-            assertThat(says(cluster, 1, "rotate", ID, "-l", "pve1"))
+            assertThat(output(cluster, 1, "rotate", ID, "-l", "pve1"))
                     .contains(
                             "cannot determine whether " + ID + "-r2 is in use",
                             "the access log of pve2 was not collected");
             assertThat(cluster.node(1).read("/etc/pve/user.cfg")).contains("token:" + ID + ":");
-            assertThat(says(cluster, 1, "rotate", ID)).contains("but not yet from 198.51.100.8, which used " + ID);
+            assertThat(output(cluster, 1, "rotate", ID)).contains("but not yet from 198.51.100.8, which used " + ID);
         }
     }
 
     @Test
     void onlyOneClusterIsChangedAtOnce() throws IOException {
-        try (PracticeCluster fleet = PracticeCluster.fleet(2, 1)) {
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(2, 1)) {
             for (String[] verb : List.of(
                     TokenNodes.create(ID, "--secret-file", file("one")),
                     new String[] {"revoke", HealthyAccess.TOKEN, "--yes"},
                     new String[] {"rotate", HealthyAccess.TOKEN, "--secret-file", file("one")},
                     new String[] {"diagnose", HealthyAccess.TOKEN},
                     new String[] {"drill"})) {
-                assertThat(says(fleet, 2, verb)).contains("2 clusters (practice1, c2n1); select one with -l");
+                assertThat(output(fleet, 2, verb)).contains("2 clusters (practice1, c2n1); select one with -l");
             }
-            assertThat(says(fleet, 0, "list")).contains("practice1: 1 token", "c2n1", HealthyAccess.TOKEN);
-            assertThat(says(fleet, 0, TokenNodes.create(ID, "--secret-file", file("one"), "-l", "c2n1")))
+            assertThat(output(fleet, 0, "list")).contains("practice1: 1 token", "c2n1", HealthyAccess.TOKEN);
+            assertThat(output(fleet, 0, TokenNodes.create(ID, "--secret-file", file("one"), "-l", "c2n1")))
                     .contains("/version on c2n1");
             assertThat(fleet.node(1).read("/etc/pve/user.cfg")).doesNotContain(ID);
             assertThat(fleet.node(3).read("/etc/pve/user.cfg")).contains("token:" + ID);
@@ -306,25 +307,25 @@ final class TokenCommandTest extends OwnState {
 
     // ------------------------------------------------------------------ read-only commands
 
-    private static JsonNode json(PracticeCluster cluster, int code, String... more) throws IOException {
+    private static JsonNode json(SimulatedCluster cluster, int code, String... more) throws IOException {
         List<String> words = new ArrayList<>(List.of(more));
         words.addAll(List.of("--format", "json"));
-        Invocation said = token(cluster, words.toArray(String[]::new));
-        assertThat(said.code()).as(said.out() + said.err()).isEqualTo(code);
+        Invocation result = token(cluster, words.toArray(String[]::new));
+        assertThat(result.code()).as(result.out() + result.err()).isEqualTo(code);
         try (InputStream schema =
                 Objects.requireNonNull(TokenReport.class.getResourceAsStream(TokenReport.SCHEMA_RESOURCE))) {
             assertThat(SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
                             .getSchema(schema)
-                            .validate(said.out(), InputFormat.JSON))
+                            .validate(result.out(), InputFormat.JSON))
                     .extracting(Error::toString)
                     .isEmpty();
         }
-        return said.json();
+        return result.json();
     }
 
     @Test
     void reportsMatchSchema() throws IOException {
-        try (PracticeCluster cluster = TokenNodes.start(2)) {
+        try (SimulatedCluster cluster = TokenNodes.start(2)) {
             cluster.share(LargeAccess.at(Instant.now(), 8).files());
             JsonNode list = json(cluster, 0, "list");
             assertThat(list.get("clusters")).hasSize(1);
@@ -350,7 +351,7 @@ final class TokenCommandTest extends OwnState {
             assertThat(events.get(1).get("what").asString()).isEqualTo("task qmstart 100");
             assertThat(events.get(1).get("address").isNull()).isTrue();
             assertThat(events.get(2).get("status").asString()).isEqualTo("403");
-            assertThat(says(cluster, 0, "trace", id, "--last", "1"))
+            assertThat(output(cluster, 0, "trace", id, "--last", "1"))
                     .contains("2 requests and 1 task ", "1 request from 198.51.100.8", "1 request denied with 403")
                     .doesNotContain("qmstart");
 
@@ -363,23 +364,23 @@ final class TokenCommandTest extends OwnState {
 
     @Test
     void listReportsUnreachableClusterSeparately() throws IOException {
-        try (PracticeCluster fleet = PracticeCluster.fleet(1, 1)) {
+        try (SimulatedCluster fleet = SimulatedCluster.fleet(1, 1)) {
             fleet.node(2).refuse();
-            Invocation said = token(fleet, "list", "--format", "json");
-            assertThat(said.code()).isEqualTo(3);
-            assertThat(said.json().get("unanswered").get(0).get("node").asString())
+            Invocation result = token(fleet, "list", "--format", "json");
+            assertThat(result.code()).isEqualTo(3);
+            assertThat(result.json().get("unanswered").get(0).get("node").asString())
                     .isEqualTo("c2n1");
-            assertThat(said.json().get("clusters")).hasSize(1);
+            assertThat(result.json().get("clusters")).hasSize(1);
         }
     }
 
     @Test
     void diagnoseIgnoresVerificationRequests() throws IOException {
-        try (PracticeCluster cluster = TokenNodes.start(2)) {
-            says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
+        try (SimulatedCluster cluster = TokenNodes.start(2)) {
+            output(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
             // The log contains the request that was meant to be denied, which diagnose must not count as a failure.
             assertThat(cluster.node(1).read("/var/log/pveproxy/access.log")).contains("\" 403 ");
-            assertThat(says(
+            assertThat(output(
                             cluster,
                             0,
                             "diagnose",
@@ -391,10 +392,10 @@ final class TokenCommandTest extends OwnState {
                             "--secret-from",
                             file("one")))
                     .contains("the token authenticates with the given secret", "VM.PowerMgmt on /vms/100");
-            assertThat(says(cluster, 0, "diagnose", ID, "--secret-from", file("one")))
+            assertThat(output(cluster, 0, "diagnose", ID, "--secret-from", file("one")))
                     .contains("the access log has no 403 for the token");
             used(cluster.node(1), ID, "198.51.100.7", Instant.now(), "GET /api2/json/cluster/status", 403);
-            assertThat(says(cluster, 1, "diagnose", ID, "--secret-from", file("one")))
+            assertThat(output(cluster, 1, "diagnose", ID, "--secret-from", file("one")))
                     .contains("the secret is valid, but the token lacks a permission");
         }
     }
@@ -457,7 +458,7 @@ final class TokenCommandTest extends OwnState {
     @ParameterizedTest
     @MethodSource("usageErrors")
     void usageErrorIsReportedBeforeAnyConnection(String words, String[] verb) throws IOException {
-        try (PracticeCluster cluster = PracticeCluster.start(1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             // If an option is repeated, keep only its last value.
             List<String> once = new ArrayList<>(List.of(verb));
             for (String option : List.of("--expires", "--owner", "--purpose")) {
@@ -466,9 +467,9 @@ final class TokenCommandTest extends OwnState {
                     once.remove(once.indexOf(option));
                 }
             }
-            Invocation said = token(cluster, once.toArray(String[]::new));
-            assertThat(said.err()).contains(words);
-            assertThat(said.code()).isEqualTo(2);
+            Invocation result = token(cluster, once.toArray(String[]::new));
+            assertThat(result.err()).contains(words);
+            assertThat(result.code()).isEqualTo(2);
             assertThat(cluster.node(1).commands()).isEmpty();
             assertThat(Program.of(cluster).state()).doesNotExist();
         }
@@ -476,34 +477,35 @@ final class TokenCommandTest extends OwnState {
 
     @Test
     void subcommandIsRequired() {
-        Invocation said = Invocation.of("token");
-        assertThat(said.code()).isEqualTo(2);
-        assertThat(said.err()).contains("token requires a subcommand: list, create, verify");
+        Invocation result = Invocation.of("token");
+        assertThat(result.code()).isEqualTo(2);
+        assertThat(result.err()).contains("token requires a subcommand: list, create, verify");
     }
 
     @Test
     void nonInteractiveUseRequiresExplicitOptions() throws IOException {
-        try (PracticeCluster cluster = TokenNodes.start(1)) {
-            assertThat(says(cluster, 2, "revoke", HealthyAccess.TOKEN)).contains("cannot prompt for input", "--yes");
+        try (SimulatedCluster cluster = TokenNodes.start(1)) {
+            assertThat(output(cluster, 2, "revoke", HealthyAccess.TOKEN)).contains("cannot prompt for input", "--yes");
             assertThat(cluster.node(1).read("/etc/pve/user.cfg")).contains(HealthyAccess.TOKEN);
-            assertThat(says(cluster, 2, "rotate", HealthyAccess.TOKEN))
+            assertThat(output(cluster, 2, "rotate", HealthyAccess.TOKEN))
                     .contains("the secret is printed only to a terminal");
-            assertThat(says(cluster, 2, "rotate", HealthyAccess.TOKEN, "--finish"))
+            assertThat(output(cluster, 2, "rotate", HealthyAccess.TOKEN, "--finish"))
                     .contains("is in progress; omit --finish to start one");
-            assertThat(says(cluster, 2, "rotate", "monitoring@pve!none")).contains("has no token monitoring@pve!none");
+            assertThat(output(cluster, 2, "rotate", "monitoring@pve!none"))
+                    .contains("has no token monitoring@pve!none");
             assertThat(records(cluster)).noneMatch(text -> text.contains("-r2"));
         }
     }
 
     @Test
     void createAndRotateRespectClusterTokenPolicy() throws IOException {
-        try (PracticeCluster cluster = TokenNodes.start(1)) {
-            String whole = "olga.operator@pve!whole";
-            says(
+        try (SimulatedCluster cluster = TokenNodes.start(1)) {
+            String unseparated = "olga.operator@pve!whole";
+            output(
                     cluster,
                     0,
                     "create",
-                    whole,
+                    unseparated,
                     "--no-privilege-separation",
                     "--owner",
                     "ops",
@@ -511,18 +513,18 @@ final class TokenCommandTest extends OwnState {
                     "test",
                     "--secret-file",
                     file("whole"));
-            says(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
+            output(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
             cluster.share(
                     "/etc/pve/datacenter.cfg", "token-policy: max-lifetime=604800,require-privilege-separation=1\n");
             List<String> before = records(cluster);
-            assertThat(says(cluster, 4, TokenNodes.create(ID + "2", "--secret-file", file("two"))))
+            assertThat(output(cluster, 4, TokenNodes.create(ID + "2", "--secret-file", file("two"))))
                     .contains(
                             "nothing was changed: token-policy in datacenter.cfg (max-lifetime=604800)",
                             "omit --expires");
-            assertThat(says(cluster, 4, "rotate", whole, "--secret-file", file("two")))
+            assertThat(output(cluster, 4, "rotate", unseparated, "--secret-file", file("two")))
                     .contains("(require-privilege-separation)", "fix --checks access.token-privilege-separation");
             assertThat(records(cluster)).isEqualTo(before);
-            assertThat(says(cluster, 0, "rotate", ID, "--secret-file", file("two")))
+            assertThat(output(cluster, 0, "rotate", ID, "--secret-file", file("two")))
                     .contains("was shortened to max-lifetime=604800", "created " + ID + "-r2");
         }
     }

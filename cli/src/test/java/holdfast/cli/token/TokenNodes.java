@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
-import holdfast.lab.embedded.PracticeCluster;
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,38 +20,38 @@ public final class TokenNodes {
      * missing.
      */
     public static void assumePerl() {
-        boolean there;
+        boolean available;
         try {
             Process perl = new ProcessBuilder("perl", "-MJSON::PP", "-MDigest::SHA", "-e", "1")
                     .redirectErrorStream(true)
                     .start();
             perl.getInputStream().readAllBytes();
-            there = perl.waitFor() == 0;
+            available = perl.waitFor() == 0;
         } catch (IOException e) {
-            there = false;
+            available = false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
-        assumeTrue(there, "this machine has no perl with JSON::PP and Digest::SHA: embedded nodes have no pveum");
+        assumeTrue(available, "this machine has no perl with JSON::PP and Digest::SHA: embedded nodes have no pveum");
     }
 
     /** Starts a cluster that rejects requests immediately instead of after three seconds. */
-    public static PracticeCluster start(int size) throws IOException {
-        return PracticeCluster.start(size)
+    public static SimulatedCluster start(int size) throws IOException {
+        return SimulatedCluster.start(size)
                 .share("/etc/holdfast-lab/refusal-delay", "0.05\n")
                 .share("/etc/holdfast-lab/lock-patience", "0.2\n");
     }
 
     /** Runs a subcommand as ops, with sudo. */
-    static Invocation token(PracticeCluster cluster, String... more) {
+    static Invocation token(SimulatedCluster cluster, String... more) {
         List<String> words = new ArrayList<>(List.of("token"));
         words.addAll(List.of(more));
         words.addAll(with(cluster));
         return Program.of(cluster).run(words);
     }
 
-    public static List<String> with(PracticeCluster cluster) {
+    public static List<String> with(SimulatedCluster cluster) {
         return List.of(
                 "-i",
                 cluster.inventory().toString(),
@@ -65,10 +65,10 @@ public final class TokenNodes {
     }
 
     /** Asserts the exit code, and returns all output as a single line. */
-    public static String says(PracticeCluster cluster, int code, String... more) {
-        Invocation said = token(cluster, more);
-        assertThat(said.code()).as(said.out() + said.err()).isEqualTo(code);
-        return (said.out() + said.err()).strip().replaceAll("\\s+", " ");
+    public static String output(SimulatedCluster cluster, int code, String... more) {
+        Invocation result = token(cluster, more);
+        assertThat(result.code()).as(result.out() + result.err()).isEqualTo(code);
+        return (result.out() + result.err()).strip().replaceAll("\\s+", " ");
     }
 
     /** Returns the arguments that create a token with a role that the operators have themselves. */

@@ -49,14 +49,14 @@ public final class LocalConnector implements Connector {
             } catch (IOException e) {
                 throw new NodeException(e, Phase.PROBE, "cannot start /bin/sh: %s", String.valueOf(e.getMessage()));
             }
-            CountDownLatch over = new CountDownLatch(1);
+            CountDownLatch limitExceeded = new CountDownLatch(1);
             CountDownLatch drained = new CountDownLatch(2);
             Drain out = new Drain(
                     process.getInputStream(),
                     command.outputLimit(),
                     command.marker(),
                     command.onMarker(),
-                    over,
+                    limitExceeded,
                     drained);
             Drain err = new Drain(
                     process.getErrorStream(), ERROR_LIMIT, new byte[0], () -> {}, new CountDownLatch(1), drained);
@@ -76,7 +76,7 @@ public final class LocalConnector implements Connector {
             String ended = null;
             try {
                 while (drained.getCount() > 0 && ended == null) {
-                    if (over.getCount() == 0) {
+                    if (limitExceeded.getCount() == 0) {
                         ended = "the command's output exceeded %d bytes".formatted(command.outputLimit());
                     } else if (System.nanoTime() - end >= 0) {
                         ended = "the command timed out after %d s"
@@ -85,7 +85,7 @@ public final class LocalConnector implements Connector {
                         drained.await(Math.min(20_000_000, Math.max(1, end - System.nanoTime())), TimeUnit.NANOSECONDS);
                     }
                 }
-                if (ended == null && over.getCount() == 0) {
+                if (ended == null && limitExceeded.getCount() == 0) {
                     ended = "the command's output exceeded %d bytes".formatted(command.outputLimit());
                 } else if (ended == null
                         && !process.waitFor(Math.max(1, end - System.nanoTime()), TimeUnit.NANOSECONDS)) {
@@ -108,17 +108,18 @@ public final class LocalConnector implements Connector {
                     exit,
                     out.bytes(),
                     err.bytes(),
-                    over.getCount() == 0,
+                    limitExceeded.getCount() == 0,
                     ended,
                     sentAt.get() == 0 ? System.nanoTime() : sentAt.get(),
                     out.markerAt());
         }
 
         private static void end(Process process) {
-            List<ProcessHandle> family = new ArrayList<>(process.descendants().toList());
-            family.add(process.toHandle());
-            family.forEach(ProcessHandle::destroy);
-            family.stream().filter(ProcessHandle::isAlive).forEach(ProcessHandle::destroyForcibly);
+            List<ProcessHandle> processTree =
+                    new ArrayList<>(process.descendants().toList());
+            processTree.add(process.toHandle());
+            processTree.forEach(ProcessHandle::destroy);
+            processTree.stream().filter(ProcessHandle::isAlive).forEach(ProcessHandle::destroyForcibly);
         }
 
         @Override
@@ -154,17 +155,23 @@ public final class LocalConnector implements Connector {
         private final long limit;
         private final byte[] marker;
         private final Runnable onMarker;
-        private final CountDownLatch over;
+        private final CountDownLatch limitExceeded;
         private final CountDownLatch done;
         private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
         private OptionalLong markerAt = OptionalLong.empty();
 
-        Drain(InputStream in, long limit, byte[] marker, Runnable onMarker, CountDownLatch over, CountDownLatch done) {
+        Drain(
+                InputStream in,
+                long limit,
+                byte[] marker,
+                Runnable onMarker,
+                CountDownLatch limitExceeded,
+                CountDownLatch done) {
             this.in = in;
             this.limit = limit;
             this.marker = marker;
             this.onMarker = onMarker;
-            this.over = over;
+            this.limitExceeded = limitExceeded;
             this.done = done;
         }
 
@@ -187,7 +194,7 @@ public final class LocalConnector implements Connector {
             int from = Math.max(0, kept.size() - marker.length + 1);
             kept.write(buffer, 0, room);
             if (room < n) {
-                over.countDown();
+                limitExceeded.countDown();
             }
             if (marker.length > 0 && markerAt.isEmpty() && contains(kept.toByteArray(), from)) {
                 markerAt = OptionalLong.of(System.nanoTime());

@@ -14,15 +14,15 @@ import java.util.List;
 /** The identity of the local machine. */
 public final class ThisMachine {
 
-    private static final Path KERNELS_WORD = Path.of("/proc/sys/kernel/hostname");
+    private static final Path KERNEL_HOSTNAME = Path.of("/proc/sys/kernel/hostname");
 
     private ThisMachine() {}
 
     /** Returns the kernel's host name, without a DNS lookup where possible. */
     public static String name() {
         try {
-            if (Files.isReadable(KERNELS_WORD)) {
-                return Files.readString(KERNELS_WORD).strip();
+            if (Files.isReadable(KERNEL_HOSTNAME)) {
+                return Files.readString(KERNEL_HOSTNAME).strip();
             }
             return InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException e) {

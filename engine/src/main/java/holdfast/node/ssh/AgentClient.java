@@ -21,10 +21,10 @@ import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 final class AgentClient {
 
     private static final int LIST = 11;
-    private static final int LIST_ANSWER = 12;
+    private static final int LIST_RESPONSE = 12;
     private static final int SIGN = 13;
-    private static final int SIGN_ANSWER = 14;
-    private static final int ANSWER_LIMIT = 1 << 20;
+    private static final int SIGN_RESPONSE = 14;
+    private static final int RESPONSE_LIMIT = 1 << 20;
     private static final int KEY_LIMIT = 2_000;
     private static final ScheduledExecutorService WATCHDOG = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "ssh-agent-deadline");
@@ -43,16 +43,16 @@ final class AgentClient {
 
     /** The keys that the agent holds, in its order. */
     List<Key> keys() throws IOException {
-        ByteArrayBuffer answer = ask(new byte[] {LIST}, LIST_ANSWER, Duration.ofSeconds(5));
+        ByteArrayBuffer response = exchange(new byte[] {LIST}, LIST_RESPONSE, Duration.ofSeconds(5));
         try {
-            long count = answer.getUInt();
+            long count = response.getUInt();
             if (count > KEY_LIMIT) {
                 throw new IOException("the agent reported too many keys (%d)".formatted(count));
             }
             List<Key> keys = new ArrayList<>();
             for (int i = 0; i < count; i++) {
-                byte[] blob = answer.getBytes();
-                keys.add(new Key(blob, new String(answer.getBytes(), StandardCharsets.UTF_8)));
+                byte[] blob = response.getBytes();
+                keys.add(new Key(blob, new String(response.getBytes(), StandardCharsets.UTF_8)));
             }
             return keys;
         } catch (RuntimeException e) {
@@ -61,27 +61,27 @@ final class AgentClient {
     }
 
     /** Returns a signature in SSH wire format. May be slow: the agent may prompt the user or wait for a touch. */
-    byte[] sign(byte[] blob, byte[] data, int flags, Duration patience) throws IOException {
+    byte[] sign(byte[] blob, byte[] data, int flags, Duration timeout) throws IOException {
         ByteArrayBuffer request = new ByteArrayBuffer();
         request.putByte((byte) SIGN);
         request.putBytes(blob);
         request.putBytes(data);
         request.putInt(flags);
         try {
-            return ask(request.getCompactData(), SIGN_ANSWER, patience).getBytes();
+            return exchange(request.getCompactData(), SIGN_RESPONSE, timeout).getBytes();
         } catch (RuntimeException e) {
             throw new IOException("invalid response from the agent", e);
         }
     }
 
-    private ByteArrayBuffer ask(byte[] request, int expected, Duration patience) throws IOException {
+    private ByteArrayBuffer exchange(byte[] request, int expected, Duration timeout) throws IOException {
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             ScheduledFuture<?> alarm = WATCHDOG.schedule(
                     () -> {
-                        hangUp(channel);
+                        disconnect(channel);
                         return true;
                     },
-                    patience.toMillis(),
+                    timeout.toMillis(),
                     TimeUnit.MILLISECONDS);
             try {
                 channel.connect(UnixDomainSocketAddress.of(socket));
@@ -91,25 +91,25 @@ final class AgentClient {
                     channel.write(out);
                 }
                 int length = read(channel, 4).getInt();
-                if (length < 1 || length > ANSWER_LIMIT) {
+                if (length < 1 || length > RESPONSE_LIMIT) {
                     throw new IOException("invalid response length from the agent (%d bytes)".formatted(length));
                 }
-                byte[] answer = read(channel, length).array();
-                if (answer[0] != expected) {
+                byte[] response = read(channel, length).array();
+                if (response[0] != expected) {
                     throw new IOException("the agent refused the operation");
                 }
-                ByteArrayBuffer buffer = new ByteArrayBuffer(answer);
+                ByteArrayBuffer buffer = new ByteArrayBuffer(response);
                 buffer.getByte();
                 return buffer;
             } catch (ClosedChannelException e) {
-                throw new IOException("the agent did not respond within %d s".formatted(patience.toSeconds()), e);
+                throw new IOException("the agent did not respond within %d s".formatted(timeout.toSeconds()), e);
             } finally {
                 alarm.cancel(false);
             }
         }
     }
 
-    private static void hangUp(java.io.Closeable channel) throws IOException {
+    private static void disconnect(java.io.Closeable channel) throws IOException {
         channel.close();
     }
 

@@ -83,27 +83,30 @@ final class Algorithms {
      * that can be verified. Certificates are requested only if a certificate authority is known.
      */
     static List<NamedFactory<Signature>> hostKeys(
-            Set<String> knownTypes, Optional<String> wish, Consumer<String> notices) {
-        List<NamedFactory<Signature>> usual = new ArrayList<>();
+            Set<String> knownTypes, Optional<String> configured, Consumer<String> notices) {
+        List<NamedFactory<Signature>> defaults = new ArrayList<>();
         if (knownTypes.contains("cert")) {
-            usual.addAll(CERTIFICATES);
+            defaults.addAll(CERTIFICATES);
         }
-        usual.addAll(PLAIN);
-        if (wish.isPresent()) {
+        defaults.addAll(PLAIN);
+        if (configured.isPresent()) {
             List<NamedFactory<Signature>> chosen = choose(
-                    wish.get(), usual, name -> NamedResource.findByName(name, String::compareTo, SIGNATURES), notices);
-            if (!wish.get().startsWith("+") && !wish.get().startsWith("-")) {
+                    configured.get(),
+                    defaults,
+                    name -> NamedResource.findByName(name, String::compareTo, SIGNATURES),
+                    notices);
+            if (!configured.get().startsWith("+") && !configured.get().startsWith("-")) {
                 return chosen;
             }
-            usual = new ArrayList<>(chosen);
+            defaults = new ArrayList<>(chosen);
         }
         List<NamedFactory<Signature>> ordered = new ArrayList<>();
-        for (NamedFactory<Signature> factory : usual) {
+        for (NamedFactory<Signature> factory : defaults) {
             if (isKnown(factory.getName(), knownTypes)) {
                 ordered.add(factory);
             }
         }
-        for (NamedFactory<Signature> factory : usual) {
+        for (NamedFactory<Signature> factory : defaults) {
             if (!ordered.contains(factory)) {
                 ordered.add(factory);
             }
@@ -125,9 +128,9 @@ final class Algorithms {
         return types.contains(algorithm.startsWith("rsa-sha2-") ? "ssh-rsa" : algorithm);
     }
 
-    static List<KeyExchangeFactory> kex(String wish, Consumer<String> notices) {
+    static List<KeyExchangeFactory> kex(String configured, Consumer<String> notices) {
         return choose(
-                wish,
+                configured,
                 KEX,
                 name -> Optional.ofNullable(NamedResource.findByName(name, String::compareTo, KEX))
                         .orElseGet(() -> NamedResource.findByName(name, String::compareTo, allKex())),
@@ -144,12 +147,12 @@ final class Algorithms {
                 HostCertificateExchange::of);
     }
 
-    static List<NamedFactory<Cipher>> ciphers(String wish, Consumer<String> notices) {
-        return choose(wish, CIPHERS, name -> NamedResource.findByName(name, String::compareTo, CIPHERS), notices);
+    static List<NamedFactory<Cipher>> ciphers(String configured, Consumer<String> notices) {
+        return choose(configured, CIPHERS, name -> NamedResource.findByName(name, String::compareTo, CIPHERS), notices);
     }
 
-    static List<NamedFactory<Mac>> macs(String wish, Consumer<String> notices) {
-        return choose(wish, MACS, name -> NamedResource.findByName(name, String::compareTo, MACS), notices);
+    static List<NamedFactory<Mac>> macs(String configured, Consumer<String> notices) {
+        return choose(configured, MACS, name -> NamedResource.findByName(name, String::compareTo, MACS), notices);
     }
 
     /**
@@ -157,21 +160,21 @@ final class Algorithms {
      * {@code ^}.
      */
     private static <T extends NamedResource> List<T> choose(
-            String wish, List<T> usual, Function<String, ? extends T> byName, Consumer<String> notices) {
-        char change = wish.charAt(0);
+            String configured, List<T> defaults, Function<String, ? extends T> byName, Consumer<String> notices) {
+        char change = configured.charAt(0);
         boolean changes = change == '+' || change == '-' || change == '^';
-        List<String> names = Arrays.stream((changes ? wish.substring(1) : wish).split(","))
+        List<String> names = Arrays.stream((changes ? configured.substring(1) : configured).split(","))
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .toList();
         if (change == '-') {
-            return usual.stream()
+            return defaults.stream()
                     .filter(item -> names.stream().noneMatch(pattern -> Glob.matches(pattern, item.getName())))
                     .toList();
         }
         Set<T> named = new LinkedHashSet<>();
         for (String name : names) {
-            List<T> matching = usual.stream()
+            List<T> matching = defaults.stream()
                     .filter(item -> Patterns.isPattern(name) && Glob.matches(name, item.getName()))
                     .toList();
             named.addAll(matching);
@@ -184,15 +187,15 @@ final class Algorithms {
         }
         Set<T> result = new LinkedHashSet<>();
         if (change == '+') {
-            result.addAll(usual);
+            result.addAll(defaults);
         }
         result.addAll(named);
         if (change == '^') {
-            result.addAll(usual);
+            result.addAll(defaults);
         }
         if (result.isEmpty()) {
-            notices.accept("none of the SSH algorithms in '%s' is supported: using the defaults".formatted(wish));
-            return usual;
+            notices.accept("none of the SSH algorithms in '%s' is supported: using the defaults".formatted(configured));
+            return defaults;
         }
         return List.copyOf(result);
     }

@@ -25,11 +25,11 @@ final class CanonicalNames {
     interface Lookup {
 
         /** Whether a name with a trailing dot resolves to an address. */
-        boolean finds(String name, LocalEnd.Family family) throws SshConfigException, InterruptedException;
+        boolean resolves(String name, LocalEnd.Family family) throws SshConfigException, InterruptedException;
     }
 
     /** Whether the configuration must be read again for the canonical name. */
-    static boolean isWanted(SshConfigValues values) throws SshConfigException {
+    static boolean isEnabled(SshConfigValues values) throws SshConfigException {
         return mode(values) != Mode.NO;
     }
 
@@ -48,7 +48,7 @@ final class CanonicalNames {
             case "yes", "true" -> Mode.YES;
             case "no", "false" -> Mode.NO;
             case "always" -> Mode.ALWAYS;
-            default -> throw line.mistake("must be yes, no or always, not " + line.value());
+            default -> throw line.error("must be yes, no or always, not " + line.value());
         };
     }
 
@@ -65,7 +65,7 @@ final class CanonicalNames {
             return host;
         }
         if (host.endsWith(".")) {
-            return lookup.finds(host, family) ? host.substring(0, host.length() - 1) : local(host);
+            return lookup.resolves(host, family) ? host.substring(0, host.length() - 1) : local(host);
         }
         long dots = host.chars().filter(c -> c == '.').count();
         if (dots > values.number("canonicalizemaxdots", 1, 0, 1_000_000)) {
@@ -73,7 +73,7 @@ final class CanonicalNames {
         }
         for (String domain : values.words("canonicaldomains")) {
             String full = host + "." + domain.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
-            if (lookup.finds(full + ".", family)) {
+            if (lookup.resolves(full + ".", family)) {
                 return full;
             }
         }

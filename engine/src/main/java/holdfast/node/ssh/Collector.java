@@ -11,18 +11,18 @@ final class Collector extends OutputStream {
     private final byte[] marker;
     private final int[] fallback;
     private final Runnable onMarker;
-    private final Runnable whenOver;
+    private final Runnable onLimitExceeded;
     private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
     private int matched;
-    private boolean over;
+    private boolean limitExceeded;
     private OptionalLong markerAt = OptionalLong.empty();
 
-    Collector(long limit, byte[] marker, Runnable onMarker, Runnable whenOver) {
+    Collector(long limit, byte[] marker, Runnable onMarker, Runnable onLimitExceeded) {
         this.limit = limit;
         this.marker = marker.clone();
         this.fallback = fallback(marker);
         this.onMarker = onMarker;
-        this.whenOver = whenOver;
+        this.onLimitExceeded = onLimitExceeded;
     }
 
     @Override
@@ -34,14 +34,14 @@ final class Collector extends OutputStream {
     public void write(byte[] bytes, int offset, int length) {
         boolean crossed;
         synchronized (this) {
-            look(bytes, offset, length);
+            findMarker(bytes, offset, length);
             int room = (int) Math.min(length, limit - kept.size());
             kept.write(bytes, offset, room);
-            crossed = room < length && !over;
-            over |= crossed;
+            crossed = room < length && !limitExceeded;
+            limitExceeded |= crossed;
         }
         if (crossed) {
-            whenOver.run();
+            onLimitExceeded.run();
         }
     }
 
@@ -49,8 +49,8 @@ final class Collector extends OutputStream {
         return kept.toByteArray();
     }
 
-    synchronized boolean isOver() {
-        return over;
+    synchronized boolean isLimitExceeded() {
+        return limitExceeded;
     }
 
     synchronized OptionalLong markerAt() {
@@ -58,7 +58,7 @@ final class Collector extends OutputStream {
     }
 
     /** Knuth-Morris-Pratt search, since the marker may be split across writes. */
-    private void look(byte[] bytes, int offset, int length) {
+    private void findMarker(byte[] bytes, int offset, int length) {
         if (marker.length == 0 || markerAt.isPresent()) {
             return;
         }

@@ -32,7 +32,7 @@ final class ConnectionContext {
 
     private final List<String> offered = new ArrayList<>();
     private @Nullable String serverMethods;
-    private @Nullable String trouble;
+    private @Nullable String abortReason;
     private @Nullable String lost;
     private boolean passwordTried;
     private Optional<String> signedWith = Optional.empty();
@@ -94,14 +94,14 @@ final class ConnectionContext {
     }
 
     /** Records our own reason for aborting, which takes precedence over the connection's error. The first one wins. */
-    synchronized void trouble(String reason) {
-        if (trouble == null) {
-            trouble = reason;
+    synchronized void abortReason(String reason) {
+        if (abortReason == null) {
+            abortReason = reason;
         }
     }
 
-    synchronized @Nullable String trouble() {
-        return trouble;
+    synchronized @Nullable String abortReason() {
+        return abortReason;
     }
 
     /** Records why the connection ended. The first reason wins. */

@@ -79,11 +79,11 @@ final class Dialer {
             HostSettings host,
             List<InetAddress> addresses,
             Supplier<ConnectionContext> contexts,
-            PausableDeadline patience)
+            PausableDeadline deadline)
             throws NodeException, InterruptedException {
         // Starting the client can take seconds on a busy machine, which must not count against the host.
         Transport started = transport.get();
-        patience.restart();
+        deadline.restart();
         List<String> tried = new ArrayList<>();
         Throwable last = null;
         for (int i = 0; i < addresses.size(); i++) {
@@ -100,7 +100,7 @@ final class Dialer {
                 continue;
             }
             CompletableFuture<ClientSession> attempt = started.dial(address, local, context);
-            Duration share = patience.left().dividedBy(addresses.size() - i);
+            Duration share = deadline.left().dividedBy(addresses.size() - i);
             boolean connected = false;
             try {
                 ClientSession session = new PausableDeadline(share).await(attempt);
@@ -135,12 +135,12 @@ final class Dialer {
 
     /** Opens a session through a jump host, which resolves the name itself. */
     ClientSession tunnel(
-            HostSettings host, JumpHosts.Jump via, ConnectionContext context, PausableDeadline patience, Duration limit)
+            HostSettings host, JumpHosts.Jump via, ConnectionContext context, PausableDeadline deadline, Duration limit)
             throws NodeException, InterruptedException {
         CompletableFuture<ClientSession> attempt = null;
         try {
             attempt = Tunnel.dial(transport.get(), via.session(), context);
-            return patience.await(attempt);
+            return deadline.await(attempt);
         } catch (TimeoutException e) {
             attempt.cancel(false);
             throw new NodeException(
@@ -180,19 +180,19 @@ final class Dialer {
     }
 
     /** Returns the configured local address to bind to. */
-    private Optional<InetAddress> from(LocalEnd wish, InetAddress remote)
+    private Optional<InetAddress> from(LocalEnd binding, InetAddress remote)
             throws UnknownHostException, SocketException, InterruptedException {
         Optional<InetAddress> found;
-        if (wish.address().isPresent()) {
+        if (binding.address().isPresent()) {
             try {
-                found = resolver.resolve(wish.address().get(), limit).stream()
+                found = resolver.resolve(binding.address().get(), limit).stream()
                         .filter(address -> address.getClass() == remote.getClass())
                         .findFirst();
             } catch (TimeoutException e) {
                 throw new SocketException("DNS lookup timed out");
             }
-        } else if (wish.networkInterface().isPresent()) {
-            found = LocalEnd.of(wish.networkInterface().get(), remote);
+        } else if (binding.networkInterface().isPresent()) {
+            found = LocalEnd.of(binding.networkInterface().get(), remote);
         } else {
             return Optional.empty();
         }

@@ -11,7 +11,7 @@ import org.apache.sshd.common.session.Session;
 import org.apache.sshd.common.signature.Signature;
 
 /**
- * MINA's key exchange, changed to verify only the CA signature of a host certificate. {@link Trust}, which knows the
+ * MINA's key exchange, changed to verify only the CA signature of a host certificate. {@link HostKeyVerifier}, which knows the
  * requested host name, validates the principals, dates and options.
  */
 final class HostCertificateExchange extends DHGClient {
@@ -50,7 +50,7 @@ final class HostCertificateExchange extends DHGClient {
         if (!genuine) {
             String problem = "the host certificate of %s has an invalid CA signature"
                     .formatted(ConnectionContext.of(session).host.alias());
-            ConnectionContext.of(session).trouble(problem);
+            ConnectionContext.of(session).abortReason(problem);
             throw new IllegalStateException(problem);
         }
     }

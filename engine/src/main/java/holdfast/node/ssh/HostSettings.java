@@ -52,7 +52,7 @@ record HostSettings(
         Optional<String> macs) {
 
     /** The path that users configure to disable the known_hosts file. */
-    static final Path NOWHERE = Path.of("/dev/null");
+    static final Path DEV_NULL = Path.of("/dev/null");
 
     HostSettings withPort(int other) {
         return new HostSettings(

@@ -18,7 +18,7 @@ final class HostSettingsReader {
 
     private final Destination destination;
     private final SshConfigValues values;
-    private final Surroundings around;
+    private final SshConfigContext context;
     private final SshEnvironment environment;
     private final String host;
     private final Tokens tokens;
@@ -28,15 +28,15 @@ final class HostSettingsReader {
      *
      * @param host the name or address to connect to
      */
-    HostSettingsReader(Destination destination, String host, SshConfigValues values, Surroundings around)
+    HostSettingsReader(Destination destination, String host, SshConfigValues values, SshConfigContext context)
             throws SshConfigException {
         this.destination = destination;
         this.host = host;
         this.values = values;
-        this.around = around;
-        this.environment = around.environment();
+        this.context = context;
+        this.environment = context.environment();
         this.tokens =
-                tokens(destination.host(), host, keyAlias().orElse(destination.host()), values, around.environment());
+                tokens(destination.host(), host, keyAlias().orElse(destination.host()), values, context.environment());
     }
 
     static Tokens tokens(
@@ -63,7 +63,7 @@ final class HostSettingsReader {
             case "any" -> LocalEnd.Family.ANY;
             case "inet" -> LocalEnd.Family.INET;
             case "inet6" -> LocalEnd.Family.INET6;
-            default -> throw line.mistake("must be any, inet or inet6, not " + line.value());
+            default -> throw line.error("must be any, inet or inet6, not " + line.value());
         };
     }
 
@@ -71,7 +71,7 @@ final class HostSettingsReader {
         if (host.isEmpty() || host.startsWith("-") || host.chars().anyMatch(c -> c <= ' ' || c == 127)) {
             throw new SshConfigException("'%s' is not a valid host name".formatted(host));
         }
-        tellWhatIsMissed();
+        warnAboutUnsupportedOptions();
         boolean configured = !values.identities().isEmpty();
         Optional<SshConfigLine> command =
                 Optional.ofNullable(values.line("proxycommand")).filter(line -> !SshConfigValues.isNone(line.rest()));
@@ -83,7 +83,7 @@ final class HostSettingsReader {
                 values.line("port") != null,
                 tokens.user(),
                 new LocalEnd(family(values), values.text("bindaddress"), values.text("bindinterface")),
-                configured ? paths(values.identities()) : usualKeys(),
+                configured ? paths(values.identities()) : defaultKeys(),
                 configured,
                 values.flag("identitiesonly", false),
                 agent(),
@@ -109,14 +109,14 @@ final class HostSettingsReader {
                 values.text("macs"));
     }
 
-    private void tellWhatIsMissed() throws SshConfigException {
+    private void warnAboutUnsupportedOptions() throws SshConfigException {
         for (SshConfigLine line : values.lines()) {
             if (SshKeywords.use(line.keyword())
-                            .filter(SshKeywords.Use.MISSED::equals)
+                            .filter(SshKeywords.Use.UNSUPPORTED::equals)
                             .isPresent()
                     && !SshConfigValues.isNone(line.value())
                     && !line.value().equalsIgnoreCase("no")) {
-                around.notices()
+                context.notices()
                         .accept("%s: ignoring unsupported SSH option %s".formatted(line.where(), line.keyword()));
             }
         }
@@ -127,7 +127,7 @@ final class HostSettingsReader {
         return values.text("hostkeyalias").map(alias -> alias.toLowerCase(Locale.ROOT));
     }
 
-    private List<Path> usualKeys() {
+    private List<Path> defaultKeys() {
         return DEFAULT_KEYS.stream()
                 .map(name -> environment.sshDirectory().resolve(name))
                 .filter(file -> !Files.notExists(file))
@@ -145,10 +145,10 @@ final class HostSettingsReader {
     }
 
     /** Reads a setting that lists several files. */
-    private List<Path> paths(String keyword, List<Path> usual) throws SshConfigException {
+    private List<Path> paths(String keyword, List<Path> defaults) throws SshConfigException {
         SshConfigLine line = values.line(keyword);
         if (line == null) {
-            return usual;
+            return defaults;
         }
         List<Path> paths = new ArrayList<>();
         for (String word : values.words(keyword)) {
@@ -158,14 +158,14 @@ final class HostSettingsReader {
     }
 
     private List<Path> userKnownHosts() throws SshConfigException {
-        List<Path> usual = List.of(
+        List<Path> defaults = List.of(
                 environment.sshDirectory().resolve("known_hosts"),
                 environment.sshDirectory().resolve("known_hosts2"));
-        List<Path> paths = paths("userknownhostsfile", usual);
-        if (paths.equals(List.of(HostSettings.NOWHERE)) && isUnchecked()) {
+        List<Path> paths = paths("userknownhostsfile", defaults);
+        if (paths.equals(List.of(HostSettings.DEV_NULL)) && isUnchecked()) {
             // This combination is meant to disable host key checking, which is not supported, so the user's default
             // files apply. New keys are still not saved.
-            return Stream.concat(paths.stream(), usual.stream()).toList();
+            return Stream.concat(paths.stream(), defaults.stream()).toList();
         }
         return paths;
     }
@@ -188,7 +188,7 @@ final class HostSettingsReader {
         for (String text : tokens.proxy(line.value(), line).split(",", -1)) {
             jumps.add(Destination.parse(text.strip(), destination.configFiles())
                     .orElseThrow(
-                            () -> line.mistake("'%s' is not in the form [user@]host[:port]".formatted(text.strip()))));
+                            () -> line.error("'%s' is not in the form [user@]host[:port]".formatted(text.strip()))));
         }
         return jumps;
     }
@@ -201,7 +201,7 @@ final class HostSettingsReader {
                         tokens.port(),
                         line,
                         environment,
-                        SshOptions.usualConfigFiles(environment))
+                        SshOptions.defaultConfigFiles(environment))
                 .map(List::of)
                 .orElse(List.of());
     }
@@ -222,20 +222,21 @@ final class HostSettingsReader {
             case "accept-new" -> Optional.of(HostKeys.ACCEPT_NEW);
             case "ask" -> Optional.empty();
             case "no", "off", "false" -> {
-                around.notices()
+                context.notices()
                         .accept("%s: ignoring 'StrictHostKeyChecking no': host keys are always verified"
                                 .formatted(line.where()));
                 yield Optional.empty();
             }
-            default -> throw line.mistake("must be yes, no, ask or accept-new, not " + line.value());
+            default -> throw line.error("must be yes, no, ask or accept-new, not " + line.value());
         };
     }
 
     private Optional<Path> agent() throws SshConfigException {
         SshConfigLine line = values.line("identityagent");
-        Optional<String> usual = environment.variable().apply("SSH_AUTH_SOCK").filter(path -> !path.isEmpty());
+        Optional<String> defaults =
+                environment.variable().apply("SSH_AUTH_SOCK").filter(path -> !path.isEmpty());
         if (line == null || line.value().equals("SSH_AUTH_SOCK")) {
-            return usual.map(Path::of);
+            return defaults.map(Path::of);
         }
         if (SshConfigValues.isNone(line.value())) {
             return Optional.empty();

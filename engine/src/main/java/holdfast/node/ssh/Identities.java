@@ -28,10 +28,10 @@ final class Identities {
     static final int OFFER_LIMIT = 5;
 
     /** Cache entries expire because the user may add a key to the agent during a long-running command. */
-    private static final Duration LASTS = Duration.ofSeconds(20);
+    private static final Duration CACHE_TTL = Duration.ofSeconds(20);
 
     /** Everything that the selection depends on; the same for most hosts in a fleet. */
-    private record Question(
+    private record CacheKey(
             List<Path> identityFiles,
             boolean configured,
             boolean only,
@@ -42,14 +42,14 @@ final class Identities {
 
     private record Found(List<Identity> identities, long at) {}
 
-    private final Map<Question, Found> found = new ConcurrentHashMap<>();
+    private final Map<CacheKey, Found> found = new ConcurrentHashMap<>();
     private final Map<Path, KeyFile> files = new ConcurrentHashMap<>();
-    private final Map<Path, String> troubles = new ConcurrentHashMap<>();
-    private final Asker asker;
+    private final Map<Path, String> keyErrors = new ConcurrentHashMap<>();
+    private final CachingPrompter prompter;
     private final Consumer<String> notices;
 
-    Identities(Asker asker, Consumer<String> notices) {
-        this.asker = asker;
+    Identities(CachingPrompter prompter, Consumer<String> notices) {
+        this.prompter = prompter;
         this.notices = notices;
     }
 
@@ -59,7 +59,7 @@ final class Identities {
      * @throws KeyFile.Unusable if the explicitly requested key cannot be used
      */
     List<Identity> of(HostSettings host, Optional<Path> explicit, int limit) throws KeyFile.Unusable {
-        Question question = new Question(
+        CacheKey cacheKey = new CacheKey(
                 host.identityFiles(),
                 host.identitiesConfigured(),
                 host.identitiesOnly(),
@@ -67,13 +67,13 @@ final class Identities {
                 host.certificateFiles(),
                 explicit,
                 limit);
-        Found known = found.get(question);
-        if (known == null || System.nanoTime() - known.at() > LASTS.toNanos()) {
+        Found known = found.get(cacheKey);
+        if (known == null || System.nanoTime() - known.at() > CACHE_TTL.toNanos()) {
             Agent agent = agent(host);
-            known = new Found(look(host, explicit, limit, agent), System.nanoTime());
+            known = new Found(selectKeys(host, explicit, limit, agent), System.nanoTime());
             // An agent that did not respond may respond for the next host.
             if (host.agent().isEmpty() || agent.maybe().isPresent()) {
-                found.put(question, known);
+                found.put(cacheKey, known);
             }
         }
         return known.identities();
@@ -92,7 +92,7 @@ final class Identities {
         }
     }
 
-    private List<Identity> look(HostSettings host, Optional<Path> explicit, int limit, Agent agent)
+    private List<Identity> selectKeys(HostSettings host, Optional<Path> explicit, int limit, Agent agent)
             throws KeyFile.Unusable {
         List<Identity> offers = new ArrayList<>();
         if (explicit.isPresent()) {
@@ -138,9 +138,9 @@ final class Identities {
     }
 
     /** Returns the reasons why existing key files for a host were not used. */
-    List<String> troubles(HostSettings host) {
+    List<String> keyErrors(HostSettings host) {
         return host.identityFiles().stream()
-                .flatMap(file -> Optional.ofNullable(troubles.get(file)).stream())
+                .flatMap(file -> Optional.ofNullable(keyErrors.get(file)).stream())
                 .toList();
     }
 
@@ -164,7 +164,7 @@ final class Identities {
                     }
                 }
             } catch (KeyFile.Unusable e) {
-                troubles.put(path, e.why());
+                keyErrors.put(path, e.why());
                 notices.accept(e.why() + "; skipping this key");
             } catch (GeneralSecurityException e) {
                 notices.accept("skipping key %s: unsupported key type".formatted(path));
@@ -237,7 +237,7 @@ final class Identities {
     }
 
     private KeyFile file(Path path) {
-        return files.computeIfAbsent(path.toAbsolutePath().normalize(), key -> new KeyFile(key, asker));
+        return files.computeIfAbsent(path.toAbsolutePath().normalize(), key -> new KeyFile(key, prompter));
     }
 
     private Agent agent(HostSettings host) {

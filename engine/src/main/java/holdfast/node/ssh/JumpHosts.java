@@ -35,7 +35,7 @@ final class JumpHosts {
     record Opened(ClientSession session, ConnectionContext context) {}
 
     /** A connected jump host. */
-    record Jump(HostSettings host, ClientSession session, ConnectionContext context, Tunnels tunnels) {}
+    record Jump(HostSettings host, ClientSession session, ConnectionContext context, TunnelLimiter tunnels) {}
 
     /** Connects through a chain and returns its last jump host. */
     Jump through(List<HostSettings> chain) throws NodeException, InterruptedException {
@@ -49,15 +49,15 @@ final class JumpHosts {
         return last;
     }
 
-    private Jump connected(List<HostSettings> way, @Nullable Jump via) throws NodeException, InterruptedException {
-        HostSettings hop = way.getLast();
+    private Jump connected(List<HostSettings> route, @Nullable Jump via) throws NodeException, InterruptedException {
+        HostSettings hop = route.getLast();
         CompletableFuture<Jump> mine = new CompletableFuture<>();
         CompletableFuture<Jump> shared;
         boolean first = false;
         synchronized (jumps) {
-            shared = jumps.get(way);
+            shared = jumps.get(route);
             if (shared == null || isLost(shared)) {
-                jumps.put(way, mine);
+                jumps.put(route, mine);
                 shared = mine;
                 first = true;
             }
@@ -65,7 +65,7 @@ final class JumpHosts {
         if (first) {
             try {
                 Opened opened = opener.open(hop, via);
-                mine.complete(new Jump(hop, opened.session(), opened.context(), new Tunnels(System::nanoTime)));
+                mine.complete(new Jump(hop, opened.session(), opened.context(), new TunnelLimiter(System::nanoTime)));
             } catch (NodeException e) {
                 mine.completeExceptionally(e);
             } catch (RuntimeException | Error e) {
@@ -74,7 +74,7 @@ final class JumpHosts {
             } finally {
                 if (Thread.currentThread().isInterrupted()) {
                     synchronized (jumps) {
-                        jumps.remove(way, mine);
+                        jumps.remove(route, mine);
                     }
                 }
             }

@@ -40,16 +40,16 @@ final class KeyFile {
             "BEGIN OPENSSH PRIVATE KEY-+\\s+b3BlbnNzaC1rZXktdjEAAAAABG5vbmU|BEGIN (RSA |EC )?PRIVATE KEY-+\\s+M");
 
     private final Path path;
-    private final Asker asker;
+    private final CachingPrompter prompter;
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable String text;
     private @Nullable PublicKey publicKey;
     private @Nullable KeyPair pair;
     private @Nullable Unusable failure;
 
-    KeyFile(Path path, Asker asker) {
+    KeyFile(Path path, CachingPrompter prompter) {
         this.path = path;
-        this.asker = asker;
+        this.prompter = prompter;
     }
 
     /** A key file cannot be used. The message is a complete sentence. */
@@ -151,7 +151,7 @@ final class KeyFile {
             Set<PosixFilePermission> modes = attributes.permissions();
             // As in OpenSSH's sshkey_perm_ok, permissions are not checked on keys owned by another user. systemd
             // credentials are such files: their group bits are the ACL mask.
-            if (modes.stream().anyMatch(mode -> !mode.name().startsWith("OWNER_")) && isOwn()) {
+            if (modes.stream().anyMatch(mode -> !mode.name().startsWith("OWNER_")) && isOwnedByCurrentUser()) {
                 throw new Unusable("permissions %s for private key %s are too open; run: chmod 600 %s"
                         .formatted(octal(modes), path, path));
             }
@@ -183,12 +183,12 @@ final class KeyFile {
             }
             throw new Unusable("%s does not contain a valid private key".formatted(path));
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
-            if (passphrases.noAnswer != null) {
+            if (passphrases.promptError != null) {
                 throw new Unusable("private key %s requires a passphrase, but %s: add the key to ssh-agent with ssh-add"
-                        .formatted(path, passphrases.noAnswer));
+                        .formatted(path, passphrases.promptError));
             }
             throw new Unusable(
-                    passphrases.asked > 0
+                    passphrases.attempts > 0
                             ? "incorrect passphrase for private key %s".formatted(path)
                             : "%s does not contain a valid private key: %s".formatted(path, e.getMessage()));
         }
@@ -197,17 +197,17 @@ final class KeyFile {
     /** Prompts up to three times. */
     private final class Passphrases implements FilePasswordProvider {
 
-        private int asked;
-        private @Nullable String noAnswer;
+        private int attempts;
+        private @Nullable String promptError;
 
         @Override
         public String getPassword(@Nullable SessionContext session, NamedResource resource, int retry)
                 throws IOException {
-            asked++;
+            attempts++;
             try {
-                return asker.passphrase(path, asked).reveal();
+                return prompter.passphrase(path, attempts).reveal();
             } catch (IOException e) {
-                noAnswer = String.valueOf(e.getMessage());
+                promptError = String.valueOf(e.getMessage());
                 throw e;
             }
         }
@@ -220,7 +220,7 @@ final class KeyFile {
                 @Nullable String password,
                 @Nullable Exception error)
                 throws IOException, GeneralSecurityException {
-            if (error == null || noAnswer != null || asked >= ATTEMPTS) {
+            if (error == null || promptError != null || attempts >= ATTEMPTS) {
                 return ResourceDecodeResult.TERMINATE;
             }
             return ResourceDecodeResult.RETRY;
@@ -268,7 +268,7 @@ final class KeyFile {
         }
     }
 
-    private boolean isOwn() throws IOException {
+    private boolean isOwnedByCurrentUser() throws IOException {
         Path self = Path.of("/proc/self");
         return !Files.exists(self) || Files.getAttribute(self, "unix:uid").equals(Files.getAttribute(path, "unix:uid"));
     }

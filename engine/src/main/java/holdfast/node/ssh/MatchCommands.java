@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class MatchCommands {
 
-    private static final String USUAL_SHELL = "/bin/sh";
+    private static final String DEFAULT_SHELL = "/bin/sh";
 
     private final SshEnvironment environment;
     private final Duration limit;
-    private final Map<String, Answer> answers = new ConcurrentHashMap<>();
+    private final Map<String, CachedResult> results = new ConcurrentHashMap<>();
 
     MatchCommands(SshEnvironment environment, Duration limit) {
         this.environment = environment;
@@ -30,7 +30,7 @@ final class MatchCommands {
     }
 
     /** The cached result of a command. */
-    private static final class Answer {
+    private static final class CachedResult {
         private final ReentrantLock lock = new ReentrantLock();
         private @Nullable Boolean succeeded;
         private @Nullable SshConfigException problem;
@@ -38,30 +38,30 @@ final class MatchCommands {
 
     /** Whether the command's exit status is 0. */
     boolean succeeds(String command, SshConfigLine line) throws SshConfigException, InterruptedException {
-        Answer answer = answers.computeIfAbsent(command, key -> new Answer());
-        answer.lock.lockInterruptibly();
+        CachedResult result = results.computeIfAbsent(command, key -> new CachedResult());
+        result.lock.lockInterruptibly();
         try {
-            if (answer.problem != null) {
-                throw answer.problem;
+            if (result.problem != null) {
+                throw result.problem;
             }
-            Boolean known = answer.succeeded;
+            Boolean known = result.succeeded;
             if (known == null) {
                 known = run(command, line);
-                answer.succeeded = known;
+                result.succeeded = known;
             }
             return known;
         } catch (SshConfigException e) {
-            answer.problem = e;
+            result.problem = e;
             throw e;
         } finally {
-            answer.lock.unlock();
+            result.lock.unlock();
         }
     }
 
     private boolean run(String command, SshConfigLine line) throws SshConfigException, InterruptedException {
-        String shell = environment.variable().apply("SHELL").orElse(USUAL_SHELL);
+        String shell = environment.variable().apply("SHELL").orElse(DEFAULT_SHELL);
         if (!Files.isExecutable(Path.of(shell))) {
-            throw line.mistake("exec: cannot run the shell %s: set SHELL to a valid shell".formatted(shell));
+            throw line.error("exec: cannot run the shell %s: set SHELL to a valid shell".formatted(shell));
         }
         ProcessBuilder program = new ProcessBuilder(shell, "-c", command)
                 .redirectInput(new File("/dev/null"))
@@ -70,10 +70,10 @@ final class MatchCommands {
         try (Subprocess process = Subprocess.start(program)) {
             return process.waitFor(limit) == 0;
         } catch (TimeoutException e) {
-            throw line.mistake("exec timed out after %s: test the command manually, or limit it with timeout(1)"
+            throw line.error("exec timed out after %s: test the command manually, or limit it with timeout(1)"
                     .formatted(SshConnector.seconds(limit)));
         } catch (IOException e) {
-            throw line.mistake("exec failed to start: " + e.getMessage());
+            throw line.error("exec failed to start: " + e.getMessage());
         }
     }
 }

@@ -15,7 +15,7 @@ final class MatchLine {
     private final Tokens state;
     private final String tag;
     private final boolean finalPass;
-    private final Surroundings around;
+    private final SshConfigContext context;
     private boolean finalPassWanted;
 
     /**
@@ -25,12 +25,12 @@ final class MatchLine {
      * @param tag the {@code Tag} value, or empty
      * @param finalPass whether this is the final pass over the files
      */
-    MatchLine(SshConfigLine line, Tokens state, String tag, boolean finalPass, Surroundings around) {
+    MatchLine(SshConfigLine line, Tokens state, String tag, boolean finalPass, SshConfigContext context) {
         this.line = line;
         this.state = state;
         this.tag = tag;
         this.finalPass = finalPass;
-        this.around = around;
+        this.context = context;
     }
 
     /** Whether the line requests a final pass over the files. */
@@ -46,7 +46,7 @@ final class MatchLine {
     boolean matches(boolean reachable) throws SshConfigException, InterruptedException {
         List<String> words = line.words();
         if (words.isEmpty()) {
-            throw line.mistake("requires a criterion, such as: host NAME");
+            throw line.error("requires a criterion, such as: host NAME");
         }
         boolean result = reachable;
         int criteria = 0;
@@ -57,7 +57,7 @@ final class MatchLine {
             String criterion = (equals > 0 ? word.substring(0, equals) : word).toLowerCase(Locale.ROOT);
             if (criterion.equals("all")) {
                 if (criteria > 1 || i + 1 < words.size()) {
-                    throw line.mistake("all cannot be combined with other criteria");
+                    throw line.error("all cannot be combined with other criteria");
                 }
                 return result && !negated;
             }
@@ -68,11 +68,11 @@ final class MatchLine {
                 continue;
             }
             if (equals <= 0 && i + 1 == words.size()) {
-                throw line.mistake("%s requires a value".formatted(criterion));
+                throw line.error("%s requires a value".formatted(criterion));
             }
             String value = equals > 0 ? word.substring(equals + 1) : words.get(++i);
             if (value.isEmpty() && !criterion.equals("tagged") && !criterion.equals("command")) {
-                throw line.mistake("%s requires a value".formatted(criterion));
+                throw line.error("%s requires a value".formatted(criterion));
             }
             result = meets(criterion, value, negated, result);
         }
@@ -94,17 +94,17 @@ final class MatchLine {
             case "exec" -> {
                 String command = state.command(value, line);
                 // Not run if an earlier criterion has failed.
-                yield result && around.commands().succeeds(command, line);
+                yield result && context.commands().succeeds(command, line);
             }
             case "version", "command" -> {
                 if (result) {
-                    around.notices()
+                    context.notices()
                             .accept("%s: Match %s is not supported: skipping the block"
                                     .formatted(line.where(), criterion));
                 }
                 yield negated;
             }
-            default -> throw line.mistake("has an unknown criterion: " + criterion);
+            default -> throw line.error("has an unknown criterion: " + criterion);
         };
         return result && hit != negated;
     }
@@ -123,18 +123,18 @@ final class MatchLine {
                 // Accept only address literals; anything else would trigger a DNS lookup.
                 Optional<InetAddress> base = Cidr.address(parts[0]);
                 if (base.isEmpty() || (parts.length > 1 && !parts[1].matches("\\d{1,3}"))) {
-                    throw line.mistake("localnetwork must be a list of networks such as 192.0.2.0/24, not " + network);
+                    throw line.error("localnetwork must be a list of networks such as 192.0.2.0/24, not " + network);
                 }
                 byte[] bytes = base.get().getAddress();
                 int bits = parts.length == 1 ? 8 * bytes.length : Integer.parseInt(parts[1]);
                 if (bits > 8 * bytes.length) {
-                    throw line.mistake("localnetwork has an invalid prefix length: " + network);
+                    throw line.error("localnetwork has an invalid prefix length: " + network);
                 }
                 found |= addresses.stream().anyMatch(address -> isWithin(address.getAddress(), bytes, bits));
             }
             return found;
         } catch (SocketException e) {
-            throw line.mistake("localnetwork: cannot read this machine's addresses: " + e.getMessage());
+            throw line.error("localnetwork: cannot read this machine's addresses: " + e.getMessage());
         }
     }
 

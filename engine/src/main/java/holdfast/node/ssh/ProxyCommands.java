@@ -15,10 +15,15 @@ final class ProxyCommands {
     /**
      * Returns the jump host of a command with expanded tokens; empty if the command does anything else.
      *
-     * @param usual the files that ssh reads without {@code -F}
+     * @param defaultFiles the files that ssh reads without {@code -F}
      */
     static Optional<Destination> jump(
-            String command, String host, int port, SshConfigLine line, SshEnvironment environment, List<Path> usual)
+            String command,
+            String host,
+            int port,
+            SshConfigLine line,
+            SshEnvironment environment,
+            List<Path> defaultFiles)
             throws SshConfigException {
         List<String> words = words(command);
         if (words == null) {
@@ -36,7 +41,7 @@ final class ProxyCommands {
             return Optional.empty();
         }
         return Destination.parse(
-                        arguments.operands().get(0), arguments.configFiles().orElse(usual))
+                        arguments.operands().get(0), arguments.configFiles().orElse(defaultFiles))
                 .map(found -> new Destination(
                         found.host(),
                         // As with ssh, -l overrides USER@ and -p overrides a port in the address.

@@ -63,13 +63,13 @@ final class PublicKeyLogin extends UserAuthPublicKey {
 
     @Override
     protected boolean processAuthDataRequest(ClientSession session, String service, Buffer buffer) {
-        Buffer answer = new ByteArrayBuffer(buffer.getCompactData());
+        Buffer response = new ByteArrayBuffer(buffer.getCompactData());
         Thread.ofVirtual().name("ssh-sign").start(() -> {
             try {
-                super.processAuthDataRequest(session, service, answer);
+                super.processAuthDataRequest(session, service, response);
             } catch (Exception e) {
                 String key = current instanceof Identity identity ? identity.name() : "the key";
-                context.trouble(
+                context.abortReason(
                         e instanceof KeyFile.Unusable unusable
                                 ? unusable.why()
                                 : "signing with %s failed: %s"

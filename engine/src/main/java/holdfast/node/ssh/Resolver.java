@@ -26,16 +26,16 @@ final class Resolver implements AutoCloseable {
         if (isLiteral(host)) {
             return List.of(InetAddress.getByName(host));
         }
-        CompletableFuture<List<InetAddress>> answer = new CompletableFuture<>();
+        CompletableFuture<List<InetAddress>> result = new CompletableFuture<>();
         threads.execute(() -> {
             try {
-                answer.complete(List.of(InetAddress.getAllByName(host)));
+                result.complete(List.of(InetAddress.getAllByName(host)));
             } catch (UnknownHostException | RuntimeException e) {
-                answer.completeExceptionally(e);
+                result.completeExceptionally(e);
             }
         });
         try {
-            return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return result.get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw new UnknownHostException(host);
         }

@@ -61,7 +61,7 @@ record SshArguments(
     private static final class Reader {
 
         private static final String WITH_VALUE = "BDEFIJLOPQRSWbceilmopw";
-        private static final String MEANINGLESS = "2ACMTaknqtvxyESe";
+        private static final String IRRELEVANT = "2ACMTaknqtvxyESe";
         private static final String UNUSED = "KNXYfgsDILRw";
 
         private final List<String> words;
@@ -116,7 +116,7 @@ record SshArguments(
                 boolean inside = at + 1 < word.length();
                 String value = inside
                         ? word.substring(at + 1)
-                        : next.orElseThrow(() -> mistake("-" + letter, "requires a value"));
+                        : next.orElseThrow(() -> error("-" + letter, "requires a value"));
                 option(letter, value);
                 return inside ? 0 : 1;
             }
@@ -129,10 +129,9 @@ record SshArguments(
             } else if (UNUSED.indexOf(letter) >= 0) {
                 unused.add("-" + letter);
             } else if ("GVZ".indexOf(letter) >= 0) {
-                throw mistake(
-                        "-" + letter, "makes ssh print information and exit without logging in: remove the option");
-            } else if (MEANINGLESS.indexOf(letter) < 0) {
-                throw mistake(word, "is not a valid ssh option");
+                throw error("-" + letter, "makes ssh print information and exit without logging in: remove the option");
+            } else if (IRRELEVANT.indexOf(letter) < 0) {
+                throw error(word, "is not a valid ssh option");
             }
         }
 
@@ -151,7 +150,7 @@ record SshArguments(
                 }
                 case 'J' -> {
                     if (has(settings, "proxyjump") || has(settings, "proxycommand")) {
-                        throw mistake(
+                        throw error(
                                 "-J", "cannot follow another ProxyJump or ProxyCommand: list multiple hops as -J a,b");
                     }
                     add("proxyjump", value, letter);
@@ -165,7 +164,7 @@ record SshArguments(
                 case 'm' -> override("macs", value, letter);
                 case 'W' -> forward = Optional.of(value);
                 case 'o' -> setting(value);
-                case 'O', 'Q' -> throw mistake("-" + letter, "makes ssh exit without logging in: remove the option");
+                case 'O', 'Q' -> throw error("-" + letter, "makes ssh exit without logging in: remove the option");
                 default -> {
                     if (UNUSED.indexOf(letter) >= 0) {
                         unused.add("-" + letter);
@@ -182,19 +181,19 @@ record SshArguments(
             }
             String keyword = line.keyword();
             if (List.of("host", "match", "include").contains(keyword)) {
-                throw line.mistake("is only allowed in configuration files");
+                throw line.error("is only allowed in configuration files");
             }
             if (line.rest().isEmpty()) {
-                throw line.mistake("requires a value");
+                throw line.error("requires a value");
             }
             Optional<SshKeywords.Use> use = SshKeywords.use(keyword);
             if (use.isEmpty()) {
                 if (!isIgnored(keyword)) {
-                    throw mistake("-o " + keyword, "is not a valid SSH configuration option");
+                    throw error("-o " + keyword, "is not a valid SSH configuration option");
                 }
             } else if (use.get() == SshKeywords.Use.READ) {
                 settings.add(line);
-            } else if (use.get() != SshKeywords.Use.MEANINGLESS) {
+            } else if (use.get() != SshKeywords.Use.IRRELEVANT) {
                 unused.add("-o " + keyword);
             }
         }
@@ -219,21 +218,21 @@ record SshArguments(
 
         private SshConfigLine line(String keyword, String value, char letter) throws SshConfigException {
             if (value.isBlank()) {
-                throw mistake("-" + letter, "requires a value");
+                throw error("-" + letter, "requires a value");
             }
             return SshConfigLine.of(keyword, value, place + ": -" + letter);
         }
 
         private Path file(String value) throws SshConfigException {
             if (value.indexOf(0) >= 0 || value.isBlank()) {
-                throw mistake("'" + value + "'", "is not a valid file name");
+                throw error("'" + value + "'", "is not a valid file name");
             }
             return value.equals("~") || value.startsWith("~/")
                     ? environment.home().resolve(value.substring(Math.min(2, value.length())))
                     : Path.of(value).toAbsolutePath();
         }
 
-        private SshConfigException mistake(String word, String problem) {
+        private SshConfigException error(String word, String problem) {
             return new SshConfigException("%s: %s %s".formatted(place, Clean.line(word, 60), problem));
         }
     }

@@ -16,20 +16,20 @@ final class SshConfig {
     private static final Pattern USER = Pattern.compile("(?!-)(?:(?!\\s-|\\\\$)[^'`\";&<>|(){}\\p{Cntrl}])+");
 
     private final List<SshConfigFile> files;
-    private final Surroundings around;
+    private final SshConfigContext context;
 
-    private SshConfig(List<SshConfigFile> files, Surroundings around) {
+    private SshConfig(List<SshConfigFile> files, SshConfigContext context) {
         this.files = files;
-        this.around = around;
+        this.context = context;
     }
 
     /** Reads the files; the first is the user's own, the others are the system's. */
-    static SshConfig read(List<Path> paths, Surroundings around) throws SshConfigException {
+    static SshConfig read(List<Path> paths, SshConfigContext context) throws SshConfigException {
         List<SshConfigFile> files = new ArrayList<>();
         for (Path path : paths) {
-            files.add(SshConfigFile.read(path, files.isEmpty(), around.environment()));
+            files.add(SshConfigFile.read(path, files.isEmpty(), context.environment()));
         }
-        return new SshConfig(files, around);
+        return new SshConfig(files, context);
     }
 
     /**
@@ -56,7 +56,7 @@ final class SshConfig {
         if (user.isPresent() && !USER.matcher(user.get()).matches()) {
             throw new SshConfigException("'%s' is not a valid user name".formatted(Clean.line(user.get(), 80)));
         }
-        String host = new SshConfigSearch(destination.host(), values, around).read(files);
-        return new HostSettingsReader(destination, host, values, around).read();
+        String host = new SshConfigSearch(destination.host(), values, context).read(files);
+        return new HostSettingsReader(destination, host, values, context).read();
     }
 }

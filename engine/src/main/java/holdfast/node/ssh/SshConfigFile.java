@@ -44,14 +44,15 @@ record SshConfigFile(List<Item> items) {
         return read(file, ofUser, own, environment, 0);
     }
 
-    private static SshConfigFile read(Path file, boolean ofUser, boolean guarded, SshEnvironment environment, int depth)
+    private static SshConfigFile read(
+            Path file, boolean ofUser, boolean checkPermissions, SshEnvironment environment, int depth)
             throws SshConfigException {
         if (depth > DEPTH_LIMIT) {
             throw new SshConfigException("%s: Include is nested more than %d levels deep".formatted(file, DEPTH_LIMIT));
         }
         List<Item> items = new ArrayList<>();
         int number = 0;
-        for (String text : lines(file, guarded)) {
+        for (String text : lines(file, checkPermissions)) {
             SshConfigLine line = SshConfigLine.parse(text, file + ":" + ++number);
             if (line == null) {
                 continue;
@@ -72,12 +73,12 @@ record SshConfigFile(List<Item> items) {
         return new SshConfigFile(items);
     }
 
-    private static List<String> lines(Path file, boolean guarded) throws SshConfigException {
+    private static List<String> lines(Path file, boolean checkPermissions) throws SshConfigException {
         try {
             if (Files.isDirectory(file)) {
                 return List.of();
             }
-            if (guarded) {
+            if (checkPermissions) {
                 Set<PosixFilePermission> modes = Files.getPosixFilePermissions(file);
                 if (modes.contains(PosixFilePermission.GROUP_WRITE)
                         || modes.contains(PosixFilePermission.OTHERS_WRITE)) {
@@ -104,7 +105,7 @@ record SshConfigFile(List<Item> items) {
         Path path;
         if (pattern.startsWith("~/")) {
             if (!ofUser) {
-                throw line.mistake("cannot refer to a home directory in a system-wide file: " + pattern);
+                throw line.error("cannot refer to a home directory in a system-wide file: " + pattern);
             }
             path = environment.home().resolve(pattern.substring(2));
         } else if (pattern.startsWith("/")) {

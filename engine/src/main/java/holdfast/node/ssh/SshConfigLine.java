@@ -57,12 +57,12 @@ record SshConfigLine(String keyword, List<String> words, String rest, String whe
     /** The first word. */
     String value() throws SshConfigException {
         if (words.isEmpty() || words.get(0).isEmpty()) {
-            throw mistake("requires a value");
+            throw error("requires a value");
         }
         return words.get(0);
     }
 
-    SshConfigException mistake(String problem) {
+    SshConfigException error(String problem) {
         return new SshConfigException("%s: %s %s".formatted(where, keyword, problem));
     }
 

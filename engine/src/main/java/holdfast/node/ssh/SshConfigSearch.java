@@ -8,14 +8,14 @@ final class SshConfigSearch {
 
     private final String original;
     private final SshConfigValues values;
-    private final Surroundings around;
+    private final SshConfigContext context;
     private boolean finalPassWanted;
     private @Nullable String finalHost;
 
-    SshConfigSearch(String original, SshConfigValues values, Surroundings around) {
+    SshConfigSearch(String original, SshConfigValues values, SshConfigContext context) {
         this.original = original;
         this.values = values;
-        this.around = around;
+        this.context = context;
     }
 
     /** Reads the files, with a second pass if {@code Match final} or host name canonicalization requires one. */
@@ -23,8 +23,8 @@ final class SshConfigSearch {
         for (SshConfigFile file : files) {
             read(file, true);
         }
-        String host = new CanonicalNames(values, around.lookup()).of(hostName());
-        if (finalPassWanted || CanonicalNames.isWanted(values)) {
+        String host = new CanonicalNames(values, context.lookup()).of(hostName());
+        if (finalPassWanted || CanonicalNames.isEnabled(values)) {
             finalHost = host;
             for (SshConfigFile file : files) {
                 read(file, true);
@@ -65,8 +65,8 @@ final class SshConfigSearch {
     private boolean matches(SshConfigLine line, boolean reachable) throws SshConfigException, InterruptedException {
         String host = hostName();
         Tokens state = HostSettingsReader.tokens(
-                original, host, values.text("hostkeyalias").orElse(host), values, around.environment());
-        MatchLine match = new MatchLine(line, state, values.text("tag").orElse(""), finalHost != null, around);
+                original, host, values.text("hostkeyalias").orElse(host), values, context.environment());
+        MatchLine match = new MatchLine(line, state, values.text("tag").orElse(""), finalHost != null, context);
         boolean result = match.matches(reachable);
         finalPassWanted |= match.wantsFinalPass();
         return result;

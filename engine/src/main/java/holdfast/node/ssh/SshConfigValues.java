@@ -79,7 +79,7 @@ final class SshConfigValues {
             case "no", "false" -> false;
             // PubkeyAuthentication has two more values, both of which mean yes.
             case "unbound", "host-bound" -> true;
-            default -> throw line.mistake("must be yes or no, not " + line.value());
+            default -> throw line.error("must be yes or no, not " + line.value());
         };
     }
 
@@ -96,7 +96,7 @@ final class SshConfigValues {
         } catch (NumberFormatException e) {
             // Reported below.
         }
-        throw line.mistake("must be a number from %d to %d, not %s".formatted(low, high, line.value()));
+        throw line.error("must be a number from %d to %d, not %s".formatted(low, high, line.value()));
     }
 
     int port() throws SshConfigException {
@@ -110,7 +110,7 @@ final class SshConfigValues {
         }
         Matcher matcher = TIME.matcher(line.value());
         if (!matcher.matches()) {
-            throw line.mistake("must be a number of seconds, not " + line.value());
+            throw line.error("must be a number of seconds, not " + line.value());
         }
         long unit = switch (matcher.group(2).toLowerCase(Locale.ROOT)) {
             case "m" -> 60;

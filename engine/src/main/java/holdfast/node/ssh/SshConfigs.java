@@ -16,19 +16,19 @@ final class SshConfigs {
     /** Replaces errors and warnings that would quote a secret. */
     private static final String HIDDEN = PLACE + ": %s; details are hidden because the arguments contain a secret";
 
-    private final List<Path> usual;
-    private final Surroundings around;
+    private final List<Path> defaultFiles;
+    private final SshConfigContext context;
     private final Map<List<Path>, Outcome<SshConfig>> configs = new ConcurrentHashMap<>();
     private final Map<List<String>, Outcome<SshArguments>> arguments = new ConcurrentHashMap<>();
 
     /**
      * Creates the cache.
      *
-     * @param usual the files for targets whose arguments have no {@code -F}
+     * @param defaultFiles the files for targets whose arguments have no {@code -F}
      */
-    SshConfigs(List<Path> usual, Surroundings around) {
-        this.usual = usual;
-        this.around = around;
+    SshConfigs(List<Path> defaultFiles, SshConfigContext context) {
+        this.defaultFiles = defaultFiles;
+        this.context = context;
     }
 
     /** The result of parsing. Errors are cached too. */
@@ -55,12 +55,12 @@ final class SshConfigs {
     }
 
     /** Reads the default files so that their errors are reported before any work starts. */
-    void readUsual() throws SshConfigException {
-        config(usual);
+    void readDefaults() throws SshConfigException {
+        config(defaultFiles);
     }
 
     private SshConfig config(List<Path> files) throws SshConfigException {
-        return configs.computeIfAbsent(files, key -> Outcome.of(() -> SshConfig.read(key, around)))
+        return configs.computeIfAbsent(files, key -> Outcome.of(() -> SshConfig.read(key, context)))
                 .get();
     }
 
@@ -76,17 +76,17 @@ final class SshConfigs {
                 target.user(),
                 target.port(),
                 given,
-                given.configFiles().orElse(usual)));
+                given.configFiles().orElse(defaultFiles)));
     }
 
     /** Returns the message for an error in the configuration of a target or its jump hosts. */
-    static String told(Target target, SshConfigException mistake) {
-        String message = String.valueOf(mistake.getMessage());
+    static String errorMessage(Target target, SshConfigException error) {
+        String message = String.valueOf(error.getMessage());
         return target.secretArguments() && message.startsWith(PLACE) ? HIDDEN.formatted("invalid options") : message;
     }
 
     private SshArguments ofTarget(List<String> words) throws SshConfigException {
-        SshArguments read = SshArguments.parse(words, PLACE, around.environment());
+        SshArguments read = SshArguments.parse(words, PLACE, context.environment());
         if (!read.operands().isEmpty()) {
             throw new SshConfigException(
                     "%s: ssh would treat '%s' as the destination host: check for a missing dash or quote"
@@ -103,7 +103,7 @@ final class SshConfigs {
     }
 
     HostSettings resolve(Destination destination) throws SshConfigException, InterruptedException {
-        destination.arguments().notes().forEach(around.notices());
+        destination.arguments().notes().forEach(context.notices());
         Optional<Path> missing = destination.arguments().configFiles().orElse(List.of()).stream()
                 .filter(Files::notExists)
                 .findFirst();

@@ -55,7 +55,7 @@ final class SshConnection implements Connection {
         try {
             send(channel, command, sentAt);
             cutOff.get(Math.max(1, end - System.nanoTime()), TimeUnit.NANOSECONDS);
-            if (out.isOver()) {
+            if (out.isLimitExceeded()) {
                 ended = "the command's output exceeded %d bytes".formatted(command.outputLimit());
             } else if (channel.getExitStatus() == null) {
                 ended = channel.getExitSignal() != null
@@ -81,7 +81,7 @@ final class SshConnection implements Connection {
                 status == null ? OptionalInt.empty() : OptionalInt.of(status),
                 out.bytes(),
                 err.bytes(),
-                out.isOver(),
+                out.isLimitExceeded(),
                 ended,
                 sentAt.get() == 0 ? System.nanoTime() : sentAt.get(),
                 out.markerAt());

@@ -6,7 +6,7 @@ import holdfast.node.HostKey;
 import holdfast.node.HostKeyScanner;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
-import holdfast.node.Presented;
+import holdfast.node.ScannedHostKeys;
 import holdfast.node.Secret;
 import holdfast.node.Target;
 import holdfast.probe.LoginTest;
@@ -46,12 +46,12 @@ public final class SshConnector implements Connector, HostKeyScanner {
     private static final Logger LOG = LoggerFactory.getLogger(SshConnector.class);
 
     /** How long to avoid a host that has blocked us: twice the shortest penalty. */
-    private static final Duration SILENCE = Duration.ofSeconds(30);
+    private static final Duration BLOCKED_BACKOFF = Duration.ofSeconds(30);
 
     private final SshOptions options;
     private final SshConfigs configs;
-    private final Trust trust;
-    private final Asker asker;
+    private final HostKeyVerifier trust;
+    private final CachingPrompter prompter;
     private final Identities identities;
     private final JumpHosts jumps;
     private final Resolver resolver;
@@ -60,7 +60,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** The hosts that have blocked us, and the earliest time to retry each. */
-    private final Map<String, Long> shutOut = new ConcurrentHashMap<>();
+    private final Map<String, Long> blocked = new ConcurrentHashMap<>();
 
     private @Nullable Transport transport;
 
@@ -70,9 +70,9 @@ public final class SshConnector implements Connector, HostKeyScanner {
         this.dialer = new Dialer(resolver, options.timeouts().resolve(), this::transport);
         this.configs = configs;
         this.notices = notices;
-        this.trust = new Trust(options.hostKeys());
-        this.asker = new Asker(options.prompter());
-        this.identities = new Identities(asker, notices);
+        this.trust = new HostKeyVerifier(options.hostKeys());
+        this.prompter = new CachingPrompter(options.prompter());
+        this.identities = new Identities(prompter, notices);
         this.jumps = new JumpHosts((host, via) -> connect(host, Optional.empty(), via, phase -> {}));
     }
 
@@ -82,25 +82,25 @@ public final class SshConnector implements Connector, HostKeyScanner {
      * @throws SshConfigException with the file and line of an error
      */
     public static SshConnector of(SshOptions options) throws SshConfigException {
-        Set<String> told = ConcurrentHashMap.newKeySet();
+        Set<String> sink = ConcurrentHashMap.newKeySet();
         Consumer<String> once = text -> {
-            if (told.add(text)) {
+            if (sink.add(text)) {
                 options.notices().accept(text);
             }
         };
         Resolver resolver = new Resolver();
-        Surroundings around = new Surroundings(
+        SshConfigContext context = new SshConfigContext(
                 options.environment(),
                 (name, family) ->
-                        finds(name, family, resolver, options.timeouts().resolve()),
+                        resolves(name, family, resolver, options.timeouts().resolve()),
                 new MatchCommands(options.environment(), options.timeouts().connect()),
                 once);
-        SshConfigs configs = new SshConfigs(options.configFiles(), around);
-        configs.readUsual();
+        SshConfigs configs = new SshConfigs(options.configFiles(), context);
+        configs.readDefaults();
         return new SshConnector(options, resolver, configs, once);
     }
 
-    private static boolean finds(String name, LocalEnd.Family family, Resolver resolver, Duration limit)
+    private static boolean resolves(String name, LocalEnd.Family family, Resolver resolver, Duration limit)
             throws SshConfigException, InterruptedException {
         try {
             return !family.of(resolver.resolve(name, limit)).isEmpty();
@@ -122,7 +122,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
         try {
             return work.get();
         } catch (SshConfigException e) {
-            throw new NodeException(e, Phase.RESOLVE, "%s", SshConfigs.told(target, e));
+            throw new NodeException(e, Phase.RESOLVE, "%s", SshConfigs.errorMessage(target, e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NodeException(e, Phase.CONNECT, "interrupted");
@@ -142,9 +142,9 @@ public final class SshConnector implements Connector, HostKeyScanner {
     private Connection open(Target target, boolean isUrgent, Consumer<Phase> progress) throws NodeException {
         return configured(target, () -> {
             HostSettings host = configs.resolve(target);
-            return through(host, isUrgent, progress, (via, leave, told) -> {
-                JumpHosts.Opened opened = connect(host, target.privateKey(), via, told);
-                return connection(opened, leave);
+            return through(host, isUrgent, progress, (via, release, sink) -> {
+                JumpHosts.Opened opened = connect(host, target.privateKey(), via, sink);
+                return connection(opened, release);
             });
         });
     }
@@ -165,8 +165,8 @@ public final class SshConnector implements Connector, HostKeyScanner {
                             host,
                             /* isUrgent= */ true,
                             phase -> {},
-                            (via, leave, told) ->
-                                    connection(connect(host, List.of(key), Optional.empty(), via, told), leave))));
+                            (via, release, sink) ->
+                                    connection(connect(host, List.of(key), Optional.empty(), via, sink), release))));
         } catch (NodeException e) {
             if (e.getCause() instanceof LoginRefused) {
                 return Optional.empty();
@@ -176,30 +176,31 @@ public final class SshConnector implements Connector, HostKeyScanner {
     }
 
     @Override
-    public Presented present(Target target, OptionalInt usualPort, Collection<String> types, Consumer<Phase> progress)
+    public ScannedHostKeys scanKeys(
+            Target target, OptionalInt defaultPort, Collection<String> types, Consumer<Phase> progress)
             throws NodeException {
         return configured(target, () -> {
-            HostSettings host = settings(target, usualPort);
-            Map<String, Presented.HostKeyResult> keys = new LinkedHashMap<>();
+            HostSettings host = settings(target, defaultPort);
+            Map<String, ScannedHostKeys.HostKeyResult> keys = new LinkedHashMap<>();
             String address = through(
                     host,
                     /* isUrgent= */ false,
                     progress,
-                    (via, leave, told) -> {
+                    (via, release, sink) -> {
                         try {
-                            return present(host, via, types, keys, told);
+                            return present(host, via, types, keys, sink);
                         } finally {
-                            leave.run();
+                            release.run();
                         }
                     });
-            return new Presented(address, keys);
+            return new ScannedHostKeys(address, keys);
         });
     }
 
     @Override
-    public Endpoint endpoint(Target target, OptionalInt usualPort) throws NodeException {
+    public Endpoint endpoint(Target target, OptionalInt defaultPort) throws NodeException {
         return configured(target, () -> {
-            HostSettings host = settings(target, usualPort);
+            HostSettings host = settings(target, defaultPort);
             return new Endpoint(
                     host.host(),
                     host.port(),
@@ -208,10 +209,10 @@ public final class SshConnector implements Connector, HostKeyScanner {
         });
     }
 
-    private HostSettings settings(Target target, OptionalInt usualPort)
+    private HostSettings settings(Target target, OptionalInt defaultPort)
             throws SshConfigException, InterruptedException {
         HostSettings host = configs.resolve(target);
-        return host.portConfigured() || usualPort.isEmpty() ? host : host.withPort(usualPort.getAsInt());
+        return host.portConfigured() || defaultPort.isEmpty() ? host : host.withPort(defaultPort.getAsInt());
     }
 
     /**
@@ -221,51 +222,52 @@ public final class SshConnector implements Connector, HostKeyScanner {
             HostSettings host,
             JumpHosts.@Nullable Jump via,
             Collection<String> types,
-            Map<String, Presented.HostKeyResult> keys,
+            Map<String, ScannedHostKeys.HostKeyResult> keys,
             Consumer<Phase> progress)
             throws NodeException {
         String address = "";
         for (String type : types) {
             HostKeyScan keyScan = new HostKeyScan(type);
             try {
-                address = look(host, via, keyScan, progress);
-                keys.put(type, sight(host, keyScan));
+                address = scanKey(host, via, keyScan, progress);
+                keys.put(type, scanResult(host, keyScan));
             } catch (NodeException e) {
                 if (keys.isEmpty() || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
-                keys.put(type, new Presented.Unknown(e.why()));
+                keys.put(type, new ScannedHostKeys.Unknown(e.why()));
             }
         }
         return address;
     }
 
-    private Presented.HostKeyResult sight(HostSettings host, HostKeyScan keyScan) {
+    private ScannedHostKeys.HostKeyResult scanResult(HostSettings host, HostKeyScan keyScan) {
         if (keyScan.isAbsent()) {
-            return new Presented.Absent(keyScan.offered());
+            return new ScannedHostKeys.Absent(keyScan.offered());
         }
         PublicKey key = keyScan.key().join();
         byte[] blob = Blobs.of(Blobs.plain(key));
         return HostKey.of(keyScan.type(), blob)
-                .<Presented.HostKeyResult>map(known -> new Presented.Shown(known, trust.standing(host, key)))
-                .orElseGet(() -> new Presented.Unknown("%s presented the wrong host key type: expected %s, got %s"
+                .<ScannedHostKeys.HostKeyResult>map(known -> new ScannedHostKeys.Shown(known, trust.status(host, key)))
+                .orElseGet(() -> new ScannedHostKeys.Unknown("%s presented the wrong host key type: expected %s, got %s"
                         .formatted(host.alias(), keyScan.type(), Clean.line(Blobs.typeOf(blob), 40))));
     }
 
     /** Runs a key exchange until the host key is received; returns the remote address. */
-    private String look(HostSettings host, JumpHosts.@Nullable Jump via, HostKeyScan keyScan, Consumer<Phase> progress)
+    private String scanKey(
+            HostSettings host, JumpHosts.@Nullable Jump via, HostKeyScan keyScan, Consumer<Phase> progress)
             throws NodeException {
         Duration limit = limit(host);
-        PausableDeadline patience = new PausableDeadline(limit);
+        PausableDeadline deadline = new PausableDeadline(limit);
         ClientSession session = null;
         try {
-            session = reach(host, via, () -> new ConnectionContext(host, keyScan), patience, limit, progress)
+            session = reach(host, via, () -> new ConnectionContext(host, keyScan), deadline, limit, progress)
                     .session();
             progress.accept(Phase.HOST_KEY);
-            patience.await(keyScan.key());
+            deadline.await(keyScan.key());
             return text((InetSocketAddress) session.getConnectAddress());
         } catch (TimeoutException e) {
-            throw new NodeException(e, Phase.CONNECT, "%s", unfinished(host, limit));
+            throw new NodeException(e, Phase.CONNECT, "%s", keyExchangeTimeout(host, limit));
         } catch (ExecutionException e) {
             if (keyScan.isAbsent() && session != null) {
                 return text((InetSocketAddress) session.getConnectAddress());
@@ -289,9 +291,9 @@ public final class SshConnector implements Connector, HostKeyScanner {
          * Runs the task.
          *
          * @param via the nearest jump host; null if there is none
-         * @param leave releases the tunnel; if the task returns normally, it is responsible for calling this
+         * @param release releases the tunnel; if the task returns normally, it is responsible for calling this
          */
-        T with(JumpHosts.@Nullable Jump via, Runnable leave, Consumer<Phase> progress) throws NodeException;
+        T with(JumpHosts.@Nullable Jump via, Runnable release, Consumer<Phase> progress) throws NodeException;
     }
 
     private <T> T through(HostSettings host, boolean isUrgent, Consumer<Phase> progress, Work<T> work)
@@ -307,36 +309,36 @@ public final class SshConnector implements Connector, HostKeyScanner {
         progress.accept(Phase.CONNECT);
         JumpHosts.Jump jump = jumps.through(chain);
         if (isUrgent) {
-            return inTurn(jump, jump.tunnels().enterUrgently(), progress, work);
+            return withSlot(jump, jump.tunnels().enterUrgently(), progress, work);
         }
-        Duration standstill = limit(host).multipliedBy(2);
-        Optional<Tunnels.Turn> free = jump.tunnels().tryEnter();
+        Duration stallTimeout = limit(host).multipliedBy(2);
+        Optional<TunnelLimiter.Slot> free = jump.tunnels().tryEnter();
         if (free.isEmpty()) {
             progress.accept(Phase.WAIT);
         }
-        Tunnels.Turn turn = free.isPresent() ? free.get() : jump.tunnels().enter(standstill);
+        TunnelLimiter.Slot slot = free.isPresent() ? free.get() : jump.tunnels().enter(stallTimeout);
         try {
-            return inTurn(jump, turn, progress, work);
+            return withSlot(jump, slot, progress, work);
         } catch (NodeException e) {
-            if (!Tunnel.isRefusal(e) || !turn.refused()) {
+            if (!Tunnel.isRefusal(e) || !slot.refused()) {
                 throw e;
             }
             progress.accept(Phase.WAIT);
-            return inTurn(jump, jump.tunnels().enterAmongFew(standstill), progress, work);
+            return withSlot(jump, jump.tunnels().enterAmongFew(stallTimeout), progress, work);
         }
     }
 
-    private static <T> T inTurn(JumpHosts.Jump jump, Tunnels.Turn turn, Consumer<Phase> progress, Work<T> work)
+    private static <T> T withSlot(JumpHosts.Jump jump, TunnelLimiter.Slot slot, Consumer<Phase> progress, Work<T> work)
             throws NodeException {
         boolean handedOver = false;
         try {
-            T done = work.with(jump, turn::leave, progress.andThen(turn::reached));
-            turn.loggedIn();
+            T done = work.with(jump, slot::release, progress.andThen(slot::reached));
+            slot.loggedIn();
             handedOver = true;
             return done;
         } finally {
             if (!handedOver) {
-                turn.leave();
+                slot.release();
             }
         }
     }
@@ -351,8 +353,8 @@ public final class SshConnector implements Connector, HostKeyScanner {
         }
     }
 
-    private static Connection connection(JumpHosts.Opened opened, Runnable leave) {
-        opened.session().addCloseFutureListener(future -> leave.run());
+    private static Connection connection(JumpHosts.Opened opened, Runnable release) {
+        opened.session().addCloseFutureListener(future -> release.run());
         return new SshConnection(opened.session(), opened.context());
     }
 
@@ -390,21 +392,21 @@ public final class SshConnector implements Connector, HostKeyScanner {
 
             phase = Phase.CONNECT;
             Duration limit = limit(host);
-            PausableDeadline patience = new PausableDeadline(limit);
+            PausableDeadline deadline = new PausableDeadline(limit);
             JumpHosts.Opened reached =
-                    reach(host, via, () -> context(host, keys, password, knownTypes), patience, limit, progress);
+                    reach(host, via, () -> context(host, keys, password, knownTypes), deadline, limit, progress);
             session = reached.session();
             ConnectionContext context = reached.context();
             phase = Phase.HOST_KEY;
             progress.accept(phase);
-            await(host, phase, context.secured, patience, limit, context);
+            await(host, phase, context.secured, deadline, limit, context);
             phase = Phase.AUTHENTICATE;
             progress.accept(phase);
             context = authenticate(host, session, context);
             LOG.debug("authenticated as {}", host.login());
             done = true;
             return new JumpHosts.Opened(session, context);
-        } catch (Trust.Distrust e) {
+        } catch (HostKeyVerifier.UntrustedKeyException e) {
             throw new NodeException(e, Phase.HOST_KEY, "%s", e.why());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -421,27 +423,27 @@ public final class SshConnector implements Connector, HostKeyScanner {
             HostSettings host,
             JumpHosts.@Nullable Jump via,
             Supplier<ConnectionContext> contexts,
-            PausableDeadline patience,
+            PausableDeadline deadline,
             Duration limit,
             Consumer<Phase> progress)
             throws NodeException, InterruptedException {
-        Long until = shutOut.get(way(host));
+        Long until = blocked.get(routeKey(host));
         if (until != null && until - System.nanoTime() > 0) {
-            throw shutOut(host, new ShutOut());
+            throw blocked(host, new SourceBlockedException());
         }
         if (via == null) {
             progress.accept(Phase.RESOLVE);
             List<InetAddress> addresses = dialer.resolve(host);
             progress.accept(Phase.CONNECT);
-            return dialer.dial(host, addresses, contexts, patience);
+            return dialer.dial(host, addresses, contexts, deadline);
         }
         ConnectionContext context = contexts.get();
         progress.accept(Phase.CONNECT);
-        return new JumpHosts.Opened(dialer.tunnel(host, via, context, patience, limit), context);
+        return new JumpHosts.Opened(dialer.tunnel(host, via, context, deadline, limit), context);
     }
 
     /** Penalties apply to the source address that the host sees, which is that of the last jump host, if any. */
-    private static String way(HostSettings host) {
+    private static String routeKey(HostSettings host) {
         return "%s %d %s"
                 .formatted(
                         host.host(),
@@ -450,7 +452,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
     }
 
     /** Treated as an authentication failure, because retrying immediately extends the penalty. */
-    private static NodeException shutOut(HostSettings host, ShutOut problem) {
+    private static NodeException blocked(HostSettings host, SourceBlockedException problem) {
         return new NodeException(
                 problem, Phase.AUTHENTICATE, "%s: %s", host.alias(), String.valueOf(problem.getMessage()));
     }
@@ -467,7 +469,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
 
     private Secret password(HostSettings host) throws NodeException {
         try {
-            return asker.password(host.user(), host.login());
+            return prompter.password(host.user(), host.login());
         } catch (IOException e) {
             throw new NodeException(
                     e,
@@ -486,29 +488,29 @@ public final class SshConnector implements Connector, HostKeyScanner {
             HostSettings host,
             Phase phase,
             CompletableFuture<ClientSession> future,
-            PausableDeadline patience,
+            PausableDeadline deadline,
             Duration limit,
             ConnectionContext context)
             throws NodeException, InterruptedException {
         try {
-            patience.await(future);
+            deadline.await(future);
         } catch (TimeoutException e) {
-            throw new NodeException(e, Phase.CONNECT, "%s", unfinished(host, limit));
+            throw new NodeException(e, Phase.CONNECT, "%s", keyExchangeTimeout(host, limit));
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof ShutOut problem) {
-                shutOut.put(way(host), System.nanoTime() + SILENCE.toNanos());
-                throw shutOut(host, problem);
+            if (e.getCause() instanceof SourceBlockedException problem) {
+                blocked.put(routeKey(host), System.nanoTime() + BLOCKED_BACKOFF.toNanos());
+                throw blocked(host, problem);
             }
-            String trouble = context.trouble();
-            if (trouble != null) {
-                throw new NodeException(e, phase, "%s", trouble);
+            String abortReason = context.abortReason();
+            if (abortReason != null) {
+                throw new NodeException(e, phase, "%s", abortReason);
             }
             throw new NodeException(
                     e, Phase.CONNECT, "%s: SSH connection failed: %s", host.alias(), Failures.reason(e));
         }
     }
 
-    private static String unfinished(HostSettings host, Duration limit) {
+    private static String keyExchangeTimeout(HostSettings host, Duration limit) {
         return "%s port %d accepted the connection, but the SSH key exchange timed out after %s"
                 .formatted(host.alias(), host.port(), seconds(limit));
     }
@@ -538,7 +540,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
                     seconds(limit));
         } catch (ExecutionException | IOException e) {
             throw new NodeException(
-                    secured.trouble() == null ? new LoginRefused(e) : e,
+                    secured.abortReason() == null ? new LoginRefused(e) : e,
                     Phase.AUTHENTICATE,
                     "%s",
                     refusal(host, secured, e));
@@ -546,9 +548,9 @@ public final class SshConnector implements Connector, HostKeyScanner {
     }
 
     private String refusal(HostSettings host, ConnectionContext context, Exception problem) {
-        String trouble = context.trouble();
-        if (trouble != null) {
-            return host.login() + ": " + trouble;
+        String abortReason = context.abortReason();
+        if (abortReason != null) {
+            return host.login() + ": " + abortReason;
         }
         List<String> offered = context.offered();
         String methods = context.serverMethods();
@@ -590,10 +592,10 @@ public final class SshConnector implements Connector, HostKeyScanner {
     }
 
     private String nothingToOffer(HostSettings host) {
-        List<String> troubles = identities.troubles(host);
-        return troubles.isEmpty()
+        List<String> keyErrors = identities.keyErrors(host);
+        return keyErrors.isEmpty()
                 ? "no SSH key found: specify one with --private-key or IdentityFile, add one to ssh-agent, or use -k to log in with a password"
-                : String.join("; ", troubles);
+                : String.join("; ", keyErrors);
     }
 
     private static String lostOr(ConnectionContext context, Exception problem) {

@@ -13,11 +13,11 @@ final class SshKeywords {
         /** Supported. */
         READ,
         /** Safe to ignore: concerns terminals, forwarding, prompts and the like. */
-        MEANINGLESS,
+        IRRELEVANT,
         /** Ignored, with a warning if given as an argument, since arguments are written for these specific hosts. */
         UNUSED,
         /** Ignored, although it could explain why ssh connects when holdfast cannot, or why ssh is stricter. */
-        MISSED
+        UNSUPPORTED
     }
 
     private static final Map<String, Use> USES = new HashMap<>();
@@ -30,7 +30,7 @@ final class SshKeywords {
             kexalgorithms macs port preferredauthentications proxycommand proxyjump pubkeyauthentication
             revokedhostkeys serveralivecountmax serveraliveinterval stricthostkeychecking tag user userknownhostsfile
             """);
-        put(Use.MEANINGLESS, """
+        put(Use.IRRELEVANT, """
             addkeystoagent batchmode challengeresponseauthentication checkhostip clearallforwardings compression
             compressionlevel connectionattempts controlmaster controlpath controlpersist enableescapecommandline
             escapechar exitonforwardfailure fingerprinthash forwardagent gssapiauthentication gssapiclientidentity
@@ -50,7 +50,7 @@ final class SshKeywords {
             skeyauthentication streamlocalbindmask streamlocalbindunlink tisauthentication tunnel tunneldevice
             useprivilegedport userknownhostsfile2 useroaming usersh verifyhostkeydns xauthlocation
             """);
-        put(Use.MISSED, """
+        put(Use.UNSUPPORTED, """
             canonicalizepermittedcnames knownhostscommand localcommand nohostauthenticationforlocalhost
             pkcs11provider refuseconnection smartcarddevice
             """);

@@ -31,7 +31,7 @@ public record SshOptions(
     /** Strict host keys, standard timeouts, keys only, no prompts. */
     public static SshOptions of(SshEnvironment environment, Consumer<String> notices) {
         return new SshOptions(
-                usualConfigFiles(environment),
+                defaultConfigFiles(environment),
                 HostKeys.STRICT,
                 Timeouts.standard(),
                 false,
@@ -41,7 +41,7 @@ public record SshOptions(
     }
 
     /** The files that ssh reads without {@code -F}. */
-    static List<Path> usualConfigFiles(SshEnvironment environment) {
+    static List<Path> defaultConfigFiles(SshEnvironment environment) {
         return List.of(environment.sshDirectory().resolve("config"), Path.of("/etc/ssh/ssh_config"));
     }
 
@@ -57,11 +57,11 @@ public record SshOptions(
         return new SshOptions(configFiles, hostKeys, limits, askPassword, prompter, environment, notices);
     }
 
-    public SshOptions withAskPassword(boolean ask) {
-        return new SshOptions(configFiles, hostKeys, timeouts, ask, prompter, environment, notices);
+    public SshOptions withAskPassword(boolean enabled) {
+        return new SshOptions(configFiles, hostKeys, timeouts, enabled, prompter, environment, notices);
     }
 
-    public SshOptions withPrompter(Prompter asker) {
-        return new SshOptions(configFiles, hostKeys, timeouts, askPassword, asker, environment, notices);
+    public SshOptions withPrompter(Prompter other) {
+        return new SshOptions(configFiles, hostKeys, timeouts, askPassword, other, environment, notices);
     }
 }

@@ -27,7 +27,7 @@ public record Timeouts(Duration resolve, Duration connect, Duration authenticate
      * Returns timeouts for urgent, interactive use: a hanging login, such as root's with a hung {@code /etc/pve}, is
      * abandoned after half the connect timeout, but no sooner than 5 seconds.
      */
-    public Timeouts hasty() {
+    public Timeouts failFast() {
         Duration half = connect.dividedBy(2);
         Duration most = half.compareTo(SHORTEST_LOGIN) > 0 ? half : SHORTEST_LOGIN;
         return new Timeouts(resolve, connect, authenticate.compareTo(most) > 0 ? most : authenticate);

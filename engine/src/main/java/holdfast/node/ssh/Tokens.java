@@ -31,7 +31,7 @@ record Tokens(
             home = environment.home() + "/";
             text = text.substring(Math.min(2, text.length()));
         } else if (text.startsWith("~")) {
-            throw line.mistake("refers to another user's home directory, which is not supported: " + value);
+            throw line.error("refers to another user's home directory, which is not supported: " + value);
         }
         return Path.of(home + expand(text, line, ALL, true)).toAbsolutePath();
     }
@@ -57,7 +57,7 @@ record Tokens(
             }
             char next = ++i < value.length() ? value.charAt(i) : ' ';
             if (next != 'h' && next != '%') {
-                throw line.mistake("supports only the tokens %%h and %%%%, not %%%s".formatted(next));
+                throw line.error("supports only the tokens %%h and %%%%, not %%%s".formatted(next));
             }
             out.append(next == 'h' ? original : "%");
         }
@@ -72,14 +72,14 @@ record Tokens(
             if (variables && value.startsWith("${", i)) {
                 int end = value.indexOf('}', i);
                 if (end < 0) {
-                    throw line.mistake("has a ${ without a closing }");
+                    throw line.error("has a ${ without a closing }");
                 }
                 out.append(variable(value.substring(i + 2, end), line));
                 i = end;
             } else if (c == '%') {
                 char token = ++i < value.length() ? value.charAt(i) : ' ';
                 if (token != '%' && known.indexOf(token) < 0) {
-                    throw line.mistake("contains the invalid token %%%s".formatted(token == ' ' ? "" : token));
+                    throw line.error("contains the invalid token %%%s".formatted(token == ' ' ? "" : token));
                 }
                 out.append(token == '%' ? "%" : meaning(token));
             } else {
@@ -94,7 +94,7 @@ record Tokens(
                 .variable()
                 .apply(name)
                 .orElseThrow(
-                        () -> line.mistake("refers to the environment variable %s, which is not set".formatted(name)));
+                        () -> line.error("refers to the environment variable %s, which is not set".formatted(name)));
     }
 
     private String meaning(char token) {

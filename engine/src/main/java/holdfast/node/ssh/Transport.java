@@ -51,16 +51,16 @@ import org.apache.sshd.core.CoreModuleProperties;
 /** MINA's client with its unwanted default behavior disabled. */
 final class Transport extends SshClient {
 
-    private final Trust trust;
+    private final HostKeyVerifier trust;
     private final Consumer<String> notices;
 
-    private Transport(Trust trust, Consumer<String> notices) {
+    private Transport(HostKeyVerifier trust, Consumer<String> notices) {
         this.trust = trust;
         this.notices = notices;
     }
 
     /** Starts a client. The verifier is set first: without one, MINA accepts every host key. */
-    static Transport start(Trust trust, Consumer<String> notices) {
+    static Transport start(HostKeyVerifier trust, Consumer<String> notices) {
         Transport client = (Transport) ClientBuilder.builder()
                 .factory(() -> new Transport(trust, notices))
                 .serverKeyVerifier((session, address, key) -> verify(trust, session, key))
@@ -76,10 +76,10 @@ final class Transport extends SshClient {
         client.setKeyIdentityProvider(KeyIdentityProvider.EMPTY_KEYS_PROVIDER);
         client.setAgentFactory(null);
         client.setNioWorkers(2);
-        client.setIoServiceFactoryFactory(new PatientConnects());
+        client.setIoServiceFactoryFactory(new ThreadPerConnect());
         client.setServiceFactories(List.of(new LoginServiceFactory(), new HeartbeatServiceFactory()));
         client.setUserAuthFactories(List.of(PublicKeyLogin.FACTORY));
-        client.setUserInteraction(new Answers());
+        client.setUserInteraction(new PasswordResponder());
         client.setPasswordAuthenticationReporter(new PasswordAuthenticationReporter() {
             @Override
             public void signalAuthenticationAttempt(
@@ -109,7 +109,7 @@ final class Transport extends SshClient {
      * MINA blocks one thread per pending connect and has only as many as there are NIO workers, so two hosts that drop
      * packets would delay all others until they time out. This factory gives each connect its own thread.
      */
-    private static final class PatientConnects extends Nio2ServiceFactoryFactory {
+    private static final class ThreadPerConnect extends Nio2ServiceFactoryFactory {
         @Override
         public IoServiceFactory create(FactoryManager manager) {
             return new Nio2ServiceFactory(manager, null, ThreadUtils.newCachedThreadPool("connect"));
@@ -157,7 +157,7 @@ final class Transport extends SshClient {
         return getSessionFactory();
     }
 
-    private static boolean verify(Trust trust, ClientSession session, PublicKey key) {
+    private static boolean verify(HostKeyVerifier trust, ClientSession session, PublicKey key) {
         ConnectionContext context = ConnectionContext.of(session);
         if (context.keyScan.isPresent()) {
             // The server has signed the exchange with this key. Record it and end the connection.
@@ -167,8 +167,8 @@ final class Transport extends SshClient {
         try {
             trust.verify(context.host, key);
             return true;
-        } catch (Trust.Distrust e) {
-            context.trouble(e.why());
+        } catch (HostKeyVerifier.UntrustedKeyException e) {
+            context.abortReason(e.why());
             return false;
         }
     }
@@ -186,15 +186,15 @@ final class Transport extends SshClient {
                     context.keyScan.isPresent()
                             ? Algorithms.ofType(context.keyScan.get().type())
                             : Algorithms.hostKeys(context.knownTypes, host.hostKeyAlgorithms(), notices));
-            host.kex().ifPresent(wish -> session.setKeyExchangeFactories(Algorithms.kex(wish, notices)));
-            host.ciphers().ifPresent(wish -> session.setCipherFactories(Algorithms.ciphers(wish, notices)));
-            host.macs().ifPresent(wish -> session.setMacFactories(Algorithms.macs(wish, notices)));
+            host.kex().ifPresent(configured -> session.setKeyExchangeFactories(Algorithms.kex(configured, notices)));
+            host.ciphers().ifPresent(configured -> session.setCipherFactories(Algorithms.ciphers(configured, notices)));
+            host.macs().ifPresent(configured -> session.setMacFactories(Algorithms.macs(configured, notices)));
         }
 
         @Override
         public void sessionPeerIdentificationLine(Session session, String line, List<String> extraLines) {
-            if (line.startsWith(ShutOut.LINE)) {
-                ShutOut reason = new ShutOut();
+            if (line.startsWith(SourceBlockedException.LINE)) {
+                SourceBlockedException reason = new SourceBlockedException();
                 ConnectionContext context = ConnectionContext.of(session);
                 context.lost(String.valueOf(reason.getMessage()));
                 context.keyScan.ifPresent(keyScan -> keyScan.lost(String.valueOf(reason.getMessage())));
@@ -304,7 +304,7 @@ final class Transport extends SshClient {
     }
 
     /** Answers a keyboard-interactive password prompt, once. */
-    private static final class Answers implements UserInteraction {
+    private static final class PasswordResponder implements UserInteraction {
 
         @Override
         public String @org.jspecify.annotations.Nullable [] interactive(
@@ -332,7 +332,7 @@ final class Transport extends SshClient {
         }
     }
 
-    Trust trust() {
+    HostKeyVerifier trust() {
         return trust;
     }
 }

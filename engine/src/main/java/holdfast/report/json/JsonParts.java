@@ -62,9 +62,9 @@ public final class JsonParts {
     /**
      * Parses a header into a run without nodes and clusters.
      *
-     * @throws JsonReader.NoReport if the header is invalid
+     * @throws JsonReader.InvalidReportException if the header is invalid
      */
-    public static Run run(String head) throws JsonReader.NoReport {
+    public static Run run(String head) throws JsonReader.InvalidReportException {
         return read(head, "a valid report header", root -> {
             ObjectNode json = (ObjectNode) root.json();
             json.putArray("nodes");
@@ -76,19 +76,19 @@ public final class JsonParts {
     /**
      * Parses a header into a run with these nodes and clusters.
      *
-     * @throws JsonReader.NoReport if the header is invalid
+     * @throws JsonReader.InvalidReportException if the header is invalid
      */
     public static Run run(String head, List<NodeResult> nodes, List<ClusterResult> clusters)
-            throws JsonReader.NoReport {
+            throws JsonReader.InvalidReportException {
         return run(head).with(nodes, clusters);
     }
 
     /**
      * Parses the counts in a header.
      *
-     * @throws JsonReader.NoReport if they are missing
+     * @throws JsonReader.InvalidReportException if they are missing
      */
-    public static Counts counts(String head) throws JsonReader.NoReport {
+    public static Counts counts(String head) throws JsonReader.InvalidReportException {
         return read(head, "a valid report header", root -> {
             JsonReader.Value summary = root.at("summary");
             Map<Finding.Status, Integer> byStatus = new EnumMap<>(Finding.Status.class);
@@ -112,9 +112,9 @@ public final class JsonParts {
     /**
      * Parses the check ids of a node or cluster, in the order of its findings.
      *
-     * @throws JsonReader.NoReport if the text is neither
+     * @throws JsonReader.InvalidReportException if the text is neither
      */
-    public static List<String> checks(String nodeOrCluster) throws JsonReader.NoReport {
+    public static List<String> checks(String nodeOrCluster) throws JsonReader.InvalidReportException {
         return read(nodeOrCluster, "a valid node or cluster", root -> root.texts("findings"));
     }
 
@@ -122,9 +122,10 @@ public final class JsonParts {
      * Parses a node and adds its findings.
      *
      * @param durationMillis the time spent on the node
-     * @throws JsonReader.NoReport if the text is not a node
+     * @throws JsonReader.InvalidReportException if the text is not a node
      */
-    public static NodeResult node(String text, long durationMillis, List<Finding> findings) throws JsonReader.NoReport {
+    public static NodeResult node(String text, long durationMillis, List<Finding> findings)
+            throws JsonReader.InvalidReportException {
         NodeResult read = read(text, "a valid node", root -> {
             ObjectNode json = (ObjectNode) root.json();
             json.put("durationMs", 0);
@@ -146,9 +147,9 @@ public final class JsonParts {
     /**
      * Parses a cluster and adds its findings.
      *
-     * @throws JsonReader.NoReport if the text is not a cluster
+     * @throws JsonReader.InvalidReportException if the text is not a cluster
      */
-    public static ClusterResult cluster(String text, List<Finding> findings) throws JsonReader.NoReport {
+    public static ClusterResult cluster(String text, List<Finding> findings) throws JsonReader.InvalidReportException {
         return read(text, "a valid cluster", root -> {
                     ((ObjectNode) root.json()).putArray("findings");
                     return JsonReader.cluster(root);
@@ -157,15 +158,15 @@ public final class JsonParts {
     }
 
     private static <T> T read(String text, String what, Function<JsonReader.Value, T> reader)
-            throws JsonReader.NoReport {
+            throws JsonReader.InvalidReportException {
         try {
             JsonReader.Value root = new JsonReader.Value(JsonReader.MAPPER.readTree(text), "");
             if (!root.json().isObject()) {
-                throw new JsonReader.NoReport("not %s: expected a JSON object".formatted(what));
+                throw new JsonReader.InvalidReportException("not %s: expected a JSON object".formatted(what));
             }
             return reader.apply(root);
-        } catch (JacksonException | JsonReader.Missing e) {
-            throw new JsonReader.NoReport("not %s: %s".formatted(what, e.getMessage()));
+        } catch (JacksonException | JsonReader.InvalidFieldException e) {
+            throw new JsonReader.InvalidReportException("not %s: %s".formatted(what, e.getMessage()));
         }
     }
 }

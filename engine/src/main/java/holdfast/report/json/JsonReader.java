@@ -55,10 +55,10 @@ public final class JsonReader {
     private JsonReader() {}
 
     /** Thrown if the input is not a valid report. The message gives the reason and the location. */
-    public static final class NoReport extends Exception {
+    public static final class InvalidReportException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        NoReport(String message) {
+        InvalidReportException(String message) {
             super(message);
         }
 
@@ -69,21 +69,21 @@ public final class JsonReader {
     }
 
     /** Reads reports incrementally. Equal findings are shared across all reports. */
-    public static final class Reports {
+    public static final class BatchReader {
 
         private final Map<Finding, Finding> findings = new HashMap<>();
 
         /**
          * Reads the run in a report.
          *
-         * @throws NoReport if the input is not JSON, has another schema or lacks a required field
+         * @throws InvalidReportException if the input is not JSON, has another schema or lacks a required field
          * @throws IOException if reading fails
          */
-        public Run run(Reader text) throws NoReport, IOException {
+        public Run run(Reader text) throws InvalidReportException, IOException {
             ObjectNode head = MAPPER.createObjectNode();
             List<NodeResult> nodes = new ArrayList<>();
             List<ClusterResult> clusters = new ArrayList<>();
-            Optional<Missing> missing = Optional.empty();
+            Optional<InvalidFieldException> missing = Optional.empty();
             try (JsonParser parser = MAPPER.createParser(text)) {
                 if (parser.nextToken() == JsonToken.START_OBJECT) {
                     for (String field = parser.nextName(); field != null; field = parser.nextName()) {
@@ -97,14 +97,15 @@ public final class JsonReader {
                                 head.set(field, cleaned(VALUES.readTree(parser)));
                                 continue;
                             }
-                        } catch (Missing e) {
+                        } catch (InvalidFieldException e) {
                             // Defer this error: invalid JSON or a wrong schema is reported first.
                             missing = missing.or(() -> Optional.of(e));
                         }
                         head.putArray(field);
                     }
                     if (parser.nextToken() != null) {
-                        throw new NoReport("invalid JSON: unexpected content after the end of the document");
+                        throw new InvalidReportException(
+                                "invalid JSON: unexpected content after the end of the document");
                     }
                 } else {
                     VALUES.readTree(parser);
@@ -112,11 +113,11 @@ public final class JsonReader {
             } catch (JacksonIOException e) {
                 throw e.getCause();
             } catch (JacksonException e) {
-                throw new NoReport("invalid JSON: " + Clean.line(e.getOriginalMessage(), 200));
+                throw new InvalidReportException("invalid JSON: " + Clean.line(e.getOriginalMessage(), 200));
             }
             String schema = head.path("schema").asString("");
             if (!schema.equals(JsonReport.SCHEMA)) {
-                throw new NoReport(
+                throw new InvalidReportException(
                         schema.isEmpty()
                                 ? "the 'schema' field is missing"
                                 : "unsupported schema %s (expected %s)"
@@ -127,21 +128,21 @@ public final class JsonReader {
                     throw missing.get();
                 }
                 return JsonReader.run(new Value(head, "")).with(nodes, clusters);
-            } catch (Missing e) {
-                throw new NoReport(e.getMessage());
+            } catch (InvalidFieldException e) {
+                throw new InvalidReportException(e.getMessage());
             }
         }
 
         /** Consumes the entire array, even if an element is invalid. */
-        private static void each(JsonParser parser, String field, Consumer<Value> taker) {
-            Optional<Missing> missing = Optional.empty();
+        private static void each(JsonParser parser, String field, Consumer<Value> consumer) {
+            Optional<InvalidFieldException> missing = Optional.empty();
             for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {
                 Value value = new Value(cleaned(VALUES.readTree(parser)), "%s[%d]".formatted(field, i));
                 try {
                     if (missing.isEmpty()) {
-                        taker.accept(value);
+                        consumer.accept(value);
                     }
-                } catch (Missing e) {
+                } catch (InvalidFieldException e) {
                     missing = Optional.of(e);
                 }
             }
@@ -171,11 +172,11 @@ public final class JsonReader {
     /**
      * Reads the run in a single report.
      *
-     * @throws NoReport see {@link Reports#run}
+     * @throws InvalidReportException see {@link BatchReader#run}
      */
-    public static Run run(String text) throws NoReport {
+    public static Run run(String text) throws InvalidReportException {
         try {
-            return new Reports().run(new StringReader(text));
+            return new BatchReader().run(new StringReader(text));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -197,11 +198,11 @@ public final class JsonReader {
     }
 
     /** Parses a finding as written by {@link JsonReport}. */
-    public static Finding finding(String text) throws NoReport {
+    public static Finding finding(String text) throws InvalidReportException {
         try {
             return finding(new Value(MAPPER.readTree(text), ""));
-        } catch (JacksonException | Missing e) {
-            throw new NoReport("not a valid finding: " + e.getMessage());
+        } catch (JacksonException | InvalidFieldException e) {
+            throw new InvalidReportException("not a valid finding: " + e.getMessage());
         }
     }
 
@@ -226,7 +227,7 @@ public final class JsonReader {
                                                 label.text(),
                                                 Math.toIntExact(
                                                         run.at("selection").number("hosts"))))
-                                        .map(shard -> shard.in(run.at("selection")
+                                        .map(shard -> shard.withRound(run.at("selection")
                                                 .optional("round")
                                                 .map(Value::text)
                                                 .orElse("")))),
@@ -247,7 +248,7 @@ public final class JsonReader {
                 node.optional("cluster").map(Value::text),
                 node.constant("status", NodeResult.State.values(), NodeResult.State::label),
                 node.optional("error")
-                        .map(error -> new NodeResult.Trouble(
+                        .map(error -> new NodeResult.NodeError(
                                 error.constant("phase", Phase.values(), Phase::label), error.text("message"))),
                 facts(node.at("facts")),
                 node.number("durationMs"),
@@ -370,10 +371,10 @@ public final class JsonReader {
 
     // ------------------------------------------------------------------ values
 
-    static final class Missing extends RuntimeException {
+    static final class InvalidFieldException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        Missing(String where, String what) {
+        InvalidFieldException(String where, String what) {
             super("%s is not %s".formatted(where.isEmpty() ? "the document" : Clean.line(where, 200), what));
         }
 
@@ -394,7 +395,7 @@ public final class JsonReader {
             JsonNode found = json.path(field);
             Value value = new Value(found, where.isEmpty() ? field : where + "." + field);
             if (found.isMissingNode() || found.isNull()) {
-                throw new Missing(value.where, "present");
+                throw new InvalidFieldException(value.where, "present");
             }
             return value;
         }
@@ -406,7 +407,7 @@ public final class JsonReader {
 
         String text() {
             if (!json.isString()) {
-                throw new Missing(where, "a string");
+                throw new InvalidFieldException(where, "a string");
             }
             return json.asString();
         }
@@ -417,7 +418,7 @@ public final class JsonReader {
 
         boolean bool() {
             if (!json.isBoolean()) {
-                throw new Missing(where, "true or false");
+                throw new InvalidFieldException(where, "true or false");
             }
             return json.asBoolean();
         }
@@ -425,7 +426,7 @@ public final class JsonReader {
         long number(String field) {
             Value value = at(field);
             if (!value.json.isIntegralNumber() || !value.json.canConvertToInt()) {
-                throw new Missing(value.where, "an integer");
+                throw new InvalidFieldException(value.where, "an integer");
             }
             return value.json.asLong();
         }
@@ -435,7 +436,7 @@ public final class JsonReader {
             try {
                 return Instant.parse(value.text());
             } catch (DateTimeException e) {
-                throw new Missing(value.where, "an RFC 3339 timestamp");
+                throw new InvalidFieldException(value.where, "an RFC 3339 timestamp");
             }
         }
 
@@ -444,7 +445,7 @@ public final class JsonReader {
             try {
                 return LocalDate.parse(value.text());
             } catch (DateTimeException e) {
-                throw new Missing(value.where, "a valid date");
+                throw new InvalidFieldException(value.where, "a valid date");
             }
         }
 
@@ -455,13 +456,13 @@ public final class JsonReader {
                     return one;
                 }
             }
-            throw new Missing(value.where, "one of the allowed values");
+            throw new InvalidFieldException(value.where, "one of the allowed values");
         }
 
         <T> List<T> list(String field, Function<Value, T> each) {
             Value value = at(field);
             if (!value.json.isArray()) {
-                throw new Missing(value.where, "a list");
+                throw new InvalidFieldException(value.where, "a list");
             }
             List<T> all = new ArrayList<>(value.json.size());
             for (int i = 0; i < value.json.size(); i++) {

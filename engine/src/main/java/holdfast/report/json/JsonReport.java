@@ -96,15 +96,15 @@ public final class JsonReport {
             strings(
                     node.putArray("addresses"),
                     member.addresses().stream().limit(20).map(JsonReport::fact).toList());
-            strings(node.putArray("toldBy"), member.toldBy());
+            strings(node.putArray("toldBy"), member.reportedBy());
         });
-        JsonArray strangers = json.putArray("notInCluster");
-        found.strangers().forEach(stranger -> {
-            JsonObject node = strangers.addObject();
-            node.put("node", stranger.host());
-            node.put("reason", stranger.reason().label());
-            node.put("cluster", fact(stranger.cluster()));
-            node.put("message", Clean.line(stranger.message(), 1000));
+        JsonArray nonMembers = json.putArray("notInCluster");
+        found.notInCluster().forEach(nonMember -> {
+            JsonObject node = nonMembers.addObject();
+            node.put("node", nonMember.host());
+            node.put("reason", nonMember.reason().label());
+            node.put("cluster", fact(nonMember.cluster()));
+            node.put("message", Clean.line(nonMember.message(), 1000));
         });
         JsonArray unknown = json.putArray("notTold");
         found.unknown().forEach(host -> {
@@ -175,9 +175,9 @@ public final class JsonReport {
     /**
      * Writes a node.
      *
-     * @param whole whether to include findings and duration; otherwise only the check ids are written
+     * @param full whether to include findings and duration; otherwise only the check ids are written
      */
-    static void node(JsonObject json, NodeResult node, boolean whole) {
+    static void node(JsonObject json, NodeResult node, boolean full) {
         json.put("name", node.name());
         json.put("address", node.address());
         json.put("cluster", node.cluster().orElse(null));
@@ -203,19 +203,19 @@ public final class JsonReport {
         facts.put(
                 "hostname",
                 node.facts().map(NodeFacts::hostname).map(JsonReport::fact).orElse(null));
-        if (whole) {
+        if (full) {
             json.put("durationMs", node.durationMillis());
         }
-        findings(json.putArray("findings"), node.findings(), whole);
+        findings(json.putArray("findings"), node.findings(), full);
         changes(json.putArray("changes"), node.changes());
     }
 
     /**
      * Writes a cluster.
      *
-     * @param whole whether to include findings; otherwise only the check ids are written
+     * @param full whether to include findings; otherwise only the check ids are written
      */
-    static void cluster(JsonObject json, ClusterResult cluster, boolean whole) {
+    static void cluster(JsonObject json, ClusterResult cluster, boolean full) {
         Optional<ClusterResult.Count> count = cluster.count();
         json.put("name", cluster.name());
         json.put("id", cluster.id().orElse(null));
@@ -225,7 +225,7 @@ public final class JsonReport {
         json.put("expected", count.map(ClusterResult.Count::expected).orElse(null));
         json.put("quorum", count.map(ClusterResult.Count::quorum).orElse(null));
         json.put("margin", count.map(ClusterResult.Count::margin).orElse(null));
-        findings(json.putArray("findings"), cluster.findings(), whole);
+        findings(json.putArray("findings"), cluster.findings(), full);
         changes(json.putArray("changes"), cluster.changes());
     }
 
@@ -241,9 +241,9 @@ public final class JsonReport {
         });
     }
 
-    private static void findings(JsonArray array, List<Finding> findings, boolean whole) {
+    private static void findings(JsonArray array, List<Finding> findings, boolean full) {
         for (Finding finding : findings) {
-            if (whole) {
+            if (full) {
                 finding(array.addObject(), finding);
             } else {
                 array.add(finding.check());
@@ -291,8 +291,8 @@ public final class JsonReport {
      * Sanitizes node output. A report may be printed to a terminal, and JSON does not escape C1 controls or
      * bidirectional marks.
      */
-    private static String fact(String said) {
-        return Clean.line(said, 200);
+    private static String fact(String text) {
+        return Clean.line(text, 200);
     }
 
     private static void strings(JsonArray array, List<String> values) {

@@ -30,7 +30,7 @@ final class DialerTest {
     void clientStartupDoesNotCountTowardTimeout() throws Exception {
         Transport[] started = new Transport[1];
         SshEnvironment environment = new SshEnvironment(home, "me", name -> Optional.empty());
-        Surroundings around = new Surroundings(
+        SshConfigContext around = new SshConfigContext(
                 environment, (name, family) -> false, new MatchCommands(environment, LIMIT), notice -> {});
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Resolver resolver = new Resolver()) {
@@ -43,13 +43,13 @@ final class DialerTest {
                             Optional.empty(),
                             false,
                             false));
-            PausableDeadline patience = new PausableDeadline(LIMIT);
+            PausableDeadline deadline = new PausableDeadline(LIMIT);
             Dialer dialer = new Dialer(resolver, LIMIT, () -> {
                 // Simulate a busy machine.
-                while (patience.left().isPositive()) {
-                    LockSupport.parkNanos(patience.left().toNanos());
+                while (deadline.left().isPositive()) {
+                    LockSupport.parkNanos(deadline.left().toNanos());
                 }
-                started[0] = Transport.start(new Trust(HostKeys.STRICT), notice -> {});
+                started[0] = Transport.start(new HostKeyVerifier(HostKeys.STRICT), notice -> {});
                 return started[0];
             });
 
@@ -57,7 +57,7 @@ final class DialerTest {
                     host,
                     dialer.resolve(host),
                     () -> new ConnectionContext(host, new HostKeyScan("ssh-ed25519")),
-                    patience);
+                    deadline);
 
             assertThat(opened.session().isOpen()).isTrue();
             opened.session().close(true);

@@ -57,7 +57,7 @@ class EmbeddedServerTest {
 
     private final SshServer server = SshServer.setUpDefaultServer();
     private final List<String> attempts = new CopyOnWriteArrayList<>();
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger prompts = new AtomicInteger();
 
     @BeforeEach
     void start() throws Exception {
@@ -91,7 +91,7 @@ class EmbeddedServerTest {
                 }
             }
         }
-        assertThat(asked).hasValue(1);
+        assertThat(prompts).hasValue(1);
     }
 
     @Test
@@ -114,7 +114,7 @@ class EmbeddedServerTest {
                     .isEmpty();
         }
         assertThat(attempts).containsExactly(listed);
-        assertThat(asked).hasValue(0);
+        assertThat(prompts).hasValue(0);
     }
 
     /** Writes a private key and returns its fingerprint. */
@@ -145,7 +145,7 @@ class EmbeddedServerTest {
                 one.connect(full.getLocalSocketAddress());
                 queue.add(one);
             }
-            List<String> troubles = new CopyOnWriteArrayList<>();
+            List<String> failures = new CopyOnWriteArrayList<>();
             CountDownLatch connecting = new CountDownLatch(12);
             for (int i = 0; i < 12; i++) {
                 waiting.add(Thread.ofPlatform().daemon().start(() -> {
@@ -154,9 +154,9 @@ class EmbeddedServerTest {
                             connecting.countDown();
                         }
                     })) {
-                        troubles.add("connected: " + none);
+                        failures.add("connected: " + none);
                     } catch (NodeException e) {
-                        troubles.add(e.phase() + ": " + e.why());
+                        failures.add(e.phase() + ": " + e.why());
                     }
                 }));
             }
@@ -170,7 +170,7 @@ class EmbeddedServerTest {
                 thread.interrupt();
                 thread.join();
             }
-            assertThat(troubles).hasSize(12).allMatch("CONNECT: interrupted"::equals);
+            assertThat(failures).hasSize(12).allMatch("CONNECT: interrupted"::equals);
 
             NodeException timeout = failure(withConnectTimeout(Duration.ofMillis(300)), full.getLocalPort());
             assertThat(timeout.phase()).isEqualTo(Phase.CONNECT);
@@ -208,17 +208,17 @@ class EmbeddedServerTest {
         assertThat(failure(options("right"), server.getPort()).why())
                 .contains("no credentials offered; server accepts password)");
         assertThat(attempts).isEmpty();
-        assertThat(asked).hasValue(0);
+        assertThat(prompts).hasValue(0);
     }
 
     @Test
     void unresponsiveListenerTimesOut() throws Exception {
-        try (ServerSocket mute = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket unresponsive = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             NodeException problem = failure(
                     options("x")
                             .withTimeouts(
                                     new Timeouts(Duration.ofSeconds(3), Duration.ofSeconds(1), Duration.ofSeconds(5))),
-                    mute.getLocalPort());
+                    unresponsive.getLocalPort());
             assertThat(problem.phase()).isEqualTo(Phase.CONNECT);
             assertThat(problem.why()).contains("the SSH key exchange timed out after 1 s");
         }
@@ -227,13 +227,13 @@ class EmbeddedServerTest {
     /** OpenSSH sends this instead of its banner to a penalized address. */
     @Test
     void penaltyIsReportedAndSuppressesFurtherAttempts() throws Exception {
-        AtomicInteger knocks = new AtomicInteger();
-        try (ServerSocket stern = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        AtomicInteger connections = new AtomicInteger();
+        try (ServerSocket penalizing = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 SshConnector connector = SshConnector.of(options("x"))) {
             Thread.ofPlatform().daemon().start(() -> {
                 while (true) {
-                    try (Socket caller = stern.accept()) {
-                        knocks.incrementAndGet();
+                    try (Socket caller = penalizing.accept()) {
+                        connections.incrementAndGet();
                         caller.getOutputStream()
                                 .write("Not allowed at this time\r\n".getBytes(StandardCharsets.US_ASCII));
                     } catch (IOException e) {
@@ -243,14 +243,14 @@ class EmbeddedServerTest {
             });
             for (int i = 0; i < 3; i++) {
                 NodeException problem = catchThrowableOfType(
-                        NodeException.class, () -> connector.open(target(stern.getLocalPort()), phase -> {}));
+                        NodeException.class, () -> connector.open(target(penalizing.getLocalPort()), phase -> {}));
                 assertThat(problem.why()).contains("PerSourcePenalties", "wait 10 minutes");
                 assertThat(problem.phase())
                         .as("callers that retry refused connections must not retry this one")
                         .isEqualTo(Phase.AUTHENTICATE);
             }
         }
-        assertThat(knocks).hasValue(1);
+        assertThat(connections).hasValue(1);
     }
 
     @Test
@@ -270,12 +270,12 @@ class EmbeddedServerTest {
 
     @Test
     void interruptAbortsLogin() throws Exception {
-        try (ServerSocket mute = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        try (ServerSocket unresponsive = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 SshConnector connector = SshConnector.of(options("x").withTimeouts(Timeouts.standard()))) {
             Thread me = Thread.currentThread();
             NodeException problem = catchThrowableOfType(
                     NodeException.class,
-                    () -> connector.open(target(mute.getLocalPort()), phase -> {
+                    () -> connector.open(target(unresponsive.getLocalPort()), phase -> {
                         if (phase == Phase.HOST_KEY) {
                             me.interrupt();
                         }
@@ -312,7 +312,7 @@ class EmbeddedServerTest {
                 .withPrompter(new Prompter() {
                     @Override
                     public Secret password(String login) {
-                        asked.incrementAndGet();
+                        prompts.incrementAndGet();
                         return Secret.of(password.toCharArray());
                     }
 

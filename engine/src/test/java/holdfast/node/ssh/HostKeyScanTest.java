@@ -7,12 +7,12 @@ import holdfast.node.HostKey;
 import holdfast.node.HostKeyScanner.Endpoint;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
-import holdfast.node.Presented;
-import holdfast.node.Presented.Absent;
-import holdfast.node.Presented.Known;
-import holdfast.node.Presented.NotKnown;
-import holdfast.node.Presented.Refused;
-import holdfast.node.Presented.Shown;
+import holdfast.node.ScannedHostKeys;
+import holdfast.node.ScannedHostKeys.Absent;
+import holdfast.node.ScannedHostKeys.Known;
+import holdfast.node.ScannedHostKeys.NotKnown;
+import holdfast.node.ScannedHostKeys.Refused;
+import holdfast.node.ScannedHostKeys.Shown;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -62,15 +62,15 @@ class HostKeyScanTest {
         return new HostKey(words[0], words[1]);
     }
 
-    private Presented look(String... types) throws Exception {
+    private ScannedHostKeys scan(String... types) throws Exception {
         try (SshConnector connector = SshConnector.of(ssh.options())) {
-            return connector.present(ssh.target(), OptionalInt.empty(), List.of(types), phase -> {});
+            return connector.scanKeys(ssh.target(), OptionalInt.empty(), List.of(types), phase -> {});
         }
     }
 
     @Test
     void eachKeyTypeIsRequestedSeparatelyWithoutLogin() throws Exception {
-        Presented seen = look("ssh-rsa", "ssh-ed25519", "ecdsa-sha2-nistp256");
+        ScannedHostKeys seen = scan("ssh-rsa", "ssh-ed25519", "ecdsa-sha2-nistp256");
         assertThat(seen.keys()).containsEntry("ssh-rsa", new Shown(key("host_rsa"), new NotKnown()));
         assertThat(seen.keys()).containsEntry("ssh-ed25519", new Shown(key("host_ed25519"), new NotKnown()));
         assertThat(seen.keys().get("ecdsa-sha2-nistp256"))
@@ -84,7 +84,7 @@ class HostKeyScanTest {
     @Test
     void nothingIsAddedToKnownHostsInAnyMode() throws Exception {
         try (SshConnector connector = SshConnector.of(ssh.options().withHostKeys(HostKeys.ACCEPT_NEW))) {
-            connector.present(ssh.target(), OptionalInt.empty(), List.of("ssh-rsa"), phase -> {});
+            connector.scanKeys(ssh.target(), OptionalInt.empty(), List.of("ssh-rsa"), phase -> {});
         }
         assertThat(ssh.path(".ssh/known_hosts")).content().isEqualTo("# nobody\n");
     }
@@ -92,26 +92,26 @@ class HostKeyScanTest {
     @Test
     void keysAreComparedWithUserKnownHosts() throws Exception {
         ssh.write(".ssh/known_hosts", ssh.name() + " " + ssh.key("host_ed25519"));
-        Presented seen = look("ssh-rsa", "ssh-ed25519");
+        ScannedHostKeys seen = scan("ssh-rsa", "ssh-ed25519");
         assertThat(seen.keys()).containsEntry("ssh-ed25519", new Shown(key("host_ed25519"), new Known()));
         assertThat(seen.keys())
                 .as("a known key of another type is not a conflict")
                 .containsEntry("ssh-rsa", new Shown(key("host_rsa"), new NotKnown()));
 
         ssh.write(".ssh/known_hosts", ssh.name() + " " + ssh.key("other_rsa"));
-        assertThat(look("ssh-rsa").keys().get("ssh-rsa"))
+        assertThat(scan("ssh-rsa").keys().get("ssh-rsa"))
                 .isInstanceOfSatisfying(
                         Shown.class,
-                        shown -> assertThat(shown.standing())
+                        shown -> assertThat(shown.status())
                                 .isInstanceOfSatisfying(
                                         Refused.class,
                                         refused -> assertThat(refused.why()).contains("host key changed")));
 
         ssh.write(".ssh/known_hosts", "@revoked * " + ssh.key("host_rsa"));
-        assertThat(look("ssh-rsa").keys().get("ssh-rsa"))
+        assertThat(scan("ssh-rsa").keys().get("ssh-rsa"))
                 .isInstanceOfSatisfying(
                         Shown.class,
-                        shown -> assertThat(shown.standing())
+                        shown -> assertThat(shown.status())
                                 .isInstanceOfSatisfying(
                                         Refused.class,
                                         refused -> assertThat(refused.why()).contains("revoked")));
@@ -119,14 +119,14 @@ class HostKeyScanTest {
 
     @Test
     void unresponsiveHostTimesOut() throws Exception {
-        try (ServerSocket mute = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        try (ServerSocket unresponsive = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 SshConnector connector = SshConnector.of(ssh.options()
                         .withTimeouts(
                                 new Timeouts(Duration.ofSeconds(2), Duration.ofSeconds(1), Duration.ofSeconds(2))))) {
             NodeException problem = catchThrowableOfType(
                     NodeException.class,
-                    () -> connector.present(
-                            OpenSsh.target("127.0.0.1", mute.getLocalPort()),
+                    () -> connector.scanKeys(
+                            OpenSsh.target("127.0.0.1", unresponsive.getLocalPort()),
                             OptionalInt.empty(),
                             HostKey.TYPES,
                             phase -> {}));
@@ -178,8 +178,8 @@ class HostKeyScanTest {
         ssh.write(".ssh/known_hosts", "gate " + ssh.key("host_ed25519"));
         try (SshConnector connector = SshConnector.of(ssh.options())) {
             // More scans than one jump host has tunnels, so each tunnel must be released.
-            for (int i = 0; i < Tunnels.FEW + 3; i++) {
-                Presented seen = connector.present(
+            for (int i = 0; i < TunnelLimiter.MIN_LIMIT + 3; i++) {
+                ScannedHostKeys seen = connector.scanKeys(
                         OpenSsh.target("inner", 0), OptionalInt.empty(), List.of("ssh-rsa"), phase -> {});
                 assertThat(seen.keys()).containsEntry("ssh-rsa", new Shown(key("host_rsa"), new NotKnown()));
             }

@@ -28,25 +28,25 @@ final class IdentitiesTest {
     Path home;
 
     /** Starts an agent with one key that drops its first request. */
-    private Thread agent(ServerSocketChannel door, byte[] key, AtomicInteger asked) {
+    private Thread agent(ServerSocketChannel listener, byte[] key, AtomicInteger requests) {
         return Thread.ofPlatform().daemon().start(() -> {
             try {
                 while (true) {
-                    try (SocketChannel client = door.accept()) {
-                        if (asked.incrementAndGet() == 1) {
+                    try (SocketChannel client = listener.accept()) {
+                        if (requests.incrementAndGet() == 1) {
                             continue;
                         }
                         Channels.newInputStream(client).readNBytes(5);
-                        ByteBuffer answer = ByteBuffer.allocate(4 + 1 + 4 + 4 + key.length + 4 + 3);
-                        answer.putInt(answer.capacity() - 4)
+                        ByteBuffer response = ByteBuffer.allocate(4 + 1 + 4 + 4 + key.length + 4 + 3);
+                        response.putInt(response.capacity() - 4)
                                 .put((byte) 12)
                                 .putInt(1)
                                 .putInt(key.length)
                                 .put(key);
-                        answer.putInt(3)
+                        response.putInt(3)
                                 .put("own".getBytes(StandardCharsets.US_ASCII))
                                 .flip();
-                        client.write(answer);
+                        client.write(response);
                     }
                 }
             } catch (IOException e) {
@@ -65,14 +65,14 @@ final class IdentitiesTest {
         SshEnvironment environment = new SshEnvironment(home, "me", name -> Optional.empty());
         SshConfigs configs = new SshConfigs(
                 List.of(config),
-                new Surroundings(
+                new SshConfigContext(
                         environment, (name, family) -> false, new MatchCommands(environment, Duration.ZERO), x -> {}));
         List<String> notices = Collections.synchronizedList(new ArrayList<>());
-        Identities identities = new Identities(new Asker(Prompter.none()), notices::add);
-        AtomicInteger asked = new AtomicInteger();
-        try (ServerSocketChannel door = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            door.bind(UnixDomainSocketAddress.of(socket));
-            agent(door, key, asked);
+        Identities identities = new Identities(new CachingPrompter(Prompter.none()), notices::add);
+        AtomicInteger requests = new AtomicInteger();
+        try (ServerSocketChannel listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            listener.bind(UnixDomainSocketAddress.of(socket));
+            agent(listener, key, requests);
             List<Integer> offered = new ArrayList<>();
             for (String host : List.of("pve1", "pve2", "pve3", "pve4")) {
                 offered.add(identities
@@ -80,7 +80,7 @@ final class IdentitiesTest {
                         .size());
             }
             assertThat(offered).containsExactly(0, 1, 1, 1);
-            assertThat(asked).hasValue(2);
+            assertThat(requests).hasValue(2);
             assertThat(notices).hasSize(1);
         }
     }

@@ -27,10 +27,10 @@ final class JumpHostsTest {
         try (OpenSsh gate = OpenSsh.started(home, "MaxSessions 1", "MaxStartups 2");
                 OpenSsh node = behind(gate);
                 SshConnector connector = SshConnector.of(gate.options())) {
-            visitUntil(connector, node, () -> open.size() == Tunnels.FEW + 5);
+            connectUntil(connector, node, () -> open.size() == TunnelLimiter.MIN_LIMIT + 5);
             assertThat(gate.log()).containsOnlyOnce("Accepted publickey");
 
-            assertThatThrownBy(() -> visit(connector, 1)).hasMessageContaining("cannot reach");
+            assertThatThrownBy(() -> connect(connector, 1)).hasMessageContaining("cannot reach");
             assertThat(gate.log()).as("a host that is down is tried once").containsOnlyOnce("port 1: failed");
         }
     }
@@ -41,7 +41,7 @@ final class JumpHostsTest {
                 OpenSsh node = behind(gate);
                 SshConnector connector = SshConnector.of(gate.options())) {
             gate.limitFiles(24);
-            visitUntil(connector, node, () -> gate.log().contains("Too many open files"));
+            connectUntil(connector, node, () -> gate.log().contains("Too many open files"));
             assertThat(open.getLast().execute(OpenSsh.command("true")).exit()).hasValue(0);
         }
     }
@@ -55,15 +55,15 @@ final class JumpHostsTest {
         return node;
     }
 
-    private void visitUntil(SshConnector connector, OpenSsh node, Callable<Boolean> isEnough) throws Exception {
-        for (int visits = 0; !isEnough.call(); visits++) {
-            assertThat(visits).as("connections").isLessThan(150);
-            visit(connector, node.port);
+    private void connectUntil(SshConnector connector, OpenSsh node, Callable<Boolean> isEnough) throws Exception {
+        for (int connections = 0; !isEnough.call(); connections++) {
+            assertThat(connections).as("connections").isLessThan(150);
+            connect(connector, node.port);
         }
     }
 
     /** Logs in and keeps the connection open until a later one has to wait. */
-    private void visit(SshConnector connector, int port) throws NodeException {
+    private void connect(SshConnector connector, int port) throws NodeException {
         open.add(connector.open(OpenSsh.target("pve1", port), phase -> {
             while (phase == Phase.WAIT && !open.isEmpty()) {
                 open.remove().close();

@@ -65,13 +65,13 @@ class OpenSshTest {
     void keyLoginToKnownHostRunsCommand() throws Exception {
         try (SshConnector connector = SshConnector.of(ssh.options())) {
             List<Phase> phases = new ArrayList<>();
-            AtomicInteger sights = new AtomicInteger();
+            AtomicInteger markerCount = new AtomicInteger();
             try (Connection connection = connector.open(ssh.target(), phases::add)) {
                 Execution execution = connection.execute(new Command(
                         "/bin/sh -c 'cat; echo err >&2; exit 3'",
                         List.of("hello MARK world".getBytes(StandardCharsets.UTF_8)),
                         "MARK".getBytes(StandardCharsets.UTF_8),
-                        sights::incrementAndGet,
+                        markerCount::incrementAndGet,
                         1000,
                         Duration.ofSeconds(10)));
                 assertThat(execution.ended()).isNull();
@@ -80,7 +80,7 @@ class OpenSshTest {
                 assertThat(execution.stderr()).asString().isEqualTo("err\n");
                 assertThat(execution.truncated()).isFalse();
                 assertThat(execution.markerAtNanos()).isPresent();
-                assertThat(sights).hasValue(1);
+                assertThat(markerCount).hasValue(1);
                 assertThat(connection.address()).isEqualTo("127.0.0.1:" + ssh.port);
                 assertThat(connection.user()).isEqualTo(ssh.user);
             }
@@ -114,59 +114,59 @@ class OpenSshTest {
             ssh.keygen("key", "rsa", "-N", "secret words", "-m", format);
         }
         ssh.authorize("key.pub");
-        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger prompts = new AtomicInteger();
         SshOptions options = ssh.options().withPrompter(prompter((file, attempt) -> {
-            asked.incrementAndGet();
+            prompts.incrementAndGet();
             Thread.sleep(300);
             return attempt == 1 ? "wrong" : "secret words";
         }));
         try (SshConnector connector = SshConnector.of(options);
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Callable<String>> visits = new ArrayList<>();
+            List<Callable<String>> logins = new ArrayList<>();
             for (int i = 0; i < 5; i++) {
-                visits.add(() -> {
+                logins.add(() -> {
                     try (Connection connection = connector.open(ssh.withKey("key"), phase -> {})) {
                         return connection.user();
                     }
                 });
             }
-            for (Future<String> visit : threads.invokeAll(visits)) {
-                assertThat(visit.get()).isEqualTo(ssh.user);
+            for (Future<String> login : threads.invokeAll(logins)) {
+                assertThat(login.get()).isEqualTo(ssh.user);
             }
         }
-        assertThat(asked).hasValue(2);
+        assertThat(prompts).hasValue(2);
     }
 
     @Test
     void configuredKeyPromptsOnlyIfServerAcceptsIt() throws Exception {
         ssh.keygen("key", "ed25519", "-N", "secret words");
         ssh.write(".ssh/config", "IdentityFile " + ssh.path("key"));
-        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger prompts = new AtomicInteger();
         SshOptions options = ssh.options()
                 .withPrompter(prompter((file, attempt) -> {
-                    asked.incrementAndGet();
+                    prompts.incrementAndGet();
                     Thread.sleep(1500);
                     return "secret words";
                 }))
                 .withTimeouts(new Timeouts(Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofSeconds(1)));
         assertThat(failure(options, ssh.target())).contains("permission denied (offered: key SHA256:");
-        assertThat(asked).hasValue(0);
+        assertThat(prompts).hasValue(0);
         ssh.authorize("key.pub");
         assertThat(whoami(options, ssh.target())).isEqualTo(ssh.user);
-        assertThat(asked).hasValue(1);
+        assertThat(prompts).hasValue(1);
     }
 
     @Test
     void wrongPassphraseFailsAfterThreeAttempts() throws Exception {
         ssh.keygen("key", "ed25519", "-N", "secret words");
-        AtomicInteger asked = new AtomicInteger();
+        AtomicInteger prompts = new AtomicInteger();
         SshOptions options = ssh.options().withPrompter(prompter((file, attempt) -> {
-            asked.incrementAndGet();
+            prompts.incrementAndGet();
             return "wrong";
         }));
         assertThat(failure(options, ssh.withKey("key")))
                 .contains("incorrect passphrase for private key " + ssh.path("key"));
-        assertThat(asked).hasValue(3);
+        assertThat(prompts).hasValue(3);
         assertThat(failure(ssh.options(), ssh.withKey("key")))
                 .contains("requires a passphrase, but prompts are disabled");
     }
@@ -359,13 +359,13 @@ class OpenSshTest {
         assertThat(file).hasContent(line);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
-        Path theirs = ssh.path("theirs");
+        Path writtenBySsh = ssh.path("theirs");
         ssh.run(List.of(
                 "ssh",
                 "-F",
                 "none",
                 "-o",
-                "UserKnownHostsFile=" + theirs,
+                "UserKnownHostsFile=" + writtenBySsh,
                 "-o",
                 "StrictHostKeyChecking=accept-new",
                 "-o",
@@ -378,7 +378,7 @@ class OpenSshTest {
                 "" + ssh.port,
                 "127.0.0.1",
                 "true"));
-        assertThat(Files.readString(file)).isEqualTo(Files.readString(theirs));
+        assertThat(Files.readString(file)).isEqualTo(Files.readString(writtenBySsh));
         // The added key is trusted from now on.
         assertThat(whoami(ssh.target())).isEqualTo(ssh.user);
     }
@@ -528,12 +528,12 @@ class OpenSshTest {
                     ".ssh/known_hosts",
                     "%s %4$s\nb %4$s\npve1 %4$s".formatted(ssh.name(), "", "", ssh.key("host_ed25519")));
             // More than the limit of concurrent logins through a jump host.
-            int visitors = Tunnels.FEW + 2;
+            int loginCount = TunnelLimiter.MIN_LIMIT + 2;
             try (SshConnector connector = SshConnector.of(ssh.options());
                     ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-                List<Callable<Integer>> visits = new ArrayList<>();
-                for (int i = 0; i < visitors; i++) {
-                    visits.add(() -> {
+                List<Callable<Integer>> logins = new ArrayList<>();
+                for (int i = 0; i < loginCount; i++) {
+                    logins.add(() -> {
                         try (Connection connection = connector.open(OpenSsh.target("pve1", 0), phase -> {})) {
                             Execution execution = connection.execute(OpenSsh.command("head -c 300000 /dev/zero"));
                             assertThat(execution.ended()).isNull();
@@ -541,8 +541,8 @@ class OpenSshTest {
                         }
                     });
                 }
-                for (Future<Integer> visit : threads.invokeAll(visits)) {
-                    assertThat(visit.get()).isEqualTo(300_000);
+                for (Future<Integer> login : threads.invokeAll(logins)) {
+                    assertThat(login.get()).isEqualTo(300_000);
                 }
             }
             assertThat(ssh.log().lines().filter(line -> line.contains("Accepted publickey")))
@@ -550,7 +550,7 @@ class OpenSshTest {
             assertThat(second.log().lines().filter(line -> line.contains("Accepted publickey")))
                     .hasSize(1);
             assertThat(third.log().lines().filter(line -> line.contains("Accepted publickey")))
-                    .hasSize(visitors);
+                    .hasSize(loginCount);
 
             ssh.write(".ssh/known_hosts", "%s %s\npve1 %2$s".formatted(ssh.name(), ssh.key("host_ed25519")));
             assertThat(failure(OpenSsh.target("pve1", 0))).startsWith("jump host b: unknown host key for b ");
@@ -665,10 +665,10 @@ class OpenSshTest {
             assertThat(execution.stdout()).hasSize(1_000_000);
             assertThat(execution.ended()).isEqualTo("the command's output exceeded 1000000 bytes");
             assertThat(execution.exit()).isEmpty();
-            Execution whole = connection.execute(new Command(
+            Execution complete = connection.execute(new Command(
                     "head -c 100000000 /dev/zero", new byte[0], new byte[0], 200_000_000, Duration.ofSeconds(20)));
-            assertThat(whole.stdout()).hasSize(100_000_000);
-            assertThat(whole.exit()).hasValue(0);
+            assertThat(complete.stdout()).hasSize(100_000_000);
+            assertThat(complete.exit()).hasValue(0);
         }
     }
 
@@ -800,11 +800,11 @@ class OpenSshTest {
         }
     }
 
-    private interface Answer {
+    private interface PassphraseSource {
         String answer(Path file, int attempt) throws Exception;
     }
 
-    private static Prompter prompter(Answer answer) {
+    private static Prompter prompter(PassphraseSource answer) {
         return new Prompter() {
             @Override
             public Secret password(String login) throws IOException {

@@ -57,10 +57,10 @@ class SshAgreementTest {
         for (int i = 0; i < CASES; i++) {
             cases.add(generate(i));
         }
-        List<Map<String, List<String>>> answers = ask(cases);
+        List<Map<String, List<String>>> results = runSsh(cases);
         SshEnvironment environment =
                 new SshEnvironment(Path.of(System.getProperty("user.home")), user, name -> Optional.empty());
-        Surroundings around = new Surroundings(
+        SshConfigContext around = new SshConfigContext(
                 environment,
                 (name, family) -> false,
                 new MatchCommands(environment, Duration.ofSeconds(30)),
@@ -68,22 +68,22 @@ class SshAgreementTest {
         SshConfigs configs = new SshConfigs(List.of(), around);
         for (int i = 0; i < CASES; i++) {
             Case one = cases.get(i);
-            Map<String, List<String>> theirs = answers.get(i);
-            Map<String, List<String>> ours;
+            Map<String, List<String>> expected = results.get(i);
+            Map<String, List<String>> actual;
             try {
-                ours = shown(configs.resolve(target(one)));
+                actual = shown(configs.resolve(target(one)));
             } catch (SshConfigException e) {
-                assertThat(theirs).as("%s\nrefused: %s", one, e.getMessage()).isEmpty();
+                assertThat(expected).as("%s\nrefused: %s", one, e.getMessage()).isEmpty();
                 continue;
             }
-            assertThat(theirs).as("refused by ssh only: %s", one).isNotEmpty();
-            for (Map.Entry<String, List<String>> setting : ours.entrySet()) {
+            assertThat(expected).as("refused by ssh only: %s", one).isNotEmpty();
+            for (Map.Entry<String, List<String>> setting : actual.entrySet()) {
                 assertThat(setting.getValue())
                         .as("%s of %s", setting.getKey(), one)
-                        .isEqualTo(theirs.getOrDefault(setting.getKey(), List.of()));
+                        .isEqualTo(expected.getOrDefault(setting.getKey(), List.of()));
             }
         }
-        assertThat(answers).filteredOn(Map::isEmpty).hasSizeLessThan(CASES / 10);
+        assertThat(results).filteredOn(Map::isEmpty).hasSizeLessThan(CASES / 10);
     }
 
     /** Returns the settings that holdfast uses, in {@code ssh -G} format. */
@@ -133,7 +133,7 @@ class SshAgreementTest {
     }
 
     /** Runs all cases in one shell, because starting hundreds of processes from Java is much slower. */
-    private List<Map<String, List<String>>> ask(List<Case> cases) throws Exception {
+    private List<Map<String, List<String>>> runSsh(List<Case> cases) throws Exception {
         StringBuilder script = new StringBuilder("exec </dev/null 2>/dev/null\nunset SSH_AUTH_SOCK\n");
         for (Case one : cases) {
             script.append("ssh -G ")
@@ -146,7 +146,7 @@ class SshAgreementTest {
         }
         Path file = Files.writeString(directory.resolve("ask"), script);
         new ProcessBuilder("sh", file.toString()).start().waitFor();
-        List<Map<String, List<String>>> answers = new ArrayList<>();
+        List<Map<String, List<String>>> results = new ArrayList<>();
         for (Case one : cases) {
             Map<String, List<String>> settings = new LinkedHashMap<>();
             for (String line : Files.readAllLines(Path.of(one.file() + ".out"))) {
@@ -155,9 +155,9 @@ class SshAgreementTest {
                     settings.computeIfAbsent(words[0], key -> new ArrayList<>()).add(words[1]);
                 }
             }
-            answers.add(settings);
+            results.add(settings);
         }
-        return answers;
+        return results;
     }
 
     private Case generate(int number) throws Exception {

@@ -126,7 +126,7 @@ class SshArgumentsTest {
         """)
     void sshProxyCommandBecomesJumpHost(String command, String jump) throws Exception {
         SshEnvironment environment = environment();
-        Surroundings around = new Surroundings(
+        SshConfigContext around = new SshConfigContext(
                 environment, (name, family) -> false, new MatchCommands(environment, Duration.ZERO), x -> {});
         Files.createDirectories(home.resolve(".ssh"));
         Path file = Files.writeString(home.resolve(".ssh/config"), "Host pve1\nProxyCommand " + command);

@@ -38,7 +38,7 @@ public final class SshConfigFuzz {
         Path file = Files.writeString(HOME.resolve("config"), text, ISO_8859_1);
         // Without a shell, Match exec cannot run any command.
         SshEnvironment environment = new SshEnvironment(HOME, "me", name -> Optional.of("/nonexistent"));
-        Surroundings around = new Surroundings(
+        SshConfigContext around = new SshConfigContext(
                 environment,
                 (name, family) -> name.startsWith("pve1"),
                 new MatchCommands(environment, java.time.Duration.ofSeconds(1)),

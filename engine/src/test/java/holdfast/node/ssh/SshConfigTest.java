@@ -31,7 +31,7 @@ class SshConfigTest {
     /** The fake resolver: the names that it knows, and the names that were looked up. */
     private final Set<String> names = new HashSet<>();
 
-    private final List<String> asked = new ArrayList<>();
+    private final List<String> lookups = new ArrayList<>();
     private Duration limit = Duration.ofSeconds(30);
 
     @BeforeEach
@@ -157,17 +157,17 @@ class SshConfigTest {
         assertThat(pve1.user()).isEqualTo("short");
         assertThat(pve1.port()).isEqualTo(2222);
         assertThat(pve1.hostKeyAlias()).hasValue("canonical");
-        assertThat(asked).containsExactly("pve1.a.example.", "pve1.b.example.");
+        assertThat(lookups).containsExactly("pve1.a.example.", "pve1.b.example.");
         assertThat(notices)
                 .singleElement()
                 .asString()
                 .endsWith("ignoring unsupported SSH option canonicalizepermittedcnames");
         assertThat(resolve("pve1.b.example.", text).host()).isEqualTo("pve1.b.example");
         assertThat(resolve("pve2", text).host()).isEqualTo("pve2");
-        asked.clear();
+        lookups.clear();
         assertThat(resolve("a.b.c", text).host()).isEqualTo("a.b.c");
         assertThat(resolve("pve1", "ProxyJump gate\n" + text).host()).isEqualTo("pve1");
-        assertThat(asked).isEmpty();
+        assertThat(lookups).isEmpty();
         assertThatThrownBy(() -> resolve("pve2", "CanonicalizeFallbackLocal no\n" + text))
                 .hasMessageContaining("could not resolve host pve2 in any of the CanonicalDomains");
     }
@@ -198,20 +198,20 @@ class SshConfigTest {
                 Optional.empty());
         assertThat(configs.resolve(own).login()).isEqualTo("own@a");
         assertThat(configs.resolve(own).port()).isEqualTo(4);
-        Target elsewhere = target("a", "-F", home.resolve(".ssh/other").toString(), "-J", "gate");
-        assertThat(configs.resolve(elsewhere).host()).isEqualTo("other");
+        Target withOtherFile = target("a", "-F", home.resolve(".ssh/other").toString(), "-J", "gate");
+        assertThat(configs.resolve(withOtherFile).host()).isEqualTo("other");
         // The jump host is looked up in the same file.
-        assertThat(JumpHosts.chain(configs.resolve(elsewhere), configs))
+        assertThat(JumpHosts.chain(configs.resolve(withOtherFile), configs))
                 .extracting(HostSettings::port)
                 .containsExactly(2);
-        for (Map.Entry<String, String> mistake : Map.of(
+        for (Map.Entry<String, String> error : Map.of(
                         "pve9", "ssh would treat 'pve9' as the destination host",
                         "-Wa:22", "-W makes ssh forward a connection instead of running commands",
                         "-F/nowhere/config", "-F: configuration file /nowhere/config does not exist",
                         "-p0", "ssh arguments: -p: port must be a number from 1 to 65535, not 0")
                 .entrySet()) {
-            assertThatThrownBy(() -> configs.resolve(target("a", mistake.getKey())))
-                    .hasMessageContaining(mistake.getValue());
+            assertThatThrownBy(() -> configs.resolve(target("a", error.getKey())))
+                    .hasMessageContaining(error.getValue());
         }
     }
 
@@ -289,20 +289,21 @@ class SshConfigTest {
 
     @Test
     void hostAndUserNamesCannotInjectCommands() throws Exception {
-        Path proof = home.resolve("proof");
+        Path marker = home.resolve("proof");
         write("config", "Match exec \"true %n %r\"\n User matched\n");
         SshConfigs configs = configs();
-        for (String bad : List.of("$(touch " + proof + ")", "a;touch " + proof, "a`id`", "-oProxyCommand=x", "a\nb")) {
+        for (String bad :
+                List.of("$(touch " + marker + ")", "a;touch " + marker, "a`id`", "-oProxyCommand=x", "a\nb")) {
             assertThatThrownBy(() -> configs.resolve(target(bad))).hasMessageEndingWith("is not a valid host name");
         }
-        for (String bad : List.of("a;touch " + proof, "a|b", "-l", "a -b", "a\\")) {
+        for (String bad : List.of("a;touch " + marker, "a|b", "-l", "a -b", "a\\")) {
             assertThatThrownBy(() -> configs.resolve(target("a", OptionalInt.empty(), Optional.of(bad))))
                     .hasMessageEndingWith("is not a valid user name");
         }
         assertThat(configs.resolve(target("a", OptionalInt.empty(), Optional.of("EXAMPLE\\ops")))
                         .user())
                 .isEqualTo("EXAMPLE\\ops");
-        assertThat(proof).doesNotExist();
+        assertThat(marker).doesNotExist();
     }
 
     @Test
@@ -351,7 +352,7 @@ class SshConfigTest {
 
     @Test
     void errorsIncludeFileAndLine() {
-        for (Map.Entry<String, String> mistake : List.of(
+        for (Map.Entry<String, String> error : List.of(
                 Map.entry("Port 99999", "port must be a number from 1 to 65535, not 99999"),
                 Map.entry("IdentitiesOnly maybe", "identitiesonly must be yes or no, not maybe"),
                 Map.entry("HostName \"x", "missing closing quotation mark"),
@@ -367,10 +368,10 @@ class SshConfigTest {
                 Map.entry("IdentityFile ${NO_SUCH}", "refers to the environment variable NO_SUCH, which is not set"),
                 Map.entry("ProxyJump x:y:z", "'x:y:z' is not in the form [user@]host[:port]"),
                 Map.entry("User", "user requires a value"))) {
-            assertThatThrownBy(() -> resolve("h", "# first line\n" + mistake.getKey()))
+            assertThatThrownBy(() -> resolve("h", "# first line\n" + error.getKey()))
                     .isInstanceOf(SshConfigException.class)
                     .hasMessageContaining(".ssh/config:2: ")
-                    .hasMessageContaining(mistake.getValue());
+                    .hasMessageContaining(error.getValue());
         }
     }
 
@@ -421,16 +422,16 @@ class SshConfigTest {
 
     private SshConfigs configs() throws SshConfigException {
         SshEnvironment environment = new SshEnvironment(home, "me", name -> Optional.ofNullable(variables.get(name)));
-        Surroundings around = new Surroundings(
+        SshConfigContext around = new SshConfigContext(
                 environment,
                 (name, family) -> {
-                    asked.add(name);
+                    lookups.add(name);
                     return names.contains(name);
                 },
                 new MatchCommands(environment, limit),
                 notices::add);
         SshConfigs configs = new SshConfigs(List.of(home.resolve(".ssh/config")), around);
-        configs.readUsual();
+        configs.readDefaults();
         return configs;
     }
 

@@ -46,7 +46,7 @@ final class AccessFiles {
     private final SortedMap<String, Pool> pools = new TreeMap<>();
     private final SortedMap<String, String> roles = new TreeMap<>();
     /** Roles by path and subject. All entries propagate. */
-    private final Map<String, SortedMap<String, SortedSet<String>>> rights = new HashMap<>();
+    private final Map<String, SortedMap<String, SortedSet<String>>> acl = new HashMap<>();
 
     private final SortedMap<String, String> factors = new TreeMap<>();
     private final List<Logged> log = new ArrayList<>();
@@ -94,8 +94,8 @@ final class AccessFiles {
     }
 
     /** Grants a role to the subjects, with propagation. */
-    void right(String path, String role, String... subjects) {
-        SortedMap<String, SortedSet<String>> here = rights.computeIfAbsent(path, key -> new TreeMap<>());
+    void grant(String path, String role, String... subjects) {
+        SortedMap<String, SortedSet<String>> here = acl.computeIfAbsent(path, key -> new TreeMap<>());
         for (String subject : subjects) {
             here.computeIfAbsent(subject, key -> new TreeSet<>()).add(role);
         }
@@ -133,11 +133,11 @@ final class AccessFiles {
     }
 
     /** Adds a line to pveproxy's access log. The user is {@code -} for an unauthenticated request. */
-    void logged(Instant at, String address, String who, String request, int status, String length) {
+    void logged(Instant at, String address, String user, String request, int status, String length) {
         log.add(new Logged(
                 at,
                 "::ffff:%s - %s [%s] \"%s HTTP/1.1\" %d %s"
-                        .formatted(address, who, LOGGED.format(at), request, status, length)));
+                        .formatted(address, user, LOGGED.format(at), request, status, length)));
     }
 
     String accessLog() {
@@ -176,8 +176,8 @@ final class AccessFiles {
         text.append('\n');
         roles.forEach((id, privileges) -> text.append("role:%s:%s:\n".formatted(id, privileges)));
         text.append('\n');
-        rights.keySet().stream()
-                .sorted(Comparator.comparing(AccessFiles::walked))
+        acl.keySet().stream()
+                .sorted(Comparator.comparing(AccessFiles::depthFirstKey))
                 .forEach(path -> lines(path)
                         .forEach((roles, subjects) ->
                                 text.append("acl:1:%s:%s:%s:\n".formatted(path, String.join(",", subjects), roles))));
@@ -187,14 +187,14 @@ final class AccessFiles {
     /** Groups the subjects that have the same roles on a path, one group per ACL line. */
     private SortedMap<String, SortedSet<String>> lines(String path) {
         SortedMap<String, SortedSet<String>> byRoles = new TreeMap<>();
-        rights.getOrDefault(path, new TreeMap<>())
+        acl.getOrDefault(path, new TreeMap<>())
                 .forEach((subject, roles) -> byRoles.computeIfAbsent(String.join(",", roles), key -> new TreeSet<>())
                         .add(subject));
         return byRoles;
     }
 
     /** Returns a sort key for depth-first order: parents before children, siblings by name. */
-    private static String walked(String path) {
+    private static String depthFirstKey(String path) {
         return path.equals("/") ? "" : path.replace('/', '\0');
     }
 

@@ -45,9 +45,9 @@ public final class HealthyAccess {
                 true,
                 "owner=ops purpose=monitoring created="
                         + LocalDate.ofInstant(second.minus(Duration.ofDays(20)), ZoneOffset.UTC));
-        files.right("/", "Administrator", ADMINISTRATOR);
-        files.right("/pool/production", "PVEVMUser", "@operators");
-        files.right("/pool/production", "PVEAuditor", "monitoring@pve", TOKEN);
+        files.grant("/", "Administrator", ADMINISTRATOR);
+        files.grant("/pool/production", "PVEVMUser", "@operators");
+        files.grant("/pool/production", "PVEAuditor", "monitoring@pve", TOKEN);
         long enrolled = second.minus(Duration.ofDays(100)).getEpochSecond();
         for (String person : List.of("root@pam", ADMINISTRATOR, "olga.operator@pve", "otto.operator@pve")) {
             files.factors(

@@ -30,17 +30,17 @@ final class Corosync {
 
     /** A link that is down between a member and one or all of its peers. */
     private record Cut(int link, int member, Optional<Integer> other) {
-        boolean hits(int candidate, int from, int to) {
-            return candidate == link && (hits(from, to) || hits(to, from));
+        boolean affects(int candidate, int from, int to) {
+            return candidate == link && (affects(from, to) || affects(to, from));
         }
 
-        private boolean hits(int from, int to) {
+        private boolean affects(int from, int to) {
             return from == member && other.map(peer -> peer == to).orElse(true);
         }
     }
 
     private final String cluster;
-    private final List<PracticeNode> nodes;
+    private final List<SimulatedNode> nodes;
     private final Map<Integer, Integer> votes = new HashMap<>();
     private final Map<Integer, Integer> expected = new HashMap<>();
     private final Map<Integer, Device> device = new HashMap<>();
@@ -61,47 +61,47 @@ final class Corosync {
     private int sequence = 0xd;
     private List<NavigableSet<Integer>> before = List.of();
 
-    Corosync(String cluster, List<PracticeNode> nodes) {
+    Corosync(String cluster, List<SimulatedNode> nodes) {
         this.cluster = cluster;
         this.nodes = List.copyOf(nodes);
         version = nodes.size();
         before = ids().stream().map(this::partitionOf).toList();
     }
 
-    boolean has(PracticeNode node) {
+    boolean has(SimulatedNode node) {
         return nodes.contains(node);
     }
 
     void links(int count) {
         links = count;
-        tell();
+        publish();
     }
 
     void options(List<String> lines) {
         options = List.copyOf(lines);
-        tell();
+        publish();
     }
 
-    void votes(PracticeNode node, int count) {
+    void votes(SimulatedNode node, int count) {
         votes.put(id(node), count);
-        tell();
+        publish();
     }
 
     void device(String chosen) {
         algorithm = Optional.of(chosen);
-        tell();
+        publish();
     }
 
     void secauth(boolean on) {
         secauth = on;
-        tell();
+        publish();
     }
 
-    void partition(List<PracticeNode> island) {
+    void partition(List<SimulatedNode> island) {
         Set<Integer> inside = island.stream().map(this::id).collect(Collectors.toSet());
         cutOffMembers.clear();
         cutOffMembers.addAll(inside);
-        tell();
+        publish();
     }
 
     void heal() {
@@ -114,64 +114,64 @@ final class Corosync {
         oldFile.clear();
         removed.clear();
         nodes.forEach(node -> node.file("/state/corosync", "active\n"));
-        tell();
+        publish();
     }
 
-    void stop(PracticeNode node) {
+    void stop(SimulatedNode node) {
         stopped.add(id(node));
         node.file("/state/corosync", "inactive\n");
-        tell();
+        publish();
     }
 
-    void start(PracticeNode node) {
+    void start(SimulatedNode node) {
         stopped.remove(id(node));
         node.file("/state/corosync", "active\n");
-        tell();
+        publish();
     }
 
-    void cutLink(int link, PracticeNode node, Optional<PracticeNode> other) {
+    void cutLink(int link, SimulatedNode node, Optional<SimulatedNode> other) {
         cuts.add(new Cut(link, id(node), other.map(this::id)));
-        tell();
+        publish();
     }
 
-    void lowerExpected(PracticeNode node, int count) {
+    void lowerExpected(SimulatedNode node, int count) {
         // Corosync propagates the value to all members of the partition.
         partitionOf(id(node)).forEach(member -> expected.put(member, count));
-        tell();
+        publish();
     }
 
-    void cutDevice(List<PracticeNode> from) {
+    void cutDevice(List<SimulatedNode> from) {
         from.forEach(node -> device.put(id(node), Device.CUT_OFF));
-        tell();
+        publish();
     }
 
     void cutDeviceFromAll() {
         cutDevice(nodes);
     }
 
-    void stopDevice(PracticeNode node) {
+    void stopDevice(SimulatedNode node) {
         device.put(id(node), Device.STOPPED);
-        tell();
+        publish();
     }
 
-    void keepOldConfiguration(PracticeNode node) {
+    void keepOldConfiguration(SimulatedNode node) {
         oldFile.add(id(node));
         runOldConfiguration(node);
     }
 
-    void runOldConfiguration(PracticeNode node) {
+    void runOldConfiguration(SimulatedNode node) {
         version++;
         oldConfiguration.add(id(node));
-        tell();
+        publish();
     }
 
-    void remove(PracticeNode node) {
+    void remove(SimulatedNode node) {
         removed.put(id(node), version);
         version++;
-        tell();
+        publish();
     }
 
-    private int id(PracticeNode node) {
+    private int id(SimulatedNode node) {
         int index = nodes.indexOf(node);
         if (index < 0) {
             throw new IllegalArgumentException(node.name() + " is not a member of " + cluster);
@@ -179,7 +179,7 @@ final class Corosync {
         return index + 1;
     }
 
-    private PracticeNode node(int id) {
+    private SimulatedNode node(int id) {
         return nodes.get(id - 1);
     }
 
@@ -218,7 +218,7 @@ final class Corosync {
                 && !stopped.contains(from)
                 && !stopped.contains(to)
                 && cutOffMembers.contains(from) == cutOffMembers.contains(to)
-                && cuts.stream().noneMatch(cut -> cut.hits(link, from, to));
+                && cuts.stream().noneMatch(cut -> cut.affects(link, from, to));
     }
 
     private boolean sees(int from, int to) {
@@ -267,7 +267,7 @@ final class Corosync {
     }
 
     /** Rewrites all state files on every member. */
-    void tell() {
+    void publish() {
         List<NavigableSet<Integer>> now = ids().stream().map(this::partitionOf).toList();
         if (!now.equals(before)) {
             // The ring sequence number increases in steps of four.
@@ -275,7 +275,7 @@ final class Corosync {
             before = now;
         }
         for (int id : ids()) {
-            PracticeNode node = node(id);
+            SimulatedNode node = node(id);
             String shared = configuration(id, removed.getOrDefault(id, version));
             node.file("/etc/pve/corosync.conf", shared);
             node.file("/etc/corosync/corosync.conf", oldFile.contains(id) ? configuration(id, version - 1) : shared);

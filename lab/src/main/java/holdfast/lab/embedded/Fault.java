@@ -6,7 +6,7 @@ import java.time.Duration;
 public sealed interface Fault {
 
     /** Connections are accepted but get no response, as on a machine that is out of memory. */
-    record Silent() implements Fault {}
+    record Unresponsive() implements Fault {}
 
     /** Connections are accepted and closed before the banner, as when {@code MaxStartups} is exceeded. */
     record HangUp() implements Fault {}
@@ -14,7 +14,7 @@ public sealed interface Fault {
     /** The server on the port is not an SSH server. */
     record OtherProtocol() implements Fault {}
 
-    /** The node presents a key other than {@link PracticeNode#hostKey}, as after a reinstallation. */
+    /** The node presents a key other than {@link SimulatedNode#hostKey}, as after a reinstallation. */
     record OtherHostKey() implements Fault {}
 
     /** Authentication never completes, as with a hung {@code /etc/pve}. */

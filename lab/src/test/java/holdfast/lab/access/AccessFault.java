@@ -32,7 +32,7 @@ public enum AccessFault {
     /** Permissions on individual guests instead of a pool. Identified by the subject. */
     SINGLE_GUESTS,
     /** An enabled, unexpired user without any permissions. Identified by the user. */
-    USER_WITHOUT_RIGHTS,
+    USER_WITHOUT_PERMISSIONS,
     /** An enabled, unexpired user that appears in no log. Identified by the user. */
     USER_NEVER_USED,
     /** An expired user that is still enabled. Identified by the user. */
@@ -62,7 +62,7 @@ public enum AccessFault {
     /** {@code NoAccess} that is overridden by a grant on a deeper path. Identified by the subject. */
     NO_ACCESS_DEFEATED,
     /** A user that can escalate their own privileges. Identified by the user. */
-    MAY_RAISE_OWN_RIGHTS,
+    PRIVILEGE_ESCALATION,
     /** A tenant member with permissions outside the tenant's pools and storages. Identified by the user. */
     OUTSIDE_OF_TENANT
 }

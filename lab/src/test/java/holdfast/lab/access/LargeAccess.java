@@ -83,11 +83,11 @@ public final class LargeAccess {
         }
         LargeAccess access = new LargeAccess(now, release);
         access.poolsAndTeams();
-        access.rulers();
-        access.shares();
-        access.people();
-        access.programs();
-        access.rolesAndRemains();
+        access.addAdministrators();
+        access.addTenants();
+        access.addUsers();
+        access.addTokens();
+        access.addRolesAndOrphans();
         access.fillUp();
         access.settings();
         return access;
@@ -192,10 +192,10 @@ public final class LargeAccess {
         files.role("Operate", "VM.Audit", "VM.Console", "VM.PowerMgmt", "VM.Snapshot", "Pool.Audit");
         files.role("BackUp", "VM.Audit", "VM.Backup", "Datastore.Audit", "Datastore.AllocateSpace");
         TEAMS.forEach(files::group);
-        files.right("/pool/prod", "Operate", "@operators");
-        files.right("/pool/prod/web", "PVEVMUser", "@web");
-        files.right("/pool/lab", "PVEVMAdmin", "@database");
-        files.right("/storage/slow", "BackUp", "@backup");
+        files.grant("/pool/prod", "Operate", "@operators");
+        files.grant("/pool/prod/web", "PVEVMUser", "@web");
+        files.grant("/pool/lab", "PVEVMAdmin", "@database");
+        files.grant("/storage/slow", "BackUp", "@backup");
     }
 
     private static List<Integer> guests(int first, int count) {
@@ -239,7 +239,7 @@ public final class LargeAccess {
                 Integer.toString(random.nextInt(400, 9000)));
     }
 
-    private void rulers() {
+    private void addAdministrators() {
         files.user("root@pam", true, 0, "", "", "root@example.invalid", "");
         factors("root@pam", 10);
         for (int day = 1; day < 6; day++) {
@@ -255,16 +255,16 @@ public final class LargeAccess {
         }
         culprit(AccessFault.ROOT_FOR_DAILY_WORK, "198.51.100.201");
         person("anna.admin@pve", Optional.empty());
-        files.right("/", "Administrator", "anna.admin@pve");
+        files.grant("/", "Administrator", "anna.admin@pve");
 
         person("mallory.admin@pve", Optional.empty());
-        files.right("/", "Administrator", "mallory.admin@pve");
+        files.grant("/", "Administrator", "mallory.admin@pve");
         person("eve.everything@corp", Optional.empty());
         files.group("everything", "eve.everything@corp");
-        files.right("/", "Administrator", "@everything");
+        files.grant("/", "Administrator", "@everything");
         files.role("NodeKeeper", "Sys.Audit", "Sys.Modify");
         person("kurt.keeper@pve", Optional.empty());
-        files.right("/", "NodeKeeper", "kurt.keeper@pve");
+        files.grant("/", "NodeKeeper", "kurt.keeper@pve");
         culprit(AccessFault.ADMINISTRATOR_ON_ROOT, "mallory.admin@pve", "@everything", "kurt.keeper@pve");
 
         files.user("nina.nofactor@corp", true, 0, "Nina", "Nofactor", "", "");
@@ -274,32 +274,32 @@ public final class LargeAccess {
         files.factors(
                 "dora.disabled@ads",
                 "{\"totp\":[%s]}".formatted(AccessFiles.totp("dora.disabled@ads", in(-300), false)));
-        files.right("/", "Administrator", "nina.nofactor@corp", "dora.disabled@ads");
+        files.grant("/", "Administrator", "nina.nofactor@corp", "dora.disabled@ads");
         culprit(AccessFault.ADMINISTRATOR_ON_ROOT, "nina.nofactor@corp", "dora.disabled@ads");
         culprit(AccessFault.ADMINISTRATOR_WITHOUT_SECOND_FACTOR, "nina.nofactor@corp", "dora.disabled@ads");
         files.role("PoolKeeper", "Permissions.Modify", "Pool.Audit");
         person("delia.delegate@pve", Optional.empty());
-        files.right("/pool/prod", "PoolKeeper", "delia.delegate@pve");
+        files.grant("/pool/prod", "PoolKeeper", "delia.delegate@pve");
         person("uma.useradmin@pve", Optional.empty());
-        files.right("/access", "PVEUserAdmin", "uma.useradmin@pve");
+        files.grant("/access", "PVEUserAdmin", "uma.useradmin@pve");
         // Sys.Modify propagates to /access, where it allows redefining any custom role.
-        culprit(AccessFault.MAY_RAISE_OWN_RIGHTS, "kurt.keeper@pve", "delia.delegate@pve", "uma.useradmin@pve");
+        culprit(AccessFault.PRIVILEGE_ESCALATION, "kurt.keeper@pve", "delia.delegate@pve", "uma.useradmin@pve");
     }
 
-    private void shares() {
+    private void addTenants() {
         for (Tenant tenant : tenants()) {
             for (int i = 1; i <= 6; i++) {
                 person("user%d.%s@pve".formatted(i, tenant.name()), Optional.of(tenant.group()));
             }
-            files.right("/pool/" + tenant.pools().getFirst(), "PVEVMUser", "@" + tenant.group());
+            files.grant("/pool/" + tenant.pools().getFirst(), "PVEVMUser", "@" + tenant.group());
             tenant.storages()
-                    .forEach(storage -> files.right("/storage/" + storage, "PVEDatastoreUser", "@" + tenant.group()));
+                    .forEach(storage -> files.grant("/storage/" + storage, "PVEDatastoreUser", "@" + tenant.group()));
         }
-        files.right("/pool/acme", "PVEVMUser", "user3.umbra@pve");
+        files.grant("/pool/acme", "PVEVMUser", "user3.umbra@pve");
         culprit(AccessFault.OUTSIDE_OF_TENANT, "user3.umbra@pve");
     }
 
-    private void people() {
+    private void addUsers() {
         person("larry.locked@pve", Optional.of("operators"));
         files.factors(
                 "larry.locked@pve",
@@ -326,7 +326,7 @@ public final class LargeAccess {
         culprit(AccessFault.NO_RECOVERY_KEYS, "rita.norecovery@pve", "rolf.usedup@pve");
 
         person("walt.norights@pve", Optional.empty());
-        culprit(AccessFault.USER_WITHOUT_RIGHTS, "walt.norights@pve");
+        culprit(AccessFault.USER_WITHOUT_PERMISSIONS, "walt.norights@pve");
         files.user("nora.never@ads", true, 0, "Nora", "Never", "", "");
         files.group("database", "nora.never@ads");
         culprit(AccessFault.USER_NEVER_USED, "nora.never@ads");
@@ -344,14 +344,14 @@ public final class LargeAccess {
 
         person("greta.guests@pve", Optional.empty());
         for (int guest = 1010; guest < 1016; guest++) {
-            files.right("/vms/" + guest, "PVEVMUser", "greta.guests@pve");
+            files.grant("/vms/" + guest, "PVEVMUser", "greta.guests@pve");
         }
         culprit(AccessFault.SINGLE_GUESTS, "greta.guests@pve");
 
         person("carlo.contract@pve", Optional.of("contractors"));
-        files.right("/pool/lab", "PVEVMUser", "@contractors");
-        files.right("/storage", "NoAccess", "@contractors");
-        files.right("/storage/slow", "PVEDatastoreUser", "@contractors");
+        files.grant("/pool/lab", "PVEVMUser", "@contractors");
+        files.grant("/storage", "NoAccess", "@contractors");
+        files.grant("/storage/slow", "PVEDatastoreUser", "@contractors");
         culprit(AccessFault.NO_ACCESS_DEFEATED, "@contractors");
     }
 
@@ -380,55 +380,55 @@ public final class LargeAccess {
     }
 
     /** Adds a token and grants the required role to the token and its user. */
-    private void program(int number, String name, long expires, boolean separated, String comment) {
+    private void serviceToken(int number, String name, long expires, boolean separated, String comment) {
         String user = service(number);
         files.token(user, name, expires, separated, comment);
         if (separated) {
-            files.right("/pool/lab", "Operate", user, user + "!" + name);
+            files.grant("/pool/lab", "Operate", user, user + "!" + name);
         } else {
-            files.right("/pool/lab", "Operate", user);
+            files.grant("/pool/lab", "Operate", user);
         }
         tokenUsed(user + "!" + name);
     }
 
-    private void programs() {
+    private void addTokens() {
         for (int number = 1; number <= 25; number++) {
             files.user(service(number), true, 0, "", "", "", "service %02d".formatted(number));
-            program(number, "main", in(45 + random.nextInt(40)), true, described(random.nextInt(60)));
+            serviceToken(number, "main", in(45 + random.nextInt(40)), true, described(random.nextInt(60)));
         }
         files.token("root@pam", "monitoring", in(60), true, described(20));
-        files.right("/nodes", "PVEAuditor", "root@pam!monitoring");
+        files.grant("/nodes", "PVEAuditor", "root@pam!monitoring");
         tokenUsed("root@pam!monitoring");
         culprit(AccessFault.ROOT_TOKEN, "root@pam!monitoring");
-        program(2, "full", in(60), false, described(20));
+        serviceToken(2, "full", in(60), false, described(20));
         culprit(AccessFault.TOKEN_WITHOUT_SEPARATION, "svc-02@pve!full");
-        program(3, "forever", 0, true, described(20));
+        serviceToken(3, "forever", 0, true, described(20));
         culprit(AccessFault.TOKEN_WITHOUT_EXPIRY, "svc-03@pve!forever");
-        program(4, "soon", in(3), true, described(20));
+        serviceToken(4, "soon", in(3), true, described(20));
         culprit(AccessFault.TOKEN_EXPIRING_SOON, "svc-04@pve!soon");
-        program(5, "old", in(-10), true, described(50));
+        serviceToken(5, "old", in(-10), true, described(50));
         // The timestamp was mistaken for a duration, so the token expired in 1971.
-        program(5, "one-year", 31536000, true, described(50));
+        serviceToken(5, "one-year", 31536000, true, described(50));
         culprit(AccessFault.TOKEN_EXPIRED, "svc-05@pve!old", "svc-05@pve!one-year");
-        program(6, "ancient", in(60), true, described(400));
+        serviceToken(6, "ancient", in(60), true, described(400));
         culprit(AccessFault.TOKEN_NOT_ROTATED, "svc-06@pve!ancient");
-        program(7, "almighty", in(60), true, described(20));
-        files.right("/", "Administrator", "svc-07@pve!almighty");
+        serviceToken(7, "almighty", in(60), true, described(20));
+        files.grant("/", "Administrator", "svc-07@pve!almighty");
         culprit(AccessFault.ADMINISTRATOR_ON_ROOT, "svc-07@pve!almighty");
-        program(8, "nobodys", in(60), true, comment("", "purpose=backup", 20));
+        serviceToken(8, "nobodys", in(60), true, comment("", "purpose=backup", 20));
         culprit(AccessFault.TOKEN_WITHOUT_OWNER, "svc-08@pve!nobodys");
-        program(9, "what-for", in(60), true, comment("owner=platform", "", 20));
+        serviceToken(9, "what-for", in(60), true, comment("owner=platform", "", 20));
         culprit(AccessFault.TOKEN_WITHOUT_PURPOSE, "svc-09@pve!what-for");
-        program(10, "silent", in(60), true, "");
+        serviceToken(10, "silent", in(60), true, "");
         culprit(AccessFault.TOKEN_WITHOUT_OWNER, "svc-10@pve!silent");
         culprit(AccessFault.TOKEN_WITHOUT_PURPOSE, "svc-10@pve!silent");
         files.tokenWithoutSecret(service(11), "secretless", in(60), true, described(20));
-        files.right("/pool/lab", "Operate", "svc-11@pve!secretless");
+        files.grant("/pool/lab", "Operate", "svc-11@pve!secretless");
         culprit(AccessFault.TOKEN_WITHOUT_SECRET, "svc-11@pve!secretless");
         files.secret("svc-01@pve!vanished");
         culprit(AccessFault.SECRET_WITHOUT_TOKEN, "svc-01@pve!vanished");
         for (int number = 1; files.tokenCount() < TOKENS; number++) {
-            program(number, "second", in(45 + random.nextInt(40)), true, described(random.nextInt(60)));
+            serviceToken(number, "second", in(45 + random.nextInt(40)), true, described(random.nextInt(60)));
         }
         // A brute-force attempt.
         for (int i = 0; i < 40; i++) {
@@ -436,19 +436,19 @@ public final class LargeAccess {
         }
     }
 
-    private void rolesAndRemains() {
+    private void addRolesAndOrphans() {
         files.role("Unused", "VM.Audit");
         culprit(AccessFault.UNUSED_ROLE, "Unused");
         files.role("Legacy", "VM.Audit", "VM.Config");
-        files.right("/pool/prod", "Legacy", "@operators");
+        files.grant("/pool/prod", "Legacy", "@operators");
         culprit(AccessFault.UNKNOWN_PRIVILEGE, "Legacy");
         files.role("Monitor", "VM.Audit", "VM.Monitor");
-        files.right("/pool/prod/web", "Monitor", "@operators");
+        files.grant("/pool/prod/web", "Monitor", "@operators");
         if (release >= 9) {
             culprit(AccessFault.UNKNOWN_PRIVILEGE, "Monitor");
         }
-        files.right("/pool/prod", "PVEVMUser", "ghost@pve", "@departed", "svc-01@pve!vanished");
-        files.right("/pool/dissolved", "PVEVMUser", "@web");
+        files.grant("/pool/prod", "PVEVMUser", "ghost@pve", "@departed", "svc-01@pve!vanished");
+        files.grant("/pool/dissolved", "PVEVMUser", "@web");
         culprit(AccessFault.ORPHANED_ACL, "ghost@pve", "@departed", "svc-01@pve!vanished", "/pool/dissolved");
     }
 

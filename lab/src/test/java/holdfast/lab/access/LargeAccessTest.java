@@ -82,11 +82,11 @@ final class LargeAccessTest {
                 .isEqualTo(access.culprits(AccessFault.TOKEN_WITHOUT_EXPIRY));
         assertThat(tokensWith(token -> token.get(3).equals("0")))
                 .isEqualTo(access.culprits(AccessFault.TOKEN_WITHOUT_SEPARATION));
-        assertThat(tokensWith(token -> ends(token) > 0 && ends(token) < SECONDS))
+        assertThat(tokensWith(token -> expiry(token) > 0 && expiry(token) < SECONDS))
                 .isEqualTo(access.culprits(AccessFault.TOKEN_EXPIRED));
-        assertThat(tokensWith(token -> ends(token) >= SECONDS && ends(token) < SECONDS + 14 * 86400))
+        assertThat(tokensWith(token -> expiry(token) >= SECONDS && expiry(token) < SECONDS + 14 * 86400))
                 .isEqualTo(access.culprits(AccessFault.TOKEN_EXPIRING_SOON));
-        assertThat(tokensWith(token -> ends(token) > SECONDS + 90 * 86400)).isEmpty();
+        assertThat(tokensWith(token -> expiry(token) > SECONDS + 90 * 86400)).isEmpty();
         assertThat(tokensWith(token -> !token.get(4).contains("owner=")))
                 .isEqualTo(access.culprits(AccessFault.TOKEN_WITHOUT_OWNER));
         assertThat(tokensWith(token -> !token.get(4).contains("purpose=")))
@@ -103,7 +103,7 @@ final class LargeAccessTest {
                 .containsExactlyInAnyOrderElementsOf(access.culprits(AccessFault.SECRET_WITHOUT_TOKEN));
     }
 
-    private static long ends(List<String> token) {
+    private static long expiry(List<String> token) {
         return Long.parseLong(token.get(2));
     }
 
@@ -122,13 +122,13 @@ final class LargeAccessTest {
                 .forEach(gone::add);
         assertThat(gone).isEqualTo(access.culprits(AccessFault.ORPHANED_ACL));
 
-        Set<String> rulers = records("acl").stream()
+        Set<String> unapprovedAdministrators = records("acl").stream()
                 .filter(acl -> acl.get(2).equals("/"))
                 .filter(acl -> acl.get(4).matches(".*\\b(Administrator|NodeKeeper)\\b.*"))
                 .flatMap(acl -> Arrays.stream(acl.get(3).split(",")))
                 .filter(subject -> !access.administrators().contains(subject))
                 .collect(Collectors.toSet());
-        assertThat(rulers).isEqualTo(access.culprits(AccessFault.ADMINISTRATOR_ON_ROOT));
+        assertThat(unapprovedAdministrators).isEqualTo(access.culprits(AccessFault.ADMINISTRATOR_ON_ROOT));
 
         String granted = records("acl").stream().map(acl -> acl.get(4)).collect(Collectors.joining(","));
         assertThat(ids("role").stream()
@@ -161,7 +161,7 @@ final class LargeAccessTest {
         assertThat(active.stream()
                         .map(user -> user.get(1))
                         .filter(id -> !served.contains(id) && !id.equals("root@pam")))
-                .containsExactlyInAnyOrderElementsOf(access.culprits(AccessFault.USER_WITHOUT_RIGHTS));
+                .containsExactlyInAnyOrderElementsOf(access.culprits(AccessFault.USER_WITHOUT_PERMISSIONS));
     }
 
     @Test

@@ -33,33 +33,33 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class LabAccessTest {
 
     /** Commands, keyed by the name of the standard output recorded on a real node. */
-    private static final Map<String, String> ASKED = new LinkedHashMap<>();
+    private static final Map<String, String> COMMANDS = new LinkedHashMap<>();
 
     static {
-        ASKED.put("pveum-acl-list", "pveum acl list --output-format json");
-        ASKED.put("pveum-acl-list-text", "pveum acl list");
-        ASKED.put("pveum-group-list", "pveum group list --output-format json");
-        ASKED.put("pveum-pool-list", "pveum pool list --output-format json");
-        ASKED.put("pveum-realm-list", "pveum realm list --output-format json");
-        ASKED.put("pveum-role-list", "pveum role list --output-format json");
-        ASKED.put("pveum-tfa-list", "pveum user tfa list");
-        ASKED.put("pveum-token-list-alice", "pveum user token list alice@pve --output-format json");
-        ASKED.put("pveum-token-list-none", "pveum user token list bob@pve --output-format json");
-        ASKED.put("pveum-token-list-root", "pveum user token list root@pam --output-format json");
-        ASKED.put("pveum-token-permissions-auto", "pveum user token permissions root@pam auto --output-format json");
-        ASKED.put("pveum-token-permissions-ci", "pveum user token permissions alice@pve ci --output-format json");
-        ASKED.put("pveum-token-permissions-mon", "pveum user token permissions root@pam mon --output-format json");
-        ASKED.put("pveum-user-list", "pveum user list --output-format json");
-        ASKED.put("pveum-user-list-full", "pveum user list --full 1 --output-format json");
-        ASKED.put("pveum-user-list-text", "pveum user list");
-        ASKED.put("pveum-user-permissions-alice", "pveum user permissions alice@pve --output-format json");
-        ASKED.put("pveum-user-permissions-carol", "pveum user permissions carol@pve --output-format json");
-        ASKED.put("pveum-user-permissions-root", "pveum user permissions root@pam --output-format json");
-        ASKED.put("pveum-user-permissions-root-text", "pveum user permissions alice@pve --path /nodes");
-        ASKED.put("pvesh-access-tfa", "pvesh get /access/tfa --output-format json");
-        ASKED.put("pvesh-cluster-options", "pvesh get /cluster/options --output-format json");
-        ASKED.put("user-cfg", "cat /etc/pve/user.cfg");
-        ASKED.put("domains-cfg", "cat /etc/pve/domains.cfg");
+        COMMANDS.put("pveum-acl-list", "pveum acl list --output-format json");
+        COMMANDS.put("pveum-acl-list-text", "pveum acl list");
+        COMMANDS.put("pveum-group-list", "pveum group list --output-format json");
+        COMMANDS.put("pveum-pool-list", "pveum pool list --output-format json");
+        COMMANDS.put("pveum-realm-list", "pveum realm list --output-format json");
+        COMMANDS.put("pveum-role-list", "pveum role list --output-format json");
+        COMMANDS.put("pveum-tfa-list", "pveum user tfa list");
+        COMMANDS.put("pveum-token-list-alice", "pveum user token list alice@pve --output-format json");
+        COMMANDS.put("pveum-token-list-none", "pveum user token list bob@pve --output-format json");
+        COMMANDS.put("pveum-token-list-root", "pveum user token list root@pam --output-format json");
+        COMMANDS.put("pveum-token-permissions-auto", "pveum user token permissions root@pam auto --output-format json");
+        COMMANDS.put("pveum-token-permissions-ci", "pveum user token permissions alice@pve ci --output-format json");
+        COMMANDS.put("pveum-token-permissions-mon", "pveum user token permissions root@pam mon --output-format json");
+        COMMANDS.put("pveum-user-list", "pveum user list --output-format json");
+        COMMANDS.put("pveum-user-list-full", "pveum user list --full 1 --output-format json");
+        COMMANDS.put("pveum-user-list-text", "pveum user list");
+        COMMANDS.put("pveum-user-permissions-alice", "pveum user permissions alice@pve --output-format json");
+        COMMANDS.put("pveum-user-permissions-carol", "pveum user permissions carol@pve --output-format json");
+        COMMANDS.put("pveum-user-permissions-root", "pveum user permissions root@pam --output-format json");
+        COMMANDS.put("pveum-user-permissions-root-text", "pveum user permissions alice@pve --path /nodes");
+        COMMANDS.put("pvesh-access-tfa", "pvesh get /access/tfa --output-format json");
+        COMMANDS.put("pvesh-cluster-options", "pvesh get /cluster/options --output-format json");
+        COMMANDS.put("user-cfg", "cat /etc/pve/user.cfg");
+        COMMANDS.put("domains-cfg", "cat /etc/pve/domains.cfg");
     }
 
     /** Commands that fail with exit code 255, keyed by the name of the standard error recorded on a real node. */
@@ -100,8 +100,8 @@ final class LabAccessTest {
     }
 
     /** The real programs list entries in Perl hash order, which differs on every run. */
-    private static List<String> inAnyOrder(String said) {
-        return Arrays.stream(said.strip().replaceAll("^\\[|\\]$", "").split("(?<=\\}),(?=\\{)"))
+    private static List<String> inAnyOrder(String text) {
+        return Arrays.stream(text.strip().replaceAll("^\\[|\\]$", "").split("(?<=\\}),(?=\\{)"))
                 .sorted()
                 .toList();
     }
@@ -115,42 +115,44 @@ final class LabAccessTest {
                 // The recording was made without the TFA module.
                 fresh.sh("rm /etc/pve/priv/tfa.cfg");
             }
-            String everything = ASKED.entrySet().stream()
-                    .map(asked -> "echo '#### " + asked.getKey() + "'; LC_ALL=C " + asked.getValue())
+            String everything = COMMANDS.entrySet().stream()
+                    .map(entry -> "echo '#### " + entry.getKey() + "'; LC_ALL=C " + entry.getValue())
                     .collect(Collectors.joining("\n"));
-            Map<String, String> answers = new LinkedHashMap<>();
-            for (String answer : fresh.sh(everything).split("(?m)^#### ")) {
-                if (!answer.isEmpty()) {
-                    int end = answer.indexOf('\n');
-                    answers.put(answer.substring(0, end), answer.substring(end + 1));
+            Map<String, String> outputs = new LinkedHashMap<>();
+            for (String output : fresh.sh(everything).split("(?m)^#### ")) {
+                if (!output.isEmpty()) {
+                    int end = output.indexOf('\n');
+                    outputs.put(output.substring(0, end), output.substring(end + 1));
                 }
             }
-            assertThat(answers.keySet()).isEqualTo(ASKED.keySet());
-            answers.forEach((name, answer) -> {
+            assertThat(outputs.keySet()).isEqualTo(COMMANDS.keySet());
+            outputs.forEach((name, output) -> {
                 String genuine = recorded(release, name);
                 if (name.endsWith("list") || name.endsWith("-root")) {
-                    assertThat(inAnyOrder(answer)).as(name).isEqualTo(inAnyOrder(genuine));
+                    assertThat(inAnyOrder(output)).as(name).isEqualTo(inAnyOrder(genuine));
                 } else {
-                    assertThat(answer).as(name).isEqualTo(genuine);
+                    assertThat(output).as(name).isEqualTo(genuine);
                 }
             });
-            REFUSED.forEach((name, command) ->
-                    assertThat(fresh.exec(command)).as(name).isEqualTo(new Ran(255, "", recorded(release, name))));
+            REFUSED.forEach((name, command) -> assertThat(fresh.exec(command))
+                    .as(name)
+                    .isEqualTo(new ExecOutcome(255, "", recorded(release, name))));
             int schema = release == Release.BOOKWORM ? 255 : 2;
             assertThat(fresh.exec("pveum user token modify alice@pve ci --expire 2026-12-31"))
-                    .isEqualTo(new Ran(schema, "", """
+                    .isEqualTo(new ExecOutcome(schema, "", """
                             400 Parameter verification failed.
                             expire: type check ('integer') failed - got '2026-12-31'
                             pveum user token modify <userid> <tokenid> [OPTIONS] [FORMAT_OPTIONS]
                             """));
             String foreign = release == Release.BOOKWORM ? "VM.Replicate" : "VM.Monitor";
             assertThat(fresh.exec("pveum role add Foreign --privs VM.Audit," + foreign))
-                    .extracting(Ran::exit, Ran::err)
+                    .extracting(ExecOutcome::exit, ExecOutcome::err)
                     .containsExactly(
                             schema,
                             "400 Parameter verification failed.\nprivs: invalid format - invalid privilege '" + foreign
                                     + "'\n\npveum role add <roleid> [OPTIONS]\n");
-            Ran regenerated = fresh.exec("pveum user token modify alice@pve ci --regenerate 1 --output-format json");
+            ExecOutcome regenerated =
+                    fresh.exec("pveum user token modify alice@pve ci --regenerate 1 --output-format json");
             if (release == Release.BOOKWORM) {
                 assertThat(regenerated.exit()).isEqualTo(255);
                 assertThat(regenerated.err()).startsWith("Unknown option: regenerate\n");
@@ -201,7 +203,7 @@ final class LabAccessTest {
         assertThat(node.sh("pveum user token permissions stay@pve ci --path /vms/101 --output-format json"))
                 .isEqualTo("{\"/vms/101\":{\"VM.Audit\":0,\"VM.Console\":0}}\n");
         node.sh("pveum acl delete /vms/100 --users stay@pve --roles PVEVMUser && pveum user token remove stay@pve ci");
-        assertThat(node.exec("pveum user token delete stay@pve ci")).isEqualTo(new Ran(255, "", """
+        assertThat(node.exec("pveum user token delete stay@pve ci")).isEqualTo(new ExecOutcome(255, "", """
                         user config - ignore invalid acl token 'stay@pve!ci'
                         no such token 'ci' for user 'stay@pve'
                         """));
@@ -210,7 +212,7 @@ final class LabAccessTest {
         assertThat(userCfg())
                 .contains("acl:1:/pool/stay:stay@pve,stay@pve!ci:Watch:\n")
                 .doesNotContain("token:stay@pve");
-        Ran next = node.exec("pveum user delete stay@pve");
+        ExecOutcome next = node.exec("pveum user delete stay@pve");
         assertThat(next.err()).isEqualTo("user config - ignore invalid acl token 'stay@pve!ci'\n");
         assertThat(userCfg()).doesNotContain("stay@pve");
         node.sh("pveum pool modify stay/below --vms 100,101 --storage local --delete && pveum pool delete stay/below"
@@ -218,7 +220,7 @@ final class LabAccessTest {
         assertThat(userCfg()).isEqualTo(before);
     }
 
-    private static String shown(String token, String secret) {
+    private static String tokenHeader(String token, String secret) {
         return "PVEAPIToken=" + token + "=" + secret;
     }
 
@@ -231,25 +233,28 @@ final class LabAccessTest {
         node.sh("mkdir -p /etc/pve/nodes/pve1/qemu-server && for id in 100 101; do"
                 + " echo name: vm$id > /etc/pve/nodes/pve1/qemu-server/$id.conf; done");
         node.sh("pveum user add api@pve && pveum pool add api && pveum pool modify api --vms 100");
-        String right = shown("api@pve!ci", lab.token("api@pve", "ci"));
-        assertThat(node.ask(right, "GET", "/access/permissions").body()).isEqualTo("{\"data\":{}}");
+        String credential = tokenHeader("api@pve!ci", lab.token("api@pve", "ci"));
+        assertThat(node.callApi(credential, "GET", "/access/permissions").body())
+                .isEqualTo("{\"data\":{}}");
         node.sh("pveum acl modify /pool/api --tokens 'api@pve!ci' --roles PVEVMUser");
         // Only the token has a role. Its user has none, so the intersection is empty.
-        assertThat(node.ask(right, "GET", "/access/permissions").body()).isEqualTo("{\"data\":{}}");
+        assertThat(node.callApi(credential, "GET", "/access/permissions").body())
+                .isEqualTo("{\"data\":{}}");
         node.sh("pveum acl modify /pool/api --users api@pve --roles PVEVMUser");
 
-        assertThat(node.ask(right, "GET", "/version").body()).contains("\"version\":\"8.4.21\"");
-        assertThat(node.ask(right, "GET", "/cluster/resources").body())
+        assertThat(node.callApi(credential, "GET", "/version").body()).contains("\"version\":\"8.4.21\"");
+        assertThat(node.callApi(credential, "GET", "/cluster/resources").body())
                 .contains("qemu/100")
                 .doesNotContain("qemu/101");
-        assertThat(node.ask(right, "GET", "/nodes").status()).isEqualTo(200);
-        RealNode.Answer denied = node.ask(right, "GET", "/cluster/status");
+        assertThat(node.callApi(credential, "GET", "/nodes").status()).isEqualTo(200);
+        RealNode.HttpResult denied = node.callApi(credential, "GET", "/cluster/status");
         assertThat(denied)
-                .isEqualTo(new RealNode.Answer(
+                .isEqualTo(new RealNode.HttpResult(
                         403, "{\"data\":null,\"message\":\"Permission check failed (/, Sys.Audit)\\n\"}"));
-        assertThat(node.ask(right, "GET", "/nodes/pve1/qemu/101/config").status())
+        assertThat(node.callApi(credential, "GET", "/nodes/pve1/qemu/101/config")
+                        .status())
                 .isEqualTo(403);
-        RealNode.Answer started = node.ask(right, "POST", "/nodes/pve1/qemu/100/status/start");
+        RealNode.HttpResult started = node.callApi(credential, "POST", "/nodes/pve1/qemu/100/status/start");
         assertThat(started.status()).isEqualTo(200);
         assertThat(node.sh("tail -n 1 /var/log/pve/tasks/index"))
                 .matches("UPID:pve1(:[0-9A-F]{8}){3}:qmstart:100:api@pve!ci: [0-9A-F]{8} OK\n");
@@ -273,19 +278,22 @@ final class LabAccessTest {
         String old = lab.token("out@pve", "old", "--expire 31536000");
         for (String credential : List.of(
                 "",
-                shown("out@pve!ci", "00000000-0000-4000-8000-000000000000"),
-                shown("out@pve!old", old),
-                shown("out@pve!none", secret),
-                shown("nobody@pve!ci", secret))) {
-            assertThat(node.ask(credential, "GET", "/version")).isEqualTo(new RealNode.Answer(401, ""));
+                tokenHeader("out@pve!ci", "00000000-0000-4000-8000-000000000000"),
+                tokenHeader("out@pve!old", old),
+                tokenHeader("out@pve!none", secret),
+                tokenHeader("nobody@pve!ci", secret))) {
+            assertThat(node.callApi(credential, "GET", "/version")).isEqualTo(new RealNode.HttpResult(401, ""));
         }
-        assertThat(node.ask(shown("out@pve!ci", secret), "GET", "/version").status())
+        assertThat(node.callApi(tokenHeader("out@pve!ci", secret), "GET", "/version")
+                        .status())
                 .isEqualTo(200);
         node.sh("pveum user modify out@pve --enable 0");
-        assertThat(node.ask(shown("out@pve!ci", secret), "GET", "/version").status())
+        assertThat(node.callApi(tokenHeader("out@pve!ci", secret), "GET", "/version")
+                        .status())
                 .isEqualTo(401);
         node.sh("pveum user modify out@pve --enable 1 --expire 1000");
-        assertThat(node.ask(shown("out@pve!ci", secret), "GET", "/version").status())
+        assertThat(node.callApi(tokenHeader("out@pve!ci", secret), "GET", "/version")
+                        .status())
                 .isEqualTo(401);
         assertThat(journal("pveproxy"))
                 .contains(
@@ -305,22 +313,23 @@ final class LabAccessTest {
     void passwordOpensSessionAndFailedLoginIsLogged() {
         node.sh(
                 "pveum user add log@pve --password correct-horse && pveum acl modify / --users log@pve --roles PVEAuditor");
-        RealNode.Answer in = node.ask(Map.of(), "POST", "/access/ticket", "username=log%40pve&password=correct-horse");
+        RealNode.HttpResult in =
+                node.callApi(Map.of(), "POST", "/access/ticket", "username=log%40pve&password=correct-horse");
         assertThat(in.status()).isEqualTo(200);
         Matcher ticket = Pattern.compile("\"ticket\":\"(PVE:log@pve:[^\"]+)\"").matcher(in.body());
         assertThat(ticket.find()).isTrue();
         Map<String, String> cookie = Map.of("Cookie", "PVEAuthCookie=" + ticket.group(1));
-        assertThat(node.ask(cookie, "GET", "/cluster/status", "").status()).isEqualTo(200);
+        assertThat(node.callApi(cookie, "GET", "/cluster/status", "").status()).isEqualTo(200);
         // Write requests require a CSRF token.
-        assertThat(node.ask(cookie, "POST", "/nodes/pve1/qemu/100/status/start", "")
+        assertThat(node.callApi(cookie, "POST", "/nodes/pve1/qemu/100/status/start", "")
                         .status())
                 .isEqualTo(401);
-        assertThat(node.ask(Map.of(), "POST", "/access/ticket", "username=log%40pve&password=wrong"))
-                .isEqualTo(new RealNode.Answer(401, ""));
-        assertThat(node.ask(Map.of(), "POST", "/access/ticket", "username=ghost%40pve&password=wrong")
+        assertThat(node.callApi(Map.of(), "POST", "/access/ticket", "username=log%40pve&password=wrong"))
+                .isEqualTo(new RealNode.HttpResult(401, ""));
+        assertThat(node.callApi(Map.of(), "POST", "/access/ticket", "username=ghost%40pve&password=wrong")
                         .status())
                 .isEqualTo(401);
-        assertThat(node.ask(
+        assertThat(node.callApi(
                                 Map.of(),
                                 "POST",
                                 "/access/ticket",
@@ -332,7 +341,7 @@ final class LabAccessTest {
                 .containsPattern("authentication failure; rhost=::ffff:[0-9.]+ user=log@pve msg=invalid credentials")
                 .containsPattern("rhost=::ffff:[0-9.]+ user=ghost@pve msg=no such user \\('ghost@pve'\\)");
         node.sh("pveum user delete log@pve");
-        assertThat(node.ask(cookie, "GET", "/cluster/status", "").status()).isEqualTo(401);
+        assertThat(node.callApi(cookie, "GET", "/cluster/status", "").status()).isEqualTo(401);
     }
 
     @Test
@@ -347,11 +356,11 @@ final class LabAccessTest {
         first.awaitNotQuorate();
         String before = first.readFile("/etc/pve/user.cfg");
         assertThat(first.exec("pveum user modify alice@pve --comment 'Alice Ops'"))
-                .isEqualTo(new Ran(13, "", recorded(Release.BOOKWORM, "no-quorum")));
+                .isEqualTo(new ExecOutcome(13, "", recorded(Release.BOOKWORM, "no-quorum")));
         assertThat(first.exec("pveum user token add alice@pve late").err())
                 .endsWith("generating token failed: cfs-lock 'file-user_cfg' error: no quorum!\n");
         assertThat(first.exec("pvesh set /cluster/options --keyboard de"))
-                .extracting(Ran::exit)
+                .extracting(ExecOutcome::exit)
                 .isEqualTo(13);
         assertThat(first.readFile("/etc/pve/user.cfg")).isEqualTo(before);
         assertThat(first.sh("pveum user list --output-format json")).contains("everywhere@pve");
@@ -371,7 +380,7 @@ final class LabAccessTest {
 
             LargeAccess large = LargeAccess.at(Instant.now().minus(Duration.ofMinutes(1)), 9);
             other.access(large);
-            Ran listed = healthy.exec("pveum user list --full 1 --output-format json");
+            ExecOutcome listed = healthy.exec("pveum user list --full 1 --output-format json");
             assertThat(listed.err()).isEqualToNormalizingNewlines("""
                             user config - ignore invalid privilege 'VM.Config'
                             user config - ignore invalid privilege 'VM.Monitor'

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class LabClusterTest {
 
-    private static final String ASK_8006 =
+    private static final String QUERY_8006 =
             "printf 'GET /api2/json/version HTTP/1.0\\r\\n\\r\\n' | timeout 10 openssl s_client -quiet -ign_eof"
                     + " -CAfile /etc/pve/pve-root-ca.pem -verify_return_error -connect 127.0.0.1:8006 2>&1";
 
@@ -41,10 +41,10 @@ final class LabClusterTest {
     @Test
     @Order(1)
     void sshdListensOnEveryNodeAddress() throws IOException {
-        greetings();
+        assertSshBanners();
     }
 
-    private void greetings() throws IOException {
+    private void assertSshBanners() throws IOException {
         for (RealNode node : cluster.nodes()) {
             try (Socket socket = new Socket(node.address(), node.port())) {
                 byte[] banner = socket.getInputStream().readNBytes(15);
@@ -115,7 +115,7 @@ final class LabClusterTest {
     void pveproxyReturns401WithClusterCaCertificate() {
         RealNode node = cluster.node("pve2");
         assertThat(node.sh("ss -ltnpH sport = :8006")).contains("*:8006", "((\"pveproxy worker\"", "(\"pveproxy\",");
-        assertThat(node.sh(ASK_8006)).contains("CN = Proxmox Virtual Environment", "HTTP/1.1 401 No ticket");
+        assertThat(node.sh(QUERY_8006)).contains("CN = Proxmox Virtual Environment", "HTTP/1.1 401 No ticket");
         assertThat(node.sh("openssl x509 -in /etc/pve/local/pve-ssl.pem -noout -subject -ext subjectAltName"))
                 .contains("OU = PVE Cluster Node, O = Proxmox Virtual Environment, CN = pve2")
                 .contains("IP Address:127.0.0.1, IP Address:0:0:0:0:0:0:0:1, DNS:localhost, IP Address:"
@@ -143,7 +143,7 @@ final class LabClusterTest {
         assertThat(node.sh("pvesh get /version --output-format json"))
                 .isEqualTo("{\"release\":\"8.4\",\"repoid\":\"2606ac850d46da29\",\"version\":\"8.4.21\"}\n");
         assertThat(node.exec("pvesh get /no/such/path"))
-                .isEqualTo(new Ran(1, "", "No 'get' handler defined for '/no/such/path'\n"));
+                .isEqualTo(new ExecOutcome(1, "", "No 'get' handler defined for '/no/such/path'\n"));
         assertThat(node.sh("pveum user list --output-format json")).contains("\"userid\":\"root@pam\"");
         assertThat(node.sh("pvenode cert info --output-format json"))
                 .contains("\"filename\":\"pve-root-ca.pem\"", "\"filename\":\"pve-ssl.pem\"");
@@ -178,7 +178,7 @@ final class LabClusterTest {
                         + "/32 -p udp -m udp --dport 5404:5405 -j RETURN\n")
                 .contains("-A PVEFW-HOST-IN -j PVEFW-Drop\n-A PVEFW-HOST-IN -j DROP\n");
         assertThat(node.sh("ipset list PVEFW-0-management-v4")).contains("Members:\n" + cluster.subnet());
-        greetings();
+        assertSshBanners();
         node.awaitQuorate();
         String peer = "-C user=root,host=x,addr=" + second;
         assertThat(node.sh("sshd -T " + peer + " | grep -E '^(permitrootlogin|passwordauthentication) '"))
@@ -189,7 +189,7 @@ final class LabClusterTest {
     @Order(10)
     void onlyAuthorizedUsersCanLogIn() throws IOException, InterruptedException {
         RealNode node = cluster.node("pve1");
-        assertThat(ssh("ops", node, "sudo -n id -u")).isEqualTo(new Ran(0, "0\n", ""));
+        assertThat(ssh("ops", node, "sudo -n id -u")).isEqualTo(new ExecOutcome(0, "0\n", ""));
         assertThat(ssh("plain", node, "sudo -n true").exit()).isEqualTo(1);
         assertThat(ssh("carl", node, "sudo -n true").err()).contains("a password is required");
         assertThat(ssh("noisy", node, "true").out())
@@ -228,7 +228,7 @@ final class LabClusterTest {
     }
 
     /** Runs a command with this machine's OpenSSH client. */
-    private Ran ssh(String user, RealNode node, String command) throws IOException, InterruptedException {
+    private ExecOutcome ssh(String user, RealNode node, String command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(
                         "ssh",
                         "-F",
@@ -247,7 +247,7 @@ final class LabClusterTest {
         process.getOutputStream().close();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         String err = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Ran(process.waitFor(), out, err);
+        return new ExecOutcome(process.waitFor(), out, err);
     }
 
     @Test
@@ -370,18 +370,18 @@ final class LabClusterTest {
         RealNode node = cluster.node("pve3");
         cluster.partition(node);
         node.awaitNotQuorate();
-        Ran quorum = node.exec("corosync-quorumtool -s");
+        ExecOutcome quorum = node.exec("corosync-quorumtool -s");
         assertThat(quorum.exit()).isEqualTo(2);
         assertThat(quorum.out()).contains("Quorate:          No", "Quorum:           2 Activity blocked");
         assertThat(node.exec("touch /etc/pve/testfile"))
-                .isEqualTo(new Ran(1, "", "touch: cannot touch '/etc/pve/testfile': Permission denied\n"));
+                .isEqualTo(new ExecOutcome(1, "", "touch: cannot touch '/etc/pve/testfile': Permission denied\n"));
         assertThat(node.sh("stat -c %A /etc/pve/local /etc/pve/user.cfg")).isEqualTo("lr-xr-xr-x\n-r--r-----\n");
         assertThat(node.readFile("/etc/pve/.members"))
                 .contains("\"pve1\": { \"id\": 1, \"online\": 0,", "\"pve3\": { \"id\": 3, \"online\": 1,");
         node.writeFile("/etc/holdfast-lab/quorum-patience", "2\n");
         String certificate = "sha256sum /etc/pve/local/pve-ssl.pem";
         String before = node.sh(certificate);
-        Ran waited = node.exec("pvecm updatecerts --force");
+        ExecOutcome waited = node.exec("pvecm updatecerts --force");
         assertThat(waited.exit()).isEqualTo(4);
         assertThat(waited.err()).startsWith("got timeout when trying to ensure cluster certificates");
         assertThat(node.sh(certificate)).isEqualTo(before);
@@ -399,7 +399,7 @@ final class LabClusterTest {
         node.awaitNotQuorate();
         assertThat(node.exec("corosync-quorumtool -s").exit()).isEqualTo(2);
         assertThat(node.sh("pvesh get /cluster/status --output-format json")).contains("\"quorate\":0");
-        Ran stopped = cluster.node("pve2").exec("corosync-quorumtool -s");
+        ExecOutcome stopped = cluster.node("pve2").exec("corosync-quorumtool -s");
         assertThat(stopped.exit()).isEqualTo(1);
         assertThat(stopped.err()).startsWith("Cannot initialize CMAP service");
     }

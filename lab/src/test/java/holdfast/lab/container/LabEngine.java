@@ -54,7 +54,7 @@ final class LabEngine {
                             .dockerHost(transport.getDockerHost())
                             .sslConfig(transport.getSslConfig())
                             .build());
-            sweep(client);
+            removeOrphans(client);
         }
         return client;
     }
@@ -76,7 +76,7 @@ final class LabEngine {
     }
 
     /** Removes the resources of dead runs, because a killed test run cannot clean up. */
-    private static void sweep(DockerClient client) {
+    private static void removeOrphans(DockerClient client) {
         for (Container container : client.listContainersCmd()
                 .withShowAll(true)
                 .withLabelFilter(List.of(LABEL))
@@ -148,11 +148,11 @@ final class LabEngine {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             process.getOutputStream().close();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
             if (!process.waitFor(10, TimeUnit.MINUTES) || process.exitValue() != 0) {
-                throw new IllegalStateException(String.join(" ", command) + ": " + said);
+                throw new IllegalStateException(String.join(" ", command) + ": " + output);
             }
-            return said;
+            return output;
         } catch (IOException e) {
             throw new IllegalStateException(String.join(" ", command), e);
         } catch (InterruptedException e) {

@@ -106,7 +106,7 @@ final class LabQuorumTest {
             RealNode first = cluster.node("pve1");
             RealNode third = cluster.node("pve3");
             assertThat(first.sh("corosync-cmapctl -g totem.secauth")).isEqualTo("totem.secauth (str) = off\n");
-            guestsAndTheirGuards(cluster);
+            assertGuestsAndHaState(cluster);
 
             third.changeLocalConfiguration();
             assertThat(third.exec("cmp -s /etc/pve/corosync.conf /etc/corosync/corosync.conf")
@@ -146,7 +146,7 @@ final class LabQuorumTest {
         }
     }
 
-    private static void guestsAndTheirGuards(RealCluster cluster) {
+    private static void assertGuestsAndHaState(RealCluster cluster) {
         RealNode second = cluster.node("pve2");
         assertThat(second.readFile("/etc/pve/.vmlist"))
                 .matches(
@@ -161,8 +161,8 @@ final class LabQuorumTest {
                 "[ $(grep -o '\"timestamp\":[0-9]*' /etc/pve/ha/manager_status | cut -d : -f 2) -ge " + since + " ]");
         String status = second.readFile("/etc/pve/ha/manager_status");
         assertThat(status).startsWith("{\"master_node\":\"pve1\",\"node_status\":{\"pve1\":\"online\",");
-        long beat = Long.parseLong(status.replaceFirst("(?s).*\"timestamp\":(\\d+)\\}$", "$1"));
-        assertThat(beat).isBetween(since, Instant.now().getEpochSecond());
+        long heartbeat = Long.parseLong(status.replaceFirst("(?s).*\"timestamp\":(\\d+)\\}$", "$1"));
+        assertThat(heartbeat).isBetween(since, Instant.now().getEpochSecond());
         second.sh("mv /etc/pve/nodes/pve1/qemu-server/101.conf /etc/pve/local/qemu-server/");
         assertThat(second.readFile("/etc/pve/.vmlist")).contains("\"101\": { \"node\": \"pve2\"");
     }

@@ -22,7 +22,7 @@ final class LabReleaseTest {
             assertThat(node.sh("dpkg-query -W -f '${Version}' pve-manager")).startsWith(major + ".");
             assertThat(node.readFile("/etc/pve/.members")).isEqualTo("{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n");
             assertThat(node.exec("pvecm status"))
-                    .isEqualTo(new Ran(
+                    .isEqualTo(new ExecOutcome(
                             2,
                             "",
                             "Error: Corosync config '/etc/pve/corosync.conf' does not exist -"

@@ -18,14 +18,14 @@ final class LabRepairTest {
     void nodeSupportsFixOperations(Release release) {
         try (RealCluster lab = RealCluster.standalone(1, release)) {
             RealNode node = lab.node("pve1");
-            timeDaemonsAreExchangedAndNoneCanSetTheClock(node);
+            timeDaemonsCanBeSwappedButCannotSetClock(node);
             pveproxyCanBeMaskedAndDisabled(node);
-            acmeRenewsOrSaysWhyNot(node);
+            acmeRenewsOrReportsError(node);
             groupsAliasesAndSetsAreResolved(node);
         }
     }
 
-    private static void timeDaemonsAreExchangedAndNoneCanSetTheClock(RealNode node) {
+    private static void timeDaemonsCanBeSwappedButCannotSetClock(RealNode node) {
         node.removeChrony();
         assertThat(node.exec("command -v chronyc").exit()).isNotZero();
         assertThat(node.exec("ls /etc/chrony /etc/default/chrony").exit()).isNotZero();
@@ -56,10 +56,11 @@ final class LabRepairTest {
         node.awaitReady();
     }
 
-    private static void acmeRenewsOrSaysWhyNot(RealNode node) {
+    private static void acmeRenewsOrReportsError(RealNode node) {
         String renew = "pvenode acme cert renew";
-        Ran unconfigured = node.exec(renew + " --force 1");
-        assertThat(unconfigured).isEqualTo(new Ran(255, "", "ACME domain list in node configuration is missing!\n"));
+        ExecOutcome unconfigured = node.exec(renew + " --force 1");
+        assertThat(unconfigured)
+                .isEqualTo(new ExecOutcome(255, "", "ACME domain list in node configuration is missing!\n"));
         node.configureAcme("pve1.example.test");
         assertThat(node.exec(renew).err()).contains("please order a new certificate");
         node.serveExpiredCertificate();

@@ -106,7 +106,7 @@ public final class RealCluster implements AutoCloseable {
     }
 
     /** Returns a builder for nodes like those of {@link #standalone(int, Release)}. */
-    public static Builder apart(int size, Release release) {
+    public static Builder standaloneBuilder(int size, Release release) {
         return new Builder(size, release, false);
     }
 
@@ -349,13 +349,13 @@ public final class RealCluster implements AutoCloseable {
 
     /** A container that gets its second network and its files before it boots. */
     private static final class Prepared extends GenericContainer<Prepared> {
-        private final Map<String, String> further;
+        private final Map<String, String> extraNetworks;
         private final Map<String, Transferable> files = new TreeMap<>();
 
-        Prepared(String image, Map<String, String> further) {
+        Prepared(String image, Map<String, String> extraNetworks) {
             super(image);
             dockerClient = LabEngine.client();
-            this.further = Map.copyOf(further);
+            this.extraNetworks = Map.copyOf(extraNetworks);
         }
 
         void put(String path, Transferable file) {
@@ -364,7 +364,7 @@ public final class RealCluster implements AutoCloseable {
 
         @Override
         protected void containerIsCreated(String containerId) {
-            further.forEach((network, address) -> LabEngine.client()
+            extraNetworks.forEach((network, address) -> LabEngine.client()
                     .connectToNetworkCmd()
                     .withContainerId(containerId)
                     .withNetworkId(network)
@@ -394,8 +394,8 @@ public final class RealCluster implements AutoCloseable {
     }
 
     private static Prepared bare(
-            String image, String network, String name, String address, Map<String, String> further) {
-        return new Prepared(image, further)
+            String image, String network, String name, String address, Map<String, String> extraNetworks) {
+        return new Prepared(image, extraNetworks)
                 .withImagePullPolicy(ignored -> false)
                 .withNetworkMode(network)
                 .withLabel(LabEngine.LABEL, LabEngine.RUN)
@@ -429,10 +429,10 @@ public final class RealCluster implements AutoCloseable {
     }
 
     private static Prepared container(String image, List<Link> links, String name, int member) {
-        Map<String, String> further =
+        Map<String, String> extraNetworks =
                 links.stream().skip(1).collect(Collectors.toMap(Link::network, link -> link.address(member)));
         Link own = links.getFirst();
-        return bare(image, own.network(), name, own.address(member), further)
+        return bare(image, own.network(), name, own.address(member), extraNetworks)
                 .withTmpFs(Map.of("/run", "rw", "/run/lock", "rw", "/tmp", "rw,exec,mode=1777"))
                 .withCreateContainerCmdModifier(command -> {
                     HostConfig host = command.getHostConfig();
@@ -541,7 +541,7 @@ public final class RealCluster implements AutoCloseable {
                     PermitRootLogin prohibit-password
                 """.formatted(peers)));
         access(HealthyAccess.files(Instant.now()));
-        onEveryNode(RealNode::recordCopy);
+        onEveryNode(RealNode::recordBackup);
         onEveryNode(RealNode::awaitFirewall);
     }
 

@@ -29,7 +29,7 @@ import org.testcontainers.images.builder.Transferable;
 public final class RealNode {
 
     /** The maximum time to wait for an expected state. */
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final String name;
     private final String address;
@@ -59,10 +59,10 @@ public final class RealNode {
     }
 
     /** Runs a shell command as root in the container, without SSH. */
-    public Ran exec(String command) {
+    public ExecOutcome exec(String command) {
         try {
             ExecResult result = container.execInContainer(UTF_8, "/bin/sh", "-c", command);
-            return new Ran(result.getExitCode(), result.getStdout(), result.getStderr());
+            return new ExecOutcome(result.getExitCode(), result.getStdout(), result.getStderr());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -73,7 +73,7 @@ public final class RealNode {
 
     /** Like {@link #exec}, but requires success and returns the standard output. */
     public String sh(String command) {
-        Ran ran = exec(command);
+        ExecOutcome ran = exec(command);
         if (ran.exit() != 0) {
             throw new IllegalStateException(
                     name + ": exit " + ran.exit() + " from: " + command + "\n" + ran.out() + ran.err());
@@ -108,10 +108,10 @@ public final class RealNode {
     /** Waits until a shell command succeeds on the node. */
     public void await(String what, String command) {
         // Poll inside the container, because starting a process there costs more than most polls.
-        String looks =
+        String polling =
                 "for look in $(seq 25); do (" + command + "\n) >/dev/null 2>&1 && exit 0; sleep 0.2; done\n" + command;
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        Ran last = exec(looks);
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        ExecOutcome last = exec(polling);
         while (last.exit() != 0) {
             if (System.nanoTime() > deadline) {
                 throw new IllegalStateException(name + ": still not " + what + ": " + last.out() + last.err()
@@ -119,7 +119,7 @@ public final class RealNode {
                                 .out());
             }
             waitABit();
-            last = exec(looks);
+            last = exec(polling);
         }
     }
 
@@ -186,17 +186,17 @@ public final class RealNode {
     }
 
     String token(String user, String name, String... options) {
-        String said = sh("pveum user token add '" + user + "' '" + name + "' " + String.join(" ", options)
+        String output = sh("pveum user token add '" + user + "' '" + name + "' " + String.join(" ", options)
                 + " --output-format json");
-        Matcher secret = Pattern.compile("\"value\":\"([0-9a-f-]{36})\"").matcher(said);
+        Matcher secret = Pattern.compile("\"value\":\"([0-9a-f-]{36})\"").matcher(output);
         if (!secret.find()) {
-            throw new IllegalStateException(name() + ": no secret in " + said);
+            throw new IllegalStateException(name() + ": no secret in " + output);
         }
         return secret.group(1);
     }
 
     /** The status and body of an API response. */
-    public record Answer(int status, String body) {}
+    public record HttpResult(int status, String body) {}
 
     /**
      * Sends a request to the node's API from this machine, over TLS verified against the cluster CA.
@@ -204,12 +204,12 @@ public final class RealNode {
      * @param credential the value of the {@code Authorization} header, or an empty string
      * @param path the path under {@code /api2/json}
      */
-    public Answer ask(String credential, String verb, String path) {
-        return ask(credential.isEmpty() ? Map.of() : Map.of("Authorization", credential), verb, path, "");
+    public HttpResult callApi(String credential, String verb, String path) {
+        return callApi(credential.isEmpty() ? Map.of() : Map.of("Authorization", credential), verb, path, "");
     }
 
     /** Sends a request with arbitrary headers and a form body. */
-    public Answer ask(Map<String, String> headers, String verb, String path, String form) {
+    public HttpResult callApi(Map<String, String> headers, String verb, String path, String form) {
         try (HttpClient client = HttpClient.newBuilder().sslContext(trusting()).build()) {
             HttpRequest.Builder request = HttpRequest.newBuilder(
                             URI.create("https://" + address + ":8006/api2/json" + path))
@@ -218,7 +218,7 @@ public final class RealNode {
                     .method(verb, HttpRequest.BodyPublishers.ofString(form));
             headers.forEach(request::header);
             HttpResponse<String> response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            return new Answer(response.statusCode(), response.body());
+            return new HttpResult(response.statusCode(), response.body());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -274,7 +274,7 @@ public final class RealNode {
     }
 
     /** Records a successful off-node configuration backup, with a timer for the next one. */
-    void recordCopy() {
+    void recordBackup() {
         sh("mkdir -p -m 0700 /var/lib/holdfast-backup && printf 'made %s\\nto root@backup.example.com:/srv/pve\\nfile"
                 + " holdfast-" + name
                 + ".tar.gz\\nsize 316506\\nkeep 14\\nrecipients \\n' \"$(date -u +%Y-%m-%dT%H:%M:%SZ)\""
@@ -366,7 +366,7 @@ public final class RealNode {
     }
 
     /** Disables the datacenter firewall for the entire cluster. */
-    public void switchFirewallOff() {
+    public void disableFirewall() {
         sh("sed -i 's/^enable:.*/enable: 0/' /etc/pve/firewall/cluster.fw");
         await("without rules", "! iptables-legacy -S INPUT | grep -q PVEFW");
     }

@@ -1,0 +1,34 @@
+package holdfast.checks.access;
+
+import holdfast.change.Remedy;
+import holdfast.check.Verdict;
+import java.util.List;
+
+/**
+ * A finding's fix together with the equivalent manual commands. The reason for refusing a fix also applies to a manual
+ * change, so the refusal's steps replace all other advice.
+ *
+ * @param remedy the fix; a refusal without steps keeps the finding's own advice
+ * @param commands the equivalent manual commands; empty if the finding's own advice covers them
+ */
+record AdvisedRemedy(Remedy remedy, List<String> commands) {
+    AdvisedRemedy {
+        commands = List.copyOf(commands);
+    }
+
+    static AdvisedRemedy of(Remedy remedy) {
+        return new AdvisedRemedy(remedy, List.of());
+    }
+
+    static AdvisedRemedy refused(String why, String... instead) {
+        return of(Remedy.refused(why, instead));
+    }
+
+    Verdict.Fail on(Verdict.Fail fail) {
+        List<String> own = commands.isEmpty() ? fail.advice() : commands;
+        return fail.remedy(
+                remedy instanceof Remedy.Refused refused && !refused.instead().isEmpty()
+                        ? refused
+                        : remedy.advising(own));
+    }
+}

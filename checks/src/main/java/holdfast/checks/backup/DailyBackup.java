@@ -1,0 +1,118 @@
+package holdfast.checks.backup;
+
+import holdfast.change.Change;
+import holdfast.change.Remedy;
+import holdfast.policy.Policy;
+import holdfast.text.BackupTarget;
+import holdfast.text.Recipient;
+import java.time.Duration;
+import java.util.List;
+
+/** The fix that installs a script to back up a node's configuration once a day. The first backup verifies it. */
+public final class DailyBackup {
+
+    public static final String SCRIPT = "/etc/holdfast/backup.sh";
+    public static final String SERVICE = "/etc/systemd/system/holdfast-backup.service";
+    public static final String TIMER = "/etc/systemd/system/holdfast-backup.timer";
+
+    private static final String LINK = "/etc/systemd/system/timers.target.wants/holdfast-backup.timer";
+
+    /**
+     * Ignores the result of the first backup: the check reports it afterwards, with the reason. This also keeps a
+     * broken destination from blocking a rollback to an earlier script.
+     */
+    private static final String RELOAD = """
+            if [ -e @TIMER@ ]; then
+                systemctl daemon-reload
+                timeout 75 systemctl start holdfast-backup.service
+                systemctl enable -q --now holdfast-backup.timer
+            else
+                systemctl stop holdfast-backup.timer holdfast-backup.service
+                systemctl reset-failed holdfast-backup.service
+                rm -f @LINK@ /var/lib/holdfast-backup/trouble /var/lib/holdfast-backup/last
+                if [ -d /etc/holdfast ]; then rmdir --ignore-fail-on-non-empty /etc/holdfast; fi
+                systemctl daemon-reload
+            fi""".replace("@TIMER@", TIMER).replace("@LINK@", LINK);
+
+    /** Allows for a backup that takes longer than the reload waits. */
+    private static final Duration SETTLE = Duration.ofSeconds(40);
+
+    /**
+     * The model of the script template.
+     *
+     * @param target the backup destination
+     * @param keep the number of backups to retain
+     * @param recipients the keys that decrypt the backups
+     */
+    public record Script(BackupTarget target, int keep, List<Recipient> recipients) {
+        public Script {
+            recipients = List.copyOf(recipients);
+        }
+    }
+
+    /**
+     * The model of the service template.
+     *
+     * @param target the backup destination
+     */
+    public record Service(BackupTarget target) {}
+
+    /** The model of the timer template, which has no variables. */
+    public record Timer() {}
+
+    private DailyBackup() {}
+
+    /** Replaces the withdrawn script without running the new one: pmxcfs may need a restart first. */
+    static Remedy replacement(Script settings) {
+        return Remedy.steps(
+                        new Change.WriteFile(SCRIPT, "backup/copy.sh", settings),
+                        new Change.Validate("sh -n " + SCRIPT, "the backup script"))
+                .advising(List.of("replace the script: holdfast fix --checks backup.script"))
+                .noting("the old script is not restored by a rollback or undo")
+                .noting("afterward, restart pve-cluster on each node where backup.pmxcfs-log fails");
+    }
+
+    /**
+     * Returns the fix that sets up daily backups.
+     *
+     * @param previousTarget the previous destination; empty if there was none
+     */
+    static Remedy remedy(Policy.Backup backup, String previousTarget) {
+        if (backup.to().isEmpty()) {
+            return Remedy.refused(
+                    "the policy sets no backup destination",
+                    BackupTarget.parse(previousTarget).isPresent()
+                            ? "to keep the current destination, add it to the policy: backup: { to: '%s' }"
+                                    .formatted(previousTarget)
+                            : "set a destination on another disk or machine in the policy: backup: { to: 'root@backup.example.com:/srv/pve' }",
+                    "then set up the backup: holdfast fix --checks backup.cluster-config");
+        }
+        if (backup.recipients().stream().map(Recipient::isAgeKey).distinct().count() > 1) {
+            return Remedy.refused(
+                    "backup.recipients contains both age and GPG keys, which cannot be combined",
+                    "use either age keys or GPG keys");
+        }
+        BackupTarget target = backup.to().get();
+        Remedy.Steps steps = Remedy.steps(
+                        new Change.WriteFile(
+                                SCRIPT, "backup/copy.sh", new Script(target, backup.keep(), backup.recipients())),
+                        new Change.WriteFile(SERVICE, "backup/holdfast-backup.service", new Service(target)),
+                        new Change.WriteFile(TIMER, "backup/holdfast-backup.timer", new Timer()),
+                        new Change.Validate("sh -n " + SCRIPT, "the backup script"),
+                        new Change.Reload(RELOAD, "make the first backup and schedule a daily one"))
+                .settlingWithin(SETTLE)
+                .advising(
+                        List.of(
+                                "set up daily backups with a systemd service and timer: holdfast fix --checks backup.cluster-config"))
+                .noting("undo removes the script and its timer, but retains the backups");
+        if (target.isRemote()) {
+            steps = steps.noting(
+                    "root on each node must trust the destination's host key and be able to log in there without a password: ssh-copy-id %s",
+                    target.text().substring(0, target.text().indexOf(':')));
+        }
+        return backup.recipients().isEmpty()
+                ? steps.noting(
+                        "backups contain private keys and passwords, and are not encrypted because backup.recipients is empty")
+                : steps;
+    }
+}

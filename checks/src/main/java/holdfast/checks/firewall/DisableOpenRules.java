@@ -1,0 +1,197 @@
+package holdfast.checks.firewall;
+
+import static holdfast.change.Remedy.refused;
+
+import holdfast.change.Change;
+import holdfast.change.Edit;
+import holdfast.change.EditException;
+import holdfast.change.Remedy;
+import holdfast.check.Verdict;
+import holdfast.checks.firewall.FirewallEdit.AddManagement;
+import holdfast.checks.firewall.FirewallEdit.DisableRules;
+import holdfast.checks.firewall.FirewallEdit.Entry;
+import holdfast.checks.firewall.FirewallFile.Rule;
+import holdfast.checks.firewall.FirewallLines.Kind;
+import holdfast.netfilter.Transport;
+import holdfast.policy.Policy;
+import holdfast.probe.Reading;
+import holdfast.proxmox.Membership;
+import holdfast.text.Cidr;
+import holdfast.text.Clean;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The fix that disables rules which open management ports to untrusted addresses. It first adds the networks that need
+ * access to the IP set 'management', which opens the same ports.
+ */
+final class DisableOpenRules {
+
+    private DisableOpenRules() {}
+
+    static Remedy remedy(Enabled.Facts facts, Policy policy, List<OpenPort> openPorts) {
+        if (new Enabled().evaluate(facts, policy) instanceof Verdict.Fail fail) {
+            return refused(
+                    "firewall.enabled must pass first: " + fail.because(),
+                    "fix the firewall first: holdfast fix --checks firewall.enabled");
+        }
+        if (policy.firewall().adminNetworks().isEmpty()) {
+            return refused(
+                    "the policy sets no firewall.admin_networks, so other administrators would be locked out",
+                    "list the administrators' networks in firewall.admin_networks, then scan again");
+        }
+        if (!(facts.environment() instanceof Reading.Known<NetworkEnvironment>(var environment))
+                || !(facts.membership() instanceof Reading.Known<Membership>(var membership))) {
+            return refused(
+                    "the addresses that must keep access could not be determined",
+                    "check the connection to the node, then scan again");
+        }
+        try {
+            return steps(facts, policy, openPorts, environment, membership);
+        } catch (Refusal refusal) {
+            return refusal.refused();
+        }
+    }
+
+    private static Remedy.Steps steps(
+            Enabled.Facts facts,
+            Policy policy,
+            List<OpenPort> openPorts,
+            NetworkEnvironment environment,
+            Membership membership)
+            throws Refusal {
+        FirewallFile cluster = facts.cluster().orElse(FirewallFile.empty(Kind.CLUSTER));
+        FirewallFile host = facts.host().orElse(FirewallFile.empty(Kind.HOST));
+        ReachModel before = new RequiredAccess(policy, environment, membership, cluster, host, facts.usesNftables())
+                .reach(facts.configured());
+        List<Rule> inCluster = new ArrayList<>();
+        List<Rule> inHost = new ArrayList<>();
+        for (OpenPort openPort : openPorts) {
+            if (openPort.through().isPresent()) {
+                throw new Refusal(
+                        "a NAT rule redirects port %d to this service, and holdfast does not edit NAT rules"
+                                .formatted(openPort.through().get()),
+                        "limit this rule to approved source addresses, or remove it: "
+                                + Clean.line(openPort.rule().orElse("see holdfast firewall can"), 200));
+            }
+        }
+        for (int port : new TreeSet<>(
+                openPorts.stream().map(openPort -> openPort.port()).toList())) {
+            boolean tcp = openPorts.stream()
+                    .anyMatch(openPort -> openPort.port() == port && openPort.transport() == Transport.TCP);
+            if (!tcp || !before.managed(port)) {
+                throw new Refusal(
+                        "the IP set 'management' does not cover port %d, and holdfast cannot determine which clients need that port"
+                                .formatted(port),
+                        "limit the rule for that port to a -source within firewall.admin_networks, or add the port to firewall.public_ports");
+            }
+            List<Cidr> untrusted = openPorts.stream()
+                    .filter(openPort -> openPort.port() == port)
+                    .flatMap(openPort -> openPort.largest().stream())
+                    .toList();
+            inHost.addAll(opening(host, port, untrusted, before));
+            inCluster.addAll(opening(cluster, port, untrusted, before));
+        }
+        if (inCluster.isEmpty() && inHost.isEmpty()) {
+            throw new Refusal(
+                    "access is allowed by a security group, a network in the IP set 'management', or a rule outside cluster.fw and host.fw",
+                    "find the kernel rule that allows the connection: holdfast firewall can ADDRESS PORT");
+        }
+        List<Change> changes = new ArrayList<>();
+        DisableRules clusterEdit = new DisableRules(Kind.CLUSTER, texts(inCluster));
+        DisableRules hostEdit = new DisableRules(Kind.HOST, texts(inHost));
+        FirewallFile editedCluster = FirewallFile.parse(Kind.CLUSTER, edited(clusterEdit, facts.clusterText()));
+        FirewallFile editedHost = FirewallFile.parse(Kind.HOST, edited(hostEdit, facts.hostText()));
+        RequiredAccess callers =
+                new RequiredAccess(policy, environment, membership, editedCluster, editedHost, facts.usesNftables());
+        List<Entry> additions = callers.additions(callers.reach(facts.configured()));
+        if (!additions.isEmpty()) {
+            changes.add(new Change.EditFile(EnableFirewall.CLUSTER_FILE, new AddManagement(additions), true));
+        }
+        if (!inCluster.isEmpty()) {
+            changes.add(new Change.EditFile(EnableFirewall.CLUSTER_FILE, clusterEdit, true));
+        }
+        if (!inHost.isEmpty()) {
+            changes.add(new Change.EditFile(
+                    "/etc/pve/nodes/%s/host.fw".formatted(EnableFirewall.nodeName(membership)), hostEdit, true));
+        }
+        changes.add(EnableFirewall.COMPILES);
+        if (!facts.usesNftables()) {
+            changes.add(EnableFirewall.RELOAD_NOW);
+        }
+        EnableFirewall.rescue(facts, changes);
+        Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new))
+                .guarded()
+                .settlingWithin(EnableFirewall.SETTLE)
+                .noting(
+                        "ports 22, 8006, 3128 and 5900 to 5999 stay open to the IP set 'management' and to the node's local network");
+        List<String> advice = new ArrayList<>();
+        for (Rule rule :
+                Stream.concat(inHost.stream(), inCluster.stream()).distinct().toList()) {
+            if (rule.parameter("source").isPresent()) {
+                advice.add(
+                        "%s allows this access: if that is intended, add its source to firewall.admin_networks and skip the steps below"
+                                .formatted(Clean.line(rule.where())));
+                steps = steps.noting(
+                        "%s will be disabled; to keep it, add its source to firewall.admin_networks",
+                        Clean.line(rule.where()));
+            }
+        }
+        advice.addAll(steps.advice());
+        steps = steps.advising(advice);
+        return additions.isEmpty() && inCluster.isEmpty() ? steps : steps.needing(Remedy.Need.EVERY_MEMBER);
+    }
+
+    private static List<String> texts(List<Rule> rules) {
+        return rules.stream().map(Rule::text).distinct().toList();
+    }
+
+    private static String edited(Edit edit, Optional<String> text) throws Refusal {
+        try {
+            return edit.apply(text);
+        } catch (EditException e) {
+            throw new Refusal(e.why(), "then scan again");
+        }
+    }
+
+    private static String advice(Rule rule) {
+        return (rule.parameter("source").isPresent()
+                        ? "add the source of %s to firewall.admin_networks, or remove the rule"
+                        : "add a -source to %s, or remove the rule")
+                .formatted(Clean.line(rule.where()));
+    }
+
+    /** Returns the rules that open a port to untrusted addresses. Refuses if one of them has any other effect. */
+    private static List<Rule> opening(FirewallFile file, int port, List<Cidr> untrusted, ReachModel reach)
+            throws Refusal {
+        List<Rule> opening = new ArrayList<>();
+        for (Rule rule : file.rules()) {
+            if (rule.type().equals("group")) {
+                continue;
+            }
+            if (rule.type().equals("in")
+                    && rule.action().equals("ACCEPT")
+                    && ReachModel.matchesPort(rule, port)
+                    && untrusted.stream().anyMatch(untrustedNetwork -> reach.coversSource(rule, untrustedNetwork))) {
+                if (rule.parameter("iface").isPresent()
+                        || rule.parameter("dest").isPresent()) {
+                    throw new Refusal(
+                            "%s applies to a specific interface or address, and holdfast cannot determine which clients need it"
+                                    .formatted(rule.where()),
+                            advice(rule));
+                }
+                if (!reach.opensOnlyManagedPorts(rule)) {
+                    throw new Refusal(
+                            "%s opens more ports than the IP set 'management' does, and holdfast cannot determine which clients need them"
+                                    .formatted(rule.where()),
+                            advice(rule));
+                }
+                opening.add(rule);
+            }
+        }
+        return opening;
+    }
+}

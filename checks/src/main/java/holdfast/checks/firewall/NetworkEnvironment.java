@@ -1,0 +1,213 @@
+package holdfast.checks.firewall;
+
+import holdfast.netfilter.KernelRules;
+import holdfast.netfilter.ListeningSocket;
+import holdfast.probe.Reading;
+import holdfast.probe.Sections;
+import holdfast.proxmox.ServiceState;
+import holdfast.text.Cidr;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The network environment of a node: which clients must keep access when the firewall is enabled, and on which ports.
+ *
+ * @param client the source address of this run, as the node sees it; empty if the node is this machine
+ * @param clientPort the node's port that this run connected to
+ * @param listeners the sockets that other hosts can connect to
+ * @param clusterNetworks the migration and replication networks in datacenter.cfg
+ * @param storageNetworks the networks of Ceph's servers and clients
+ * @param insecureMigration whether guests migrate outside the SSH tunnel
+ * @param ownAddresses the addresses that the node's own name resolves to; Proxmox VE uses the first
+ * @param routes the networks in the routing tables, in order, without default routes
+ * @param names the addresses that the names in corosync.conf resolve to
+ * @param unitFiles each unit's UnitFileState, such as {@code enabled} or {@code masked}; empty if the unit does not
+ *     exist
+ */
+record NetworkEnvironment(
+        Optional<Cidr> client,
+        Optional<Integer> clientPort,
+        List<Listener> listeners,
+        List<Cidr> clusterNetworks,
+        List<Cidr> storageNetworks,
+        boolean insecureMigration,
+        List<Cidr> ownAddresses,
+        List<Cidr> routes,
+        Map<String, Cidr> names,
+        Map<String, String> unitFiles) {
+
+    /**
+     * A socket that listens on an address which other hosts can reach.
+     *
+     * @param protocol {@code tcp} or {@code udp}
+     * @param program empty if the kernel itself listens
+     */
+    record Listener(String protocol, int port, String program) {
+        @Override
+        public String toString() {
+            return "%s %d%s".formatted(protocol, port, program.isEmpty() ? "" : " (" + program + ")");
+        }
+    }
+
+    private static final Pattern INSECURE = Pattern.compile("(?m)^migration:(.*type=|\\s*)insecure\\b");
+    private static final Pattern NETWORK = Pattern.compile("[:,\\s]network=([0-9a-fA-F.:/]+)");
+
+    NetworkEnvironment {
+        listeners = List.copyOf(listeners);
+        clusterNetworks = List.copyOf(clusterNetworks);
+        ownAddresses = List.copyOf(ownAddresses);
+        storageNetworks = List.copyOf(storageNetworks);
+        routes = List.copyOf(routes);
+        names = Map.copyOf(names);
+        unitFiles = Map.copyOf(unitFiles);
+    }
+
+    static Reading<NetworkEnvironment> parse(Sections sections, KernelRules rules, Map<String, ServiceState> services) {
+        return sections.text("connection")
+                .then(connection -> rules.sockets()
+                        .then(sockets -> rules.sections()
+                                .text("routes")
+                                .then(routes -> rules.sections()
+                                        .file("routes6")
+                                        .then(routes6 -> sections.text("networks")
+                                                .then(networks -> Reading.known(new NetworkEnvironment(
+                                                        word(connection, 0).flatMap(NetworkEnvironment::address),
+                                                        word(connection, 3)
+                                                                .filter(port -> port.matches("\\d{1,5}"))
+                                                                .map(Integer::parseInt),
+                                                        listeners(sockets),
+                                                        networks(networks),
+                                                        Stream.of(sections.section("storage")
+                                                                        .map(Sections.Section::text)
+                                                                        .orElse("")
+                                                                        .split("[,\\s]+"))
+                                                                .flatMap(network -> Cidr.enclosing(network).stream())
+                                                                .distinct()
+                                                                .toList(),
+                                                        INSECURE.matcher(networks)
+                                                                .find(),
+                                                        sections.section("self").stream()
+                                                                .flatMap(section -> section.text()
+                                                                        .lines())
+                                                                .flatMap(line -> word(line, 0).stream())
+                                                                .flatMap(address -> address(address).stream())
+                                                                .distinct()
+                                                                .toList(),
+                                                        routes(routes, routes6.orElse("")),
+                                                        names(sections),
+                                                        unitFiles(services))))))));
+    }
+
+    /** Returns the address that the node's own name resolves to. */
+    Optional<Cidr> self() {
+        return ownAddresses.stream().findFirst();
+    }
+
+    private static Optional<String> word(String text, int index) {
+        String[] words = text.strip().split("\\s+");
+        return words.length > index && !words[index].isEmpty() ? Optional.of(words[index]) : Optional.empty();
+    }
+
+    /** Drops the zone, which names a local interface and has no meaning in a rule. */
+    private static Optional<Cidr> address(String text) {
+        return Cidr.enclosing(text.replaceFirst("%.*", "")).filter(address -> !address.isLoopback());
+    }
+
+    private static List<Listener> listeners(List<ListeningSocket> sockets) {
+        return sockets.stream()
+                .filter(socket -> !socket.isLocal())
+                .map(socket -> new Listener(socket.transport().word(), socket.port(), socket.program()))
+                .distinct()
+                .toList();
+    }
+
+    private static List<Cidr> networks(String text) {
+        List<Cidr> networks = new ArrayList<>();
+        Matcher network = NETWORK.matcher(text);
+        while (network.find()) {
+            Cidr.enclosing(network.group(1))
+                    .filter(found -> !networks.contains(found))
+                    .ifPresent(networks::add);
+        }
+        return networks;
+    }
+
+    /** /proc/net/route uses host byte order, and /proc/net/ipv6_route uses network byte order (PVE::ProcFSTools). */
+    private static List<Cidr> routes(String ipv4, String ipv6) {
+        List<Cidr> routes = new ArrayList<>();
+        ipv4.lines().skip(1).forEach(line -> {
+            String[] words = line.strip().split("\\s+");
+            if (words.length > 7 && words[1].matches("[0-9A-Fa-f]{8}") && words[7].matches("[0-9A-Fa-f]{8}")) {
+                int mask = Integer.reverseBytes(Integer.parseUnsignedInt(words[7], 16));
+                int prefix = Integer.bitCount(mask);
+                // Proxmox VE accepts masks from /8 to /32 for a local network.
+                if (prefix >= 8 && Integer.numberOfTrailingZeros(mask) == 32 - prefix) {
+                    int network = Integer.reverseBytes(Integer.parseUnsignedInt(words[1], 16));
+                    Cidr.enclosing("%d.%d.%d.%d/%d"
+                                    .formatted(
+                                            network >>> 24,
+                                            network >>> 16 & 255,
+                                            network >>> 8 & 255,
+                                            network & 255,
+                                            prefix))
+                            .ifPresent(routes::add);
+                }
+            }
+        });
+        ipv6.lines().forEach(line -> {
+            String[] words = line.strip().split("\\s+");
+            if (words.length > 1 && words[0].matches("[0-9A-Fa-f]{32}") && words[1].matches("[0-9A-Fa-f]{2}")) {
+                int prefix = Integer.parseInt(words[1], 16);
+                if (prefix > 0) {
+                    Cidr.enclosing(words[0].replaceAll("(.{4})(?!$)", "$1:") + "/" + prefix)
+                            .ifPresent(routes::add);
+                }
+            }
+        });
+        return routes;
+    }
+
+    private static Map<String, Cidr> names(Sections sections) {
+        Map<String, Cidr> names = new HashMap<>();
+        sections.section("names").map(Sections.Section::text).orElse("").lines().forEach(line -> {
+            String[] words = line.strip().split("\\s+");
+            if (words.length == 2) {
+                address(words[1]).ifPresent(address -> names.put(words[0], address));
+            }
+        });
+        return names;
+    }
+
+    private static Map<String, String> unitFiles(Map<String, ServiceState> services) {
+        Map<String, String> states = new HashMap<>();
+        services.forEach((id, service) -> states.put(id.replaceFirst("\\.service$", ""), service.unitFile()));
+        return states;
+    }
+
+    /** Returns the ports that an SSH server listens on, including the one that this run uses. */
+    List<Integer> sshPorts() {
+        TreeSet<Integer> ports = new TreeSet<>();
+        clientPort.ifPresent(ports::add);
+        listeners.stream()
+                .filter(listener -> listener.protocol().equals("tcp"))
+                .filter(listener ->
+                        listener.program().equals("sshd") || listener.program().equals("dropbear"))
+                .forEach(listener -> ports.add(listener.port()));
+        return List.copyOf(ports);
+    }
+
+    /**
+     * Returns the network that pve-firewall treats as local: the first route that covers the node's address
+     * (Firewall.pm: local_network).
+     */
+    Optional<Cidr> localNetwork(Cidr node) {
+        return routes.stream().filter(route -> route.covers(node)).findFirst();
+    }
+}

@@ -1,0 +1,319 @@
+package holdfast.checks.firewall;
+
+import holdfast.checks.firewall.FirewallFile.Entry;
+import holdfast.checks.firewall.FirewallFile.Rule;
+import holdfast.policy.InputPolicy;
+import holdfast.text.Cidr;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Predicts which addresses can open a TCP connection to a node once its firewall is enabled. It evaluates cluster.fw
+ * and host.fw in the order of PVEFW-HOST-IN (pve-firewall, Firewall.pm: enable_host_firewall): the rules of host.fw,
+ * those of cluster.fw, the IP set 'management' with the local network, and the input policy. The nftables back end
+ * checks the set before the rules, and does not open the migration ports to it.
+ *
+ * <p>If a rule may or may not match, the worse case is assumed: an ACCEPT does not count, but a DROP does.
+ *
+ * @param cluster cluster.fw after the fix
+ * @param host host.fw
+ * @param localNetwork the network that Proxmox VE adds to the set automatically; empty if that is uncertain
+ * @param nftables whether the nftables back end is used
+ * @param policy the action for traffic that matches no rule
+ */
+record ReachModel(
+        FirewallFile cluster, FirewallFile host, Optional<Cidr> localNetwork, boolean nftables, InputPolicy policy) {
+
+    /** The firewall's decision on a connection. */
+    sealed interface Decision {
+
+        /** The connection is allowed. */
+        record Allowed() implements Decision {}
+
+        /**
+         * A rule or an IP set entry blocks the connection, or may block it.
+         *
+         * @param by the location and text of that line
+         * @param definite whether it definitely blocks the entire source network
+         */
+        record Blocked(String by, boolean definite) implements Decision {}
+
+        /** No rule matches, and the input policy blocks the connection. */
+        record NoMatch() implements Decision {}
+    }
+
+    /** How far a rule matches. The weakest comes first, so that a rule's match is the minimum over its conditions. */
+    private enum Fit {
+        NOT,
+        MAYBE,
+        FULLY;
+
+        Fit and(Fit other) {
+            return compareTo(other) < 0 ? this : other;
+        }
+    }
+
+    private static final String BLACKLIST = "blacklist";
+
+    /** Whether the set 'management' opens this port to its members. */
+    boolean managed(int port) {
+        return port == 22
+                || port == 8006
+                || port == 3128
+                || (5900 <= port && port <= 5999)
+                || (!nftables && 60_000 <= port && port <= 60_050);
+    }
+
+    /** Returns the decision on connections from all addresses of {@code source} to this TCP port. */
+    Decision tcp(Cidr source, int port) {
+        for (Entry entry : cluster.sets().getOrDefault(BLACKLIST, List.of())) {
+            if (!entry.excluded() && entry.network().filter(source::overlaps).isPresent()) {
+                return new Decision.Blocked(
+                        "line %d of cluster.fw (%s in the IP set '%s')"
+                                .formatted(entry.line(), entry.text(), BLACKLIST),
+                        entry.network().orElseThrow().covers(source));
+            }
+        }
+        if (nftables && managed(port) && inSet(FirewallEdit.MANAGEMENT, source) == Fit.FULLY) {
+            return new Decision.Allowed();
+        }
+        for (Rule rule :
+                Stream.concat(host.rules().stream(), cluster.rules().stream()).toList()) {
+            Optional<Decision> decision = decide(rule, Fit.FULLY, source, port);
+            if (decision.isPresent()) {
+                return decision.get();
+            }
+        }
+        if (managed(port)) {
+            if (inSet(FirewallEdit.MANAGEMENT, source) == Fit.FULLY) {
+                return new Decision.Allowed();
+            }
+            Optional<Entry> exclusion = FirewallFile.exclusion(management(), source);
+            if (exclusion.isPresent() && policy != InputPolicy.ACCEPT) {
+                return new Decision.Blocked(
+                        "line %d of cluster.fw (%s in the IP set '%s')"
+                                .formatted(
+                                        exclusion.get().line(), exclusion.get().text(), FirewallEdit.MANAGEMENT),
+                        exclusion.get().network().orElseThrow().covers(source));
+            }
+        }
+        return policy == InputPolicy.ACCEPT ? new Decision.Allowed() : new Decision.NoMatch();
+    }
+
+    /** Whether a rule allows any source to reach this port, which shows that the service was taken into account. */
+    boolean hasRuleFor(String protocol, int port) {
+        return anyRule(rule -> accepts(rule, protocol, port));
+    }
+
+    /**
+     * Whether a rule is meant for this UDP port. One that only specifies a source does not cover the service's peers.
+     */
+    boolean opensUdp(int port) {
+        return anyRule(rule -> accepts(rule, "udp", port)
+                && (rule.macro().isPresent()
+                        || rule.parameter("dport").isPresent()
+                        || rule.parameter("source").isEmpty()));
+    }
+
+    /** Whether a rule accepts an IP protocol by its name, its number or the macro of that name. */
+    boolean opensProtocol(String name, int number) {
+        return anyRule(rule -> rule.type().equals("in")
+                && rule.action().equals("ACCEPT")
+                && !rule.broken()
+                && rule.macro()
+                        .or(() -> rule.parameter("proto"))
+                        .filter(named -> named.equalsIgnoreCase(name) || named.equals(Integer.toString(number)))
+                        .isPresent());
+    }
+
+    private boolean anyRule(Predicate<Rule> wanted) {
+        return policy == InputPolicy.ACCEPT
+                || Stream.of(host.rules(), cluster.rules())
+                        .flatMap(List::stream)
+                        .anyMatch(rule -> rule.type().equals("group")
+                                ? cluster.groups().getOrDefault(rule.action(), List.of()).stream()
+                                        .anyMatch(wanted)
+                                : wanted.test(rule));
+    }
+
+    private static boolean accepts(Rule rule, String protocol, int port) {
+        return rule.type().equals("in")
+                && rule.action().equals("ACCEPT")
+                && !rule.broken()
+                && (protocol.equals("tcp")
+                        ? traffic(rule, port) != Fit.NOT
+                        : rule.macro().isPresent()
+                                ? Macros.udp(rule.macro().get(), port)
+                                : (rule.parameter("proto").map(protocol::equals).orElse(true)
+                                        && rule.parameter("dport")
+                                                        .map(ports -> ports(ports, port))
+                                                        .orElse(Fit.FULLY)
+                                                != Fit.NOT));
+    }
+
+    private Optional<Decision> decide(Rule rule, Fit outerFit, Cidr source, int port) {
+        if (rule.type().equals("group")) {
+            Fit through = outerFit.and(rule.parameter("iface").isPresent() ? Fit.MAYBE : Fit.FULLY);
+            for (Rule inner : cluster.groups().getOrDefault(rule.action(), List.of())) {
+                if (!inner.type().equals("group")) {
+                    Optional<Decision> decision = decide(inner, through, source, port);
+                    if (decision.isPresent()) {
+                        return decision;
+                    }
+                }
+            }
+            return Optional.empty();
+        }
+        if (!rule.type().equals("in")) {
+            return Optional.empty();
+        }
+        Fit fit = outerFit.and(conditions(rule, source)).and(traffic(rule, port));
+        return switch (rule.action()) {
+            case "ACCEPT" -> fit == Fit.FULLY ? Optional.of(new Decision.Allowed()) : Optional.empty();
+            case "DROP", "REJECT" ->
+                fit == Fit.NOT ? Optional.empty() : Optional.of(new Decision.Blocked(rule.where(), fit == Fit.FULLY));
+            // Proxmox VE skips a rule with an unknown action.
+            default -> Optional.empty();
+        };
+    }
+
+    private Fit conditions(Rule rule, Cidr source) {
+        Fit fit = rule.broken() ? Fit.MAYBE : Fit.FULLY;
+        for (String condition : List.of("iface", "dest", "sport", "icmp-type")) {
+            if (rule.parameter(condition).isPresent()) {
+                fit = fit.and(Fit.MAYBE);
+            }
+        }
+        return fit.and(rule.parameter("source").map(from -> from(from, source)).orElse(Fit.FULLY));
+    }
+
+    private Fit from(String reference, Cidr source) {
+        if (reference.startsWith("+")) {
+            return cluster.setName(reference).map(name -> inSet(name, source)).orElse(Fit.MAYBE);
+        }
+        Optional<Cidr> alias = cluster.alias(reference);
+        if (alias.isPresent()) {
+            return fit(List.of(alias.get()), source);
+        }
+        List<Cidr> networks = new ArrayList<>();
+        for (String item : reference.split(",", -1)) {
+            String[] ends = item.split("-", -1);
+            Optional<List<Cidr>> read = ends.length == 2
+                    ? Cidr.range(ends[0], ends[1])
+                    : Cidr.parse(item).map(List::of);
+            if (read.isEmpty()) {
+                return Fit.MAYBE;
+            }
+            networks.addAll(read.get());
+        }
+        return fit(networks, source);
+    }
+
+    private static Fit fit(List<Cidr> networks, Cidr source) {
+        return networks.stream().anyMatch(network -> network.covers(source))
+                ? Fit.FULLY
+                : networks.stream().anyMatch(network -> network.overlaps(source)) ? Fit.MAYBE : Fit.NOT;
+    }
+
+    private Fit inSet(String name, Cidr source) {
+        List<Entry> entries = name.equals(FirewallEdit.MANAGEMENT)
+                ? management()
+                : cluster.sets().getOrDefault(name, List.of());
+        Fit fit = fit(
+                entries.stream()
+                        .filter(entry -> !entry.excluded())
+                        .flatMap(entry -> entry.network().stream())
+                        .toList(),
+                source);
+        return FirewallFile.exclusion(entries, source).isPresent() ? fit.and(Fit.MAYBE) : fit;
+    }
+
+    /** Returns the set as it is loaded into the kernel: Proxmox VE adds the node's local network. */
+    private List<Entry> management() {
+        List<Entry> entries = new ArrayList<>(cluster.sets().getOrDefault(FirewallEdit.MANAGEMENT, List.of()));
+        localNetwork.ifPresent(network -> entries.add(new Entry(0, network.shortest(), false, Optional.of(network))));
+        return entries;
+    }
+
+    static boolean matchesPort(Rule rule, int port) {
+        return traffic(rule, port) != Fit.NOT;
+    }
+
+    /** Whether a rule's source covers all of these senders, on any interface. */
+    boolean coversSource(Rule rule, Cidr senders) {
+        return rule.parameter("source").map(from -> from(from, senders)).orElse(Fit.FULLY) == Fit.FULLY;
+    }
+
+    /** Whether a rule opens only TCP ports that the set 'management' also opens. */
+    boolean opensOnlyManagedPorts(Rule rule) {
+        boolean named = rule.macro().isPresent() || rule.parameter("dport").isPresent();
+        if (!named || rule.macro().filter(Macros::hasUdp).isPresent()) {
+            return false;
+        }
+        // The result can change only at the boundaries of the rule's port ranges and of the set's.
+        IntStream ends = NUMBER.matcher(rule.parameter("dport").orElse(""))
+                .results()
+                .mapToInt(end -> Integer.parseInt(end.group()));
+        IntStream spans = rule.macro().flatMap(Macros::tcp).orElse(List.of()).stream()
+                .flatMapToInt(ports -> IntStream.of(ports.first(), ports.last()));
+        return IntStream.concat(
+                        IntStream.concat(ends, spans), MANAGED_ENDS.stream().mapToInt(end -> end))
+                .flatMap(end -> IntStream.of(end - 1, end, end + 1))
+                .filter(port -> 0 < port && port <= 65_535)
+                .noneMatch(port -> !managed(port) && matchesPort(rule, port));
+    }
+
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,5}");
+    private static final List<Integer> MANAGED_ENDS = List.of(1, 22, 3128, 5900, 5999, 8006, 60_000, 60_050, 65_535);
+
+    /** Returns how far a rule matches this TCP port. */
+    private static Fit traffic(Rule rule, int port) {
+        Map<String, String> parameters = rule.parameters();
+        if (rule.macro().isPresent()) {
+            Fit fit = Macros.tcp(rule.macro().get())
+                    .map(ports -> ports.stream().anyMatch(span -> span.contains(port)) ? Fit.FULLY : Fit.NOT)
+                    .orElse(Fit.MAYBE);
+            // A macro defines its own protocol and ports, and Proxmox VE rejects additional ones.
+            return parameters.containsKey("dport") || parameters.containsKey("proto") ? fit.and(Fit.MAYBE) : fit;
+        }
+        String protocol = parameters.getOrDefault("proto", "");
+        return switch (protocol) {
+            // Proxmox VE skips a rule that has a port but no protocol.
+            case "" -> parameters.containsKey("dport") ? Fit.MAYBE : Fit.FULLY;
+            case "tcp", "6" ->
+                parameters.containsKey("dport") ? ports(parameters.getOrDefault("dport", ""), port) : Fit.FULLY;
+            case "udp", "icmp", "icmpv6", "ipv6-icmp", "igmp", "gre", "esp", "ah", "ospf", "sctp", "udplite", "dccp" ->
+                Fit.NOT;
+            default -> Fit.MAYBE;
+        };
+    }
+
+    private static Fit ports(String list, int port) {
+        Fit fit = Fit.NOT;
+        for (String item : list.split(",", -1)) {
+            if (item.matches("\\d{5,}") && (item.length() > 5 || Integer.parseInt(item) > 65_535)) {
+                // Not a valid port: Proxmox VE skips the entire rule.
+                return Fit.MAYBE;
+            } else if (item.matches("\\d{1,5}")) {
+                fit = Integer.parseInt(item) == port ? Fit.FULLY : fit;
+            } else if (item.matches("\\d{1,5}:\\d{1,5}")) {
+                String[] ends = item.split(":");
+                fit = new Macros.Ports(Integer.parseInt(ends[0]), Integer.parseInt(ends[1])).contains(port)
+                        ? Fit.FULLY
+                        : fit;
+            } else if (item.equals("ssh")) {
+                fit = port == 22 ? Fit.FULLY : fit;
+            } else if (port != 22 && port != 8006 && fit == Fit.NOT) {
+                // A name from /etc/services. None of them is 8006, and only ssh is 22.
+                fit = Fit.MAYBE;
+            }
+        }
+        return fit;
+    }
+}

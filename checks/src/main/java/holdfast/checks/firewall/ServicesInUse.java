@@ -1,0 +1,156 @@
+package holdfast.checks.firewall;
+
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.checks.firewall.Traffic.Client;
+import holdfast.text.Cidr;
+import holdfast.text.Clean;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The services in use on a node that the firewall would block. Each one gets a new rule, or is a reason to refuse the
+ * fix.
+ */
+record ServicesInUse(RequiredAccess callers, ReachModel reach) {
+
+    static final String CONNTRACK_ZONE = "iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1";
+
+    /** The monitor ports, and both ends of the range in Proxmox VE's Ceph macro. */
+    private static final List<Integer> CEPH = List.of(3300, 6789, 6800, 7300);
+
+    /** UDP has no connections that show use, and these services run only where they are needed. */
+    private static final Map<Integer, String> ESSENTIAL_UDP =
+            Map.of(67, "DHCP", 500, "IPsec", 1194, "OpenVPN", 4789, "VXLAN", 51820, "WireGuard");
+
+    /** The rules that keep Ceph and sshd's other ports reachable, as lines of cluster.fw. */
+    List<String> missingRules() throws Refusal {
+        List<String> rules = new ArrayList<>();
+        for (Cidr network : callers.environment().storageNetworks()) {
+            if (needsRule(network, CEPH, "Ceph")) {
+                rules.add("IN Ceph(ACCEPT) -source %s # holdfast: Ceph network".formatted(network.shortest()));
+            }
+        }
+        for (int port : callers.environment().sshPorts()) {
+            if (!reach.managed(port)) {
+                for (Cidr network : callers.sshClients()) {
+                    if (needsRule(network, List.of(port), "sshd")) {
+                        rules.add(RequiredAccess.rule(network, port) + " # holdfast: SSH port");
+                    }
+                }
+            }
+        }
+        return rules;
+    }
+
+    private boolean needsRule(Cidr source, List<Integer> ports, String service) throws Refusal {
+        boolean missing = false;
+        for (int port : ports) {
+            switch (reach.tcp(source, port)) {
+                case ReachModel.Decision.Allowed() -> {}
+                case ReachModel.Decision.NoMatch() -> missing = true;
+                case ReachModel.Decision.Blocked(var by, var surely) ->
+                    throw new Refusal(
+                            "%s %s %s from %s on port %d, and holdfast does not reorder rules"
+                                    .formatted(
+                                            Clean.line(by),
+                                            surely ? "blocks" : "may block",
+                                            source.shortest(),
+                                            service,
+                                            port),
+                            "narrow or move that line, or insert this rule above it: "
+                                    + (ports.equals(CEPH)
+                                            ? "IN Ceph(ACCEPT) -source " + source.shortest()
+                                            : RequiredAccess.rule(source, port)));
+            }
+        }
+        return missing;
+    }
+
+    /** Refuses if something in use would still be cut off. Only the operator knows which networks such a service is for. */
+    void refuseInterruptions(Traffic traffic) throws Refusal {
+        for (Client client : blocked(traffic)) {
+            if (!isManagement(client.port())) {
+                throw new Refusal(
+                        "%s is connected to %s, and the firewall would block it"
+                                .formatted(client.address().shortest(), service(client.port())),
+                        "allow its network under [RULES] in cluster.fw: "
+                                + RequiredAccess.rule(client.address(), client.port()),
+                        "or stop that client, then run the fix again");
+            }
+        }
+        for (Listener listener : callers.environment().listeners()) {
+            // On a node with NAT, a DNS server is there for the guests.
+            String name = listener.port() == 53 && traffic.nat() ? "DNS" : ESSENTIAL_UDP.get(listener.port());
+            if (name != null && listener.protocol().equals("udp") && !reach.opensUdp(listener.port())) {
+                throw new Refusal(
+                        "%s listens on UDP port %d, and the firewall would block it".formatted(name, listener.port()),
+                        "allow its peers under [RULES] in cluster.fw: IN ACCEPT -source NETWORK -p udp -dport "
+                                + listener.port());
+            }
+        }
+        for (String protocol : traffic.protocols()) {
+            int number = protocol.equals("ospf") ? 89 : 112;
+            if (!reach.opensProtocol(protocol, number)) {
+                throw new Refusal(
+                        "a daemon uses %s, and the firewall would block it"
+                                .formatted(protocol.toUpperCase(Locale.ROOT)),
+                        "allow its peers under [RULES] in cluster.fw: IN ACCEPT -source NETWORK -p " + number);
+            }
+        }
+        if (endangersNat(traffic) && traffic.firewallBridges()) {
+            throw new Refusal(
+                    "guests behind NAT would lose their outbound connections: the firewall enables bridge netfilter, and their fwbr bridges have no conntrack zone",
+                    "add the zone now, and as a post-up line in /etc/network/interfaces: " + CONNTRACK_ZONE);
+        }
+        if (callers.nftables()
+                && "1".equals(traffic.settings().get("ipv4/ip_forward"))
+                && !callers.cluster()
+                        .options()
+                        .getOrDefault("policy_forward", "ACCEPT")
+                        .equalsIgnoreCase("ACCEPT")) {
+            throw new Refusal(
+                    "this node routes traffic for guests, and policy_forward in cluster.fw would block all traffic that no FORWARD rule allows",
+                    "set policy_forward: ACCEPT in cluster.fw for now, and tighten it once the firewall is enabled");
+        }
+    }
+
+    /** Whether a guest behind NAT is cut off as soon as it has a firewall bridge. The nftables back end has no such bridges. */
+    boolean endangersNat(Traffic traffic) {
+        return !callers.nftables()
+                && traffic.nat()
+                && !traffic.conntrackZone()
+                && !"1".equals(traffic.settings().get("bridge/bridge-nf-call-iptables"));
+    }
+
+    /** Returns the unapproved addresses that currently use SSH or the API. Blocking them is the purpose of the fix. */
+    List<Cidr> unapprovedClients(Traffic traffic, List<FirewallEdit.Entry> additions) {
+        return blocked(traffic).stream()
+                .map(Client::address)
+                .filter(address ->
+                        additions.stream().noneMatch(entry -> entry.network().covers(address)))
+                .distinct()
+                .toList();
+    }
+
+    private List<Client> blocked(Traffic traffic) {
+        return traffic.clients().stream()
+                .filter(client -> !(reach.tcp(client.address(), client.port()) instanceof ReachModel.Decision.Allowed))
+                .toList();
+    }
+
+    private boolean isManagement(int port) {
+        return reach.managed(port) || callers.environment().sshPorts().contains(port);
+    }
+
+    private String service(int port) {
+        return Clean.line(
+                callers.environment().listeners().stream()
+                        .filter(listener -> listener.protocol().equals("tcp") && listener.port() == port)
+                        .findFirst()
+                        .orElse(new Listener("tcp", port, ""))
+                        .toString(),
+                60);
+    }
+}

@@ -1,0 +1,209 @@
+package holdfast.checks.sshd;
+
+import holdfast.check.FaultId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The relevant lines of sshd's files, in reading order. They explain a result, but do not determine it.
+ *
+ * @param main the first file that sshd reads
+ * @param lines every setting, with its Match block
+ * @param include the line of the main file that includes the drop-ins, if there is one
+ * @param matches the Match lines
+ */
+record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<Line> matches) {
+
+    /** The criteria for which the probe can construct a matching connection. */
+    private static final Pattern CRITERIA = Pattern.compile(
+            "(?i)all|invalid-user|(?:(?:user|group|host|address|localaddress|localport)[\\s=]+\\S+\\s*+)++");
+
+    ConfigLines {
+        lines = List.copyOf(lines);
+        matches = List.copyOf(matches);
+    }
+
+    boolean hasMatch() {
+        return !matches.isEmpty();
+    }
+
+    /**
+     * Returns the Match blocks with a relevant setting that sshd was not queried for, such as those for a routing
+     * domain.
+     */
+    List<String> unrecognized() {
+        return matches.stream()
+                .filter(line -> !CRITERIA.matcher(line.value()).matches())
+                .filter(block -> lines.stream().anyMatch(line -> line.match().equals(block.value())))
+                .map(line -> "%s: Match %s".formatted(line.place(), line.value()))
+                .toList();
+    }
+
+    /**
+     * One setting.
+     *
+     * @param match the criteria of its Match block; empty for the global section
+     */
+    record Line(String file, int number, String keyword, String value, String match) {
+        String place() {
+            return file + ":" + number;
+        }
+    }
+
+    static ConfigLines parse(String text) {
+        List<Line> lines = new ArrayList<>();
+        List<Line> blocks = new ArrayList<>();
+        Optional<Line> include = Optional.empty();
+        // A Match block ends with its file, and an Include inside a block inherits its condition.
+        Deque<String> files = new ArrayDeque<>();
+        Deque<String> matches = new ArrayDeque<>();
+        String match = "";
+        String main = "";
+        for (String row : text.split("\n", -1)) {
+            String[] columns = row.split("\t", 3);
+            if (row.isEmpty()) {
+                continue;
+            }
+            if (columns.length < 3 || !columns[1].matches("\\d{1,7}")) {
+                throw new IllegalArgumentException("unrecognized sshd configuration line: " + row);
+            }
+            String file = columns[0];
+            main = main.isEmpty() ? file : main;
+            if (files.isEmpty() || !files.peek().equals(file)) {
+                if (!files.isEmpty()) {
+                    matches.push(match);
+                }
+                files.push(file);
+            }
+            if (columns[1].equals("0")) {
+                files.pop();
+                match = matches.isEmpty() ? "" : matches.pop();
+                continue;
+            }
+            String setting = columns[2].strip();
+            String[] words = setting.split("[\\s=]+", 2);
+            String keyword = words[0].toLowerCase(Locale.ROOT);
+            String value = words.length > 1
+                    ? words[1].replaceFirst("\\s+#.*$", "").replace("\"", "").strip()
+                    : "";
+            Line line = new Line(file, Integer.parseInt(columns[1]), keyword, value, match);
+            if (keyword.equals("match")) {
+                match = value;
+                blocks.add(line);
+            } else if (keyword.equals("include")) {
+                if (files.size() == 1 && include.isEmpty() && value.contains("sshd_config.d")) {
+                    include = Optional.of(line);
+                }
+            } else {
+                lines.add(line);
+            }
+        }
+        return new ConfigLines(main, lines, include, blocks);
+    }
+
+    /**
+     * Returns the line that determines a setting for a connection: the first in an applicable Match block, otherwise
+     * the first in the global section (sshd_config(5): the first obtained value is used; Match overrides it).
+     *
+     * @param effective the value that sshd reported; a line with another value cannot be the source
+     */
+    Optional<Line> winner(String keyword, String effective, Sshd.Caller caller) {
+        List<String> keywords = keyword.equals("kbdinteractiveauthentication")
+                ? List.of(keyword, "challengeresponseauthentication")
+                : List.of(keyword);
+        List<Line> candidates = lines.stream()
+                .filter(line -> keywords.contains(line.keyword()))
+                .filter(line -> same(line.value(), effective))
+                .toList();
+        Globs.requireShort(
+                candidates.stream().mapToLong(line -> line.match().length()).sum(), caller.user() + caller.address());
+        return candidates.stream()
+                .filter(line -> !line.match().isEmpty() && mayApply(line.match(), caller))
+                .findFirst()
+                .or(() -> candidates.stream()
+                        .filter(line -> line.match().isEmpty())
+                        .findFirst());
+    }
+
+    /** Describes the line that determines a setting, its location, and why no drop-in precedes it. */
+    String explain(String keyword, Sshd.Caller caller) {
+        String effective = caller.setting(keyword);
+        return winner(keyword, effective, caller)
+                .map(line -> {
+                    String block = line.match().isEmpty() ? "" : " (under Match " + line.match() + ")";
+                    return "%s %s is set in %s%s%s"
+                            .formatted(
+                                    canonicalName(line.keyword()),
+                                    line.value(),
+                                    line.file() + ":" + line.number(),
+                                    block,
+                                    dropIns(line));
+                })
+                .orElseGet(() -> "no file sets %s, so the value %s is the default or a command-line option"
+                        .formatted(canonicalName(keyword), effective));
+    }
+
+    /** Whether a global setting takes effect because the Include of the drop-ins is missing or comes later. */
+    private boolean precedesDropIns(Line line) {
+        return line.file().equals(main)
+                && line.match().isEmpty()
+                && include.filter(first -> first.number() < line.number()).isEmpty();
+    }
+
+    private String dropIns(Line winner) {
+        if (winner.file().contains("sshd_config.d") || !winner.match().isEmpty()) {
+            return "";
+        }
+        if (include.isEmpty()) {
+            return "; the Include of sshd_config.d is missing, so drop-in files have no effect";
+        }
+        return include.get().number() > winner.number()
+                ? "; the Include on line %s comes later, so drop-in files cannot override it"
+                        .formatted(include.get().number())
+                : "; no drop-in file overrides it";
+    }
+
+    private static boolean same(String written, String effective) {
+        String value = written.toLowerCase(Locale.ROOT);
+        return value.equals(effective.toLowerCase(Locale.ROOT))
+                || (value.equals("prohibit-password") && effective.equals("without-password"))
+                || (value.equals("without-password") && effective.equals("prohibit-password"));
+    }
+
+    /** Returns false only if a criterion definitely does not match. Groups and other criteria are assumed to match. */
+    private static boolean mayApply(String match, Sshd.Caller caller) {
+        List<String> words = Globs.words(match).toList();
+        for (int i = 0; i + 1 < words.size(); i += 2) {
+            boolean holds = switch (words.get(i).toLowerCase(Locale.ROOT)) {
+                case "user" -> Globs.list(words.get(i + 1), caller.user(), false);
+                case "address", "host" -> Globs.list(words.get(i + 1), caller.address(), true);
+                default -> true;
+            };
+            if (!holds) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The spelling of sshd_config(5). */
+    static String canonicalName(String keyword) {
+        return Sshd.KEYWORDS.stream()
+                .filter(keyword::equalsIgnoreCase)
+                .findFirst()
+                .orElse(keyword);
+    }
+
+    /** What {@link #explain} describes, without line numbers. */
+    FaultId sourceId(String keyword, Sshd.Caller caller) {
+        return winner(keyword, caller.setting(keyword), caller)
+                .map(line ->
+                        FaultId.of("set-in-file", line.keyword(), line.file(), line.match(), precedesDropIns(line)))
+                .orElseGet(() -> FaultId.of("default-value", keyword));
+    }
+}

@@ -1,0 +1,122 @@
+package holdfast.checks.sshd;
+
+import holdfast.change.Change;
+import holdfast.change.Remedy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Makes a holdfast drop-in take effect. It sorts before all others, because sshd uses the first value that it reads,
+ * and its Include precedes every setting. If an even earlier file takes precedence, that file is reported and left
+ * unchanged.
+ */
+final class DropInFix {
+
+    static final String DIRECTORY = "/etc/ssh/sshd_config.d/";
+    private static final String MAIN = "/etc/ssh/sshd_config";
+
+    private DropInFix() {}
+
+    /**
+     * Returns a refusal if a drop-in cannot take effect, whatever it contains.
+     *
+     * @param path the drop-in's path
+     * @param failing the connections for which the check fails, each with the responsible keyword
+     */
+    static Optional<Remedy> refusal(Sshd facts, String path, List<Cause> failing) {
+        ConfigLines written = facts.written();
+        if (facts.otherServer().isPresent()) {
+            return Optional.of(Remedy.refused(
+                    facts.otherServer().get(),
+                    "stop the second SSH server, or apply the same settings to it manually"));
+        }
+        if (!written.main().equals(MAIN)) {
+            return Optional.of(Remedy.refused(
+                    written.main().isEmpty()
+                            ? "the sshd configuration files could not be found"
+                            : "sshd was started with the configuration file %s, so a drop-in file may have no effect"
+                                    .formatted(written.main()),
+                    "make the change in that file, or start sshd without -f"));
+        }
+        for (Cause cause : failing) {
+            Optional<ConfigLines.Line> winner = cause.winner(written);
+            if (winner.isPresent() && isEarlier(winner.get(), path)) {
+                return Optional.of(Remedy.refused(
+                        "%s %s in %s is read before holdfast's drop-in file, and sshd uses the first value"
+                                .formatted(
+                                        ConfigLines.canonicalName(winner.get().keyword()),
+                                        winner.get().value(),
+                                        winner.get().place()),
+                        "remove that line from %s, or rename the file so that it sorts after %s"
+                                .formatted(winner.get().file(), path.substring(DIRECTORY.length()))));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A connection for which a check fails, and the responsible keyword. */
+    record Cause(String keyword, Sshd.Caller caller) {
+        Optional<ConfigLines.Line> winner(ConfigLines written) {
+            return written.winner(keyword, caller.setting(keyword), caller);
+        }
+    }
+
+    /**
+     * Returns the responsible line if it is in a Match block of a later file, which only another Match block can
+     * override.
+     */
+    static Optional<ConfigLines.Line> laterMatch(Sshd facts, String path, List<Cause> failing) {
+        return failing.stream()
+                .flatMap(cause -> cause.winner(facts.written()).stream())
+                .filter(line -> !line.match().isEmpty()
+                        && !isEarlier(line, path)
+                        && !line.file().equals(path))
+                .findFirst();
+    }
+
+    /** sshd reads the files of the directory in the order of the C locale. */
+    private static boolean isEarlier(ConfigLines.Line line, String path) {
+        return line.file().startsWith(DIRECTORY) && line.file().compareTo(path) < 0;
+    }
+
+    /**
+     * Returns the steps: write the drop-in, move the Include if needed, validate and reload.
+     *
+     * @param keywords the keywords that the drop-in sets, in lower case
+     */
+    static Remedy.Steps steps(Sshd facts, Change.WriteFile dropIn, List<String> keywords) {
+        List<Change> changes = new ArrayList<>();
+        changes.add(dropIn);
+        boolean moved = !includeComesFirst(facts.written(), keywords);
+        if (moved) {
+            changes.add(new Change.EditFile(MAIN, new IncludeFirst(), false));
+        }
+        changes.add(new Change.Validate("sshd -t", "the complete sshd configuration"));
+        // Decided on the node, since an undo repeats this command later.
+        changes.add(new Change.Reload(
+                        "if systemctl is-active --quiet ssh.socket; then systemctl try-restart ssh.service; else systemctl reload ssh.service; fi",
+                        "reload sshd (existing sessions stay open)")
+                .manual(facts.reloadCommand()));
+        Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new))
+                .guarded()
+                .needing(Remedy.Need.BREAK_GLASS)
+                .evaluatedFirst();
+        return moved
+                ? steps.noting(
+                        "all other files in %s also take effect, because the Include moves to the top of sshd_config",
+                        DIRECTORY)
+                : steps;
+    }
+
+    private static boolean includeComesFirst(ConfigLines written, List<String> keywords) {
+        return written.include()
+                .filter(include -> include.match().isEmpty())
+                .filter(include -> written.lines().stream()
+                        .noneMatch(line -> line.file().equals(written.main())
+                                && line.match().isEmpty()
+                                && keywords.contains(line.keyword())
+                                && line.number() < include.number()))
+                .isPresent();
+    }
+}

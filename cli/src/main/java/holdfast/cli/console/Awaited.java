@@ -1,8 +1,0 @@
-package holdfast.cli.console;
-
-/** A command that may run unattended and must therefore send notifications about usage errors. */
-public interface Awaited {
-
-    /** Sends a notification that the command did not start because of a command-line error. */
-    void misused(String why) throws InterruptedException;
-}

@@ -1,0 +1,60 @@
+package holdfast.cli.console;
+
+import holdfast.text.Advice;
+import java.io.PrintStream;
+
+/**
+ * Prints remediation steps. Commands are never wrapped, so that they can be copied; one that does not fit after its
+ * sentence gets its own line.
+ */
+public final class StepPrinter {
+
+    private final Terminal terminal;
+    private final PrintStream out;
+    private final String prefix;
+    private final TypedCommand typed;
+
+    /**
+     * Creates a printer.
+     *
+     * @param prefix the prefix of each step, such as a bullet
+     * @param typed the command line that produced the steps
+     */
+    public StepPrinter(Terminal terminal, PrintStream out, String prefix, TypedCommand typed) {
+        this.typed = typed;
+        this.terminal = terminal;
+        this.out = out;
+        this.prefix = prefix;
+    }
+
+    /** Returns a bullet that the terminal can display. */
+    public static String bullet(Terminal terminal) {
+        return terminal.unicode() ? "• " : "* ";
+    }
+
+    /**
+     * Prints one step.
+     *
+     * @param step a sentence, a command, or both separated by a colon
+     */
+    public void print(String step) {
+        Advice parsed = Advice.of(step);
+        Advice advice = new Advice(parsed.instruction(), typed.completed(parsed.command()));
+        String oneLine =
+                prefix + step.substring(0, step.length() - parsed.command().length()) + advice.command();
+        if (!oneLine.contains("\n") && Text.width(oneLine) <= terminal.columns()) {
+            out.println(oneLine);
+            return;
+        }
+        String head = prefix;
+        if (!advice.instruction().isEmpty()) {
+            Text.wrap(head, advice.instruction() + (advice.command().isEmpty() ? "" : ":"), terminal.columns())
+                    .forEach(out::println);
+            head = " ".repeat(Text.width(prefix));
+        }
+        for (String line : advice.command().lines().toList()) {
+            out.println(head + line);
+            head = " ".repeat(Text.width(prefix));
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package holdfast.cli.console;
+
+/**
+ * The command line that produced a result, used to suggest follow-up commands for the same nodes.
+ *
+ * @param program how the user invokes holdfast
+ * @param line the complete command line, shell-quoted; empty to suppress suggestions
+ * @param targetOptions its inventory and connection options, shell-quoted
+ */
+public record TypedCommand(String program, String line, String targetOptions) {
+
+    /** Suppresses follow-up suggestions. */
+    public static final TypedCommand NOTHING = new TypedCommand("", "", "");
+
+    /** Creates a command line that selects no nodes. */
+    public static TypedCommand of(String program, String rest) {
+        return new TypedCommand(program, program + " " + rest, "");
+    }
+
+    /** Adds the program path and connection options to a holdfast command. Other commands are returned unchanged. */
+    public String completed(String command) {
+        return line.isEmpty() || !command.startsWith("holdfast ")
+                ? command
+                : program + command.substring("holdfast".length()) + targetOptions;
+    }
+}

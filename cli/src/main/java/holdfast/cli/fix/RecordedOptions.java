@@ -1,0 +1,140 @@
+package holdfast.cli.fix;
+
+import holdfast.cli.console.Commands;
+import holdfast.cli.console.Environment;
+import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.TemplatesOption;
+import holdfast.cli.token.TokenCommand;
+import holdfast.journal.Entry;
+import holdfast.node.Target;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * The options of a recorded run. Its connection and policy options also apply to its undo, from any working directory.
+ */
+final class RecordedOptions {
+
+    /** No recorded run. */
+    static final RecordedOptions NONE = new RecordedOptions();
+
+    /** The commands that change nodes and can be undone. */
+    private static final List<Class<?>> CHANGING = List.of(FixCommand.class, UndoCommand.class, TokenCommand.class);
+
+    private final List<Object> groups = new ArrayList<>();
+    private Path directory = Path.of("").toAbsolutePath();
+
+    private RecordedOptions() {}
+
+    /** Reads the recorded options. If the command line can no longer be parsed, none are used. */
+    static RecordedOptions of(Entry.Started started) {
+        RecordedOptions options = new RecordedOptions();
+        if (started.options().isPresent()) {
+            List<String> words = new ArrayList<>(List.of("fix"));
+            words.addAll(started.options().get());
+            options.parse(words);
+            started.directory().map(Path::of).ifPresent(directory -> options.directory = directory);
+        } else {
+            // Older versions recorded only the arguments, so infer the working directory from the inventory.
+            options.parse(started.arguments());
+            options.group(InventoryOptions.class)
+                    .flatMap(inventory -> directory(inventory.sources, started.inventory()))
+                    .ifPresent(options::startedIn);
+        }
+        return options;
+    }
+
+    private void parse(List<String> arguments) {
+        try {
+            String[] words = arguments.toArray(String[]::new);
+            Commands.one(Environment.ofProcess(), CHANGING, words).ifPresent(line -> {
+                ParseResult parsed = line.parseArgs(words);
+                while (parsed.hasSubcommand()) {
+                    parsed = parsed.subcommand();
+                }
+                collect(parsed.commandSpec());
+            });
+        } catch (ParameterException e) {
+            groups.clear();
+        }
+    }
+
+    /** Collects mixins recursively: those of {@code token create} are nested two levels deep. */
+    private void collect(CommandSpec spec) {
+        for (CommandSpec mixin : spec.mixins().values()) {
+            groups.add(mixin.userObject());
+            collect(mixin);
+        }
+    }
+
+    private <T> Optional<T> group(Class<T> type) {
+        return groups.stream().filter(type::isInstance).map(type::cast).findFirst();
+    }
+
+    /** Infers the working directory by comparing relative sources with their recorded absolute paths. */
+    static Optional<Path> directory(List<String> typed, List<String> recorded) {
+        for (int i = 0; i < Math.min(typed.size(), recorded.size()); i++) {
+            try {
+                Path relative = Path.of(typed.get(i)).normalize();
+                Path absolute = Path.of(recorded.get(i));
+                if (!relative.isAbsolute() && absolute.isAbsolute() && absolute.endsWith(relative)) {
+                    Path directory = absolute;
+                    for (int name = 0; name < relative.getNameCount() && directory != null; name++) {
+                        directory = directory.getParent();
+                    }
+                    return Optional.ofNullable(directory);
+                }
+            } catch (InvalidPathException e) {
+                // A host list may not be a valid path, and implies no directory.
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void startedIn(Path start) {
+        directory = start;
+        group(SshOptionGroup.class).ifPresent(ssh -> ssh.startedIn(start));
+        group(InventoryOptions.class).ifPresent(inventory -> inventory.startedIn(start));
+        group(TemplatesOption.class).ifPresent(templates -> templates.startedIn(start));
+    }
+
+    /** Returns the base directory for relative paths in the inventory. */
+    Path directory() {
+        return directory;
+    }
+
+    /** Resolves the target's private key against the run's working directory. */
+    Target resolveKey(Target target) {
+        return target.withPrivateKey(target.privateKey().map(directory::resolve));
+    }
+
+    /** Applies the recorded connection options that the command line does not set. */
+    void applyTo(SshOptionGroup ssh) {
+        ssh.startedIn(Path.of("").toAbsolutePath());
+        group(SshOptionGroup.class).ifPresent(ssh::unlessGiven);
+    }
+
+    /** Applies the recorded policy options. */
+    void applyTo(InventoryOptions inventory) {
+        if (!inventory.sources.isEmpty()) {
+            // Paths in a different inventory are relative to the current directory.
+            directory = Path.of("").toAbsolutePath();
+        }
+        group(InventoryOptions.class).ifPresent(recorded -> {
+            recorded.ansible.asRecorded();
+            inventory.unlessGiven(recorded);
+        });
+    }
+
+    /** Applies the recorded custom templates. */
+    void applyTo(TemplatesOption templates) {
+        group(TemplatesOption.class).ifPresent(templates::unlessGiven);
+    }
+}

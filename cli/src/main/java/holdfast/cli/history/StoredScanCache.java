@@ -1,0 +1,96 @@
+package holdfast.cli.history;
+
+import holdfast.cli.console.Notices;
+import holdfast.memory.ApiUsageHistory;
+import holdfast.memory.CachedProbeResult;
+import holdfast.run.ScanCache;
+import holdfast.store.Store;
+import holdfast.store.StoreException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The probe cache and API usage that scans share through the history database. Access is synchronized because a store
+ * is not thread-safe. Errors are reported and never stop a scan.
+ */
+public final class StoredScanCache implements ScanCache {
+
+    /** The approximate number of bytes written at once, so that an entire fleet's results are never held in memory. */
+    private static final int BATCH = 2 * 1024 * 1024;
+
+    private final Optional<Store> store;
+    private final Notices notices;
+    private final boolean deep;
+    private final Map<String, Map<String, CachedProbeResult>> pending = new HashMap<>();
+    private long pendingBytes;
+    private boolean hasWrites;
+    private boolean unreadable;
+    private boolean unwritable;
+
+    /**
+     * Creates the instance.
+     *
+     * @param deep whether to ignore cached results
+     */
+    StoredScanCache(Optional<Store> store, Notices notices, boolean deep) {
+        this.store = store;
+        this.notices = notices;
+        this.deep = deep;
+    }
+
+    @Override
+    public synchronized ApiUsageHistory ofCluster(String cluster) {
+        try {
+            return store.isEmpty() ? ApiUsageHistory.NONE : store.get().uses().memory(cluster);
+        } catch (StoreException e) {
+            notices.error("cannot read the API usage recorded by earlier scans: " + e.why());
+            return ApiUsageHistory.NONE;
+        }
+    }
+
+    @Override
+    public synchronized Map<String, CachedProbeResult> ofMachine(String machine) {
+        try {
+            return deep || unreadable || store.isEmpty()
+                    ? Map.of()
+                    : store.get().probeCache().read(machine);
+        } catch (StoreException e) {
+            unreadable = true;
+            notices.error("cannot read the probe cache, so all probes run again: " + e.why());
+            return Map.of();
+        }
+    }
+
+    @Override
+    public synchronized void keep(String machine, Map<String, CachedProbeResult> results) {
+        hasWrites = true;
+        pending.put(machine, results);
+        results.values().forEach(result -> pendingBytes += result.text().length());
+        if (pendingBytes >= BATCH) {
+            write(/* isLast= */ false);
+        }
+    }
+
+    /** Writes the pending results. */
+    public synchronized void finish() {
+        if (hasWrites) {
+            write(/* isLast= */ true);
+        }
+    }
+
+    private void write(boolean isLast) {
+        try {
+            if (store.isPresent() && !unwritable) {
+                store.get()
+                        .probeCache()
+                        .write(pending, isLast, notices.environment().now());
+            }
+        } catch (StoreException e) {
+            unwritable = true;
+            notices.error("cannot update the probe cache, so the next scan runs all probes again: " + e.why());
+        }
+        pending.clear();
+        pendingBytes = 0;
+    }
+}

@@ -1,0 +1,68 @@
+package holdfast.cli.scan;
+
+import holdfast.result.Finding;
+import holdfast.result.NodeResult;
+import holdfast.result.Run;
+import holdfast.text.Plural;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A finding that is identical on several nodes and is printed once.
+ *
+ * @param where the affected nodes and clusters
+ */
+record FindingGroup(Finding finding, List<String> where) {
+
+    /**
+     * Groups a run's findings, most severe first, omitting nodes that could not be read.
+     *
+     * @param everything whether to include passed and skipped checks, and to separate findings that differ only in
+     *     evidence
+     */
+    static List<FindingGroup> of(Run run, boolean everything) {
+        Map<String, FindingGroup> reasons = new LinkedHashMap<>();
+        for (NodeResult node : run.nodes()) {
+            if (node.error().isEmpty()) {
+                node.findings().forEach(finding -> collect(reasons, finding, node.name(), everything));
+            }
+        }
+        run.clusters()
+                .forEach(cluster -> cluster.findings()
+                        .forEach(finding -> collect(reasons, finding, "cluster " + cluster.name(), everything)));
+        return reasons.values().stream()
+                .sorted(Comparator.comparingInt((FindingGroup reason) -> order(reason.finding()))
+                        .thenComparing(reason -> reason.finding().severity(), Comparator.reverseOrder()))
+                .toList();
+    }
+
+    private static void collect(Map<String, FindingGroup> reasons, Finding finding, String where, boolean everything) {
+        boolean quiet = finding.status() == Finding.Status.PASS || finding.status() == Finding.Status.SKIP;
+        if (quiet && !everything) {
+            return;
+        }
+        String key = finding.check() + "\0" + finding.status() + "\0" + finding.message() + "\0"
+                + (everything ? finding.evidence() + "\0" + finding.snippet() : "");
+        reasons.computeIfAbsent(key, unused -> new FindingGroup(finding, new ArrayList<>()))
+                .where()
+                .add(where);
+    }
+
+    private static int order(Finding finding) {
+        return switch (finding.status()) {
+            case FAIL -> 0;
+            case UNKNOWN -> 1;
+            case WAIVED -> 2;
+            case SKIP -> 3;
+            case PASS -> 4;
+        };
+    }
+
+    /** Returns the names, truncated to the given number. */
+    String names(int most) {
+        return Plural.list(where, most);
+    }
+}

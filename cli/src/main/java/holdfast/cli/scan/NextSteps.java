@@ -1,0 +1,87 @@
+package holdfast.cli.scan;
+
+import holdfast.cli.console.TypedCommand;
+import holdfast.result.Finding;
+import holdfast.result.Run;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Suggests the next commands after a result.
+ *
+ * @param typed the command line that produced the result
+ * @param verbose whether the evidence was already shown
+ * @param all whether every check on every node was already shown
+ */
+record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
+
+    /**
+     * Options that only scan accepts, as quoted by this program. A fix neither compares runs nor sends notifications.
+     */
+    private static final Pattern SCAN_ONLY =
+            Pattern.compile(" (--discover|--deep|--fail-on-drift(=\\S+| (worse|any)(?= |$))?"
+                    + "|--(since|shard|round|report|notify|notify-[a-z]+)[= ]('([^']|'\\\\'')*'|\\S)+)(?= |$)");
+
+    private static final Pattern REPORT_AND_NOTIFY_OPTIONS =
+            Pattern.compile(" --(report|notify|notify-[a-z]+)[= ]('([^']|'\\\\'')*'|\\S)+(?= |$)");
+
+    /**
+     * Returns the suggestions.
+     *
+     * @param fixable whether a fix may have something to do
+     */
+    List<String> lines(Run run, boolean fixable) {
+        if (typed.line().isEmpty()) {
+            return List.of();
+        }
+        List<String> lines = new ArrayList<>();
+        boolean isShard = run.context().shard().isPresent() && typed.line().matches("\\S+ scan\\b.*");
+        // Re-running a shard would start a new run that waits for all other shards.
+        boolean hasMore = !verbose && !isShard;
+        if (fixable && run.findings().anyMatch(Finding::fixable) && fix().isPresent()) {
+            lines.add((isShard ? "next (covers all shards): " : "next: ") + fix().get());
+            if (hasMore) {
+                lines.add("to see the evidence: " + withoutReports() + " -v");
+            }
+            return lines;
+        }
+        // Do not suggest re-running a fix just to see evidence.
+        boolean fixed = typed.line().matches("\\S+ fix\\b.*");
+        run.findings()
+                .filter(finding -> finding.status() == Finding.Status.FAIL)
+                .max(Comparator.comparing(Finding::severity))
+                .ifPresent(worst -> {
+                    String explained = "%s checks %s".formatted(typed.program(), worst.check());
+                    if (all && hasMore && !fixed) {
+                        lines.add("next: %s -v   or   %s".formatted(withoutReports(), explained));
+                        return;
+                    }
+                    lines.add("next: " + explained);
+                    if (hasMore && !fixed) {
+                        lines.add("to see the evidence: " + withoutReports() + " -v");
+                    }
+                });
+        return lines;
+    }
+
+    /** Returns the command line without report and notification options, which should not take effect twice. */
+    private String withoutReports() {
+        return REPORT_AND_NOTIFY_OPTIONS.matcher(typed.line()).replaceAll("");
+    }
+
+    /** Returns the dry run that follows a scan, or the fix that follows a dry run. */
+    private Optional<String> fix() {
+        String[] words = typed.line().split(" ", 3);
+        if (words.length > 1 && words[1].equals("scan")) {
+            String rest = words.length > 2 ? SCAN_ONLY.matcher(" " + words[2]).replaceAll("") : "";
+            return Optional.of("%s fix%s --check --diff".formatted(words[0], rest));
+        }
+        String without = typed.line().replaceAll(" (--check|-C|--diff|-D)(?= |$)", "");
+        return words.length > 1 && words[1].equals("fix") && !without.equals(typed.line())
+                ? Optional.of(without)
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,110 @@
+package holdfast.cli.settings;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * A setting. Its environment variable is {@code HOLDFAST_} plus its name in upper case. Most settings correspond to an
+ * option.
+ */
+public enum SettingKey {
+    INVENTORY("--inventory", Form.SOURCES, true),
+    POLICY("--policy", Form.FILES, true),
+    SSH_CONFIG("--ssh-config", Form.FILE, false),
+    TEMPLATES("--templates", Form.FILE, false),
+    FORKS("--forks", Form.FORKS, false),
+    STORE("--store", Form.STORE, false),
+    NOTIFY("--notify", Form.CHANNELS, false),
+    NOTIFY_ON("--notify-on", Form.TEXTS, false),
+    NOTIFY_SMTP("--notify-smtp", Form.TEXT, false),
+    NOTIFY_PASSWORD("--notify-password", Form.FILE, false),
+    NOTIFY_FROM("--notify-from", Form.TEXT, false),
+    NOTIFY_SECRET("--notify-secret", Form.FILE, false),
+    NOTIFY_CA("--notify-ca", Form.FILE, false),
+    /** Directories whose {@code holdfast.yml} may set any key. */
+    TRUST("", Form.FILES, false);
+
+    /** The type of a value. */
+    enum Form {
+        SOURCES("a file, a directory or comma-separated hosts (\"pve1,pve2\"), or a list of these", true),
+        FILES("a path or a list of paths", true),
+        FILE("a path", false),
+        FORKS("1 to " + MAX_FORKS, false),
+        STORE("a file, jdbc:postgresql://… or none", false),
+        CHANNELS("a channel such as mail=ops@example.com, or a list of channels", true),
+        TEXT("a string", false),
+        TEXTS("a string or a list of strings", true);
+
+        private final String wanted;
+        private final boolean several;
+
+        Form(String wanted, boolean several) {
+            this.wanted = wanted;
+            this.several = several;
+        }
+
+        /** Describes the accepted values, for error messages. */
+        String wanted() {
+            return wanted;
+        }
+
+        boolean several() {
+            return several;
+        }
+    }
+
+    private static final int MAX_FORKS = 1000;
+
+    private final String option;
+    private final Form form;
+    private final boolean harmless;
+
+    SettingKey(String option, Form form, boolean harmless) {
+        this.option = option;
+        this.form = form;
+        this.harmless = harmless;
+    }
+
+    static Optional<SettingKey> of(String label) {
+        return Arrays.stream(values()).filter(key -> key.label().equals(label)).findFirst();
+    }
+
+    static List<String> labels() {
+        return Arrays.stream(values()).map(SettingKey::label).toList();
+    }
+
+    /** Returns the name used in files. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    public String variable() {
+        return "HOLDFAST_" + name();
+    }
+
+    /** Returns the corresponding option; empty for a setting that exists only in files. */
+    public String option() {
+        return option;
+    }
+
+    Form form() {
+        return form;
+    }
+
+    /** Whether the setting cannot cause a program to run, so that an untrusted project may set it. */
+    boolean isHarmless() {
+        return harmless;
+    }
+
+    /** Whether the text is a valid number of forks. */
+    public static boolean isForks(String text) {
+        return text.matches("\\+?\\d{1,9}") && Integer.parseInt(text) >= 1 && Integer.parseInt(text) <= MAX_FORKS;
+    }
+
+    /** Describes the numbers that {@link #isForks} accepts. */
+    public static String forks() {
+        return Form.FORKS.wanted();
+    }
+}

@@ -1,0 +1,11 @@
+package holdfast.memory;
+
+import java.time.Instant;
+
+/**
+ * The output of a probe on one machine, cached for later scans.
+ *
+ * @param commandDigest a digest of the command; the output of a different command cannot be reused
+ * @param at the controller's time of collection; for an incrementally read log, of the latest read
+ */
+public record CachedProbeResult(String commandDigest, Instant at, String text) {}

@@ -1,0 +1,83 @@
+package holdfast.quorum;
+
+import holdfast.probe.Reading;
+import holdfast.proxmox.Guest;
+import holdfast.proxmox.HighAvailability;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * An order for taking down all members one at a time: the least loaded first, the HA master last.
+ *
+ * @param steps one per configured member, in that order
+ */
+public record MaintenanceOrder(List<Step> steps) {
+
+    /**
+     * One member's turn.
+     *
+     * @param name the member
+     * @param present whether it is present now; an absent member need not be taken down
+     * @param forecast the quorum state while it is down
+     * @param guests how many guests must migrate or wait; empty if unknown
+     * @param services its HA resources; empty if unknown
+     * @param master whether it is the HA master
+     */
+    public record Step(
+            String name,
+            boolean present,
+            Forecast forecast,
+            Optional<Integer> guests,
+            Optional<List<HighAvailability.Service>> services,
+            boolean master) {
+
+        /** Whether quorum survives it. */
+        public boolean possible() {
+            return !present || forecast.quorate();
+        }
+    }
+
+    public MaintenanceOrder {
+        steps = List.copyOf(steps);
+    }
+
+    /** Whether every member can be taken down. */
+    public boolean possible() {
+        return steps.stream().allMatch(Step::possible);
+    }
+
+    /** Returns the order for a cluster; unknown if its votes are unknown. */
+    public static Reading<MaintenanceOrder> of(ClusterState cluster) {
+        return cluster.votes().then(votes -> Reading.known(of(votes, cluster.guests(), cluster.highAvailability())));
+    }
+
+    static MaintenanceOrder of(Votes votes, Reading<List<Guest>> guests, Reading<HighAvailability> haState) {
+        Optional<HighAvailability> ha =
+                haState instanceof Reading.Known<HighAvailability>(var known) ? Optional.of(known) : Optional.empty();
+        List<Step> steps = new ArrayList<>();
+        for (Votes.Voter voter : votes.voters()) {
+            steps.add(new Step(
+                    voter.name(),
+                    voter.present(),
+                    votes.forOthers(Set.of(voter.id())),
+                    guests instanceof Reading.Known<List<Guest>>(var all)
+                            ? Optional.of((int) all.stream()
+                                    .filter(guest -> guest.node().equals(voter.name()))
+                                    .count())
+                            : Optional.empty(),
+                    ha.map(services -> services.on(voter.name())),
+                    ha.flatMap(HighAvailability::master)
+                            .filter(voter.name()::equals)
+                            .isPresent()));
+        }
+        // Members that cannot be taken down come last, so that the earlier steps can still be done.
+        steps.sort(Comparator.comparingInt((Step step) -> step.possible() ? 0 : 1)
+                .thenComparingInt(step -> step.master() ? 1 : 0)
+                .thenComparingInt(step -> step.services().map(List::size).orElse(0))
+                .thenComparingInt(step -> step.guests().orElse(0)));
+        return new MaintenanceOrder(steps);
+    }
+}

@@ -1,0 +1,37 @@
+package holdfast.report;
+
+import holdfast.drift.Drift;
+import holdfast.result.Run;
+import holdfast.result.TrendPoint;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The input for all report formats.
+ *
+ * @param run the run, either just finished or loaded from the history
+ * @param drift the differences from an earlier run; empty if there is none
+ * @param trend the runs of the series up to and including this one, oldest first; may be empty
+ * @param checks the check pages by id, in catalog order; checks from another holdfast version may be missing
+ * @param heading the heading of human-readable formats
+ */
+public record ReportModel(
+        Run run, Optional<Drift> drift, List<TrendPoint> trend, Map<String, CheckPage> checks, Heading heading) {
+
+    public ReportModel {
+        trend = List.copyOf(trend);
+        checks = new LinkedHashMap<>(checks);
+    }
+
+    /** Creates the input for a report without a heading. */
+    public ReportModel(Run run, Optional<Drift> drift, List<TrendPoint> trend, Map<String, CheckPage> checks) {
+        this(run, drift, trend, checks, Heading.NONE);
+    }
+
+    /** Returns a copy with another heading. */
+    public ReportModel withHeading(Heading other) {
+        return new ReportModel(run, drift, trend, checks, other);
+    }
+}
