@@ -2,7 +2,6 @@ package holdfast.result;
 
 import holdfast.check.Severity;
 import holdfast.text.Digests;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +21,10 @@ public final class Fingerprint {
     private static final String PADDING = "00000";
     private static final int SEVERITY_DIGIT = 7;
 
+    /** The index in this list is the stored digit. */
+    private static final List<Severity> SEVERITIES =
+            List.of(Severity.LOW, Severity.MEDIUM, Severity.HIGH, Severity.CRITICAL);
+
     private Fingerprint() {}
 
     /** The fingerprint of a result with these {@code key=value} entries. Their order and duplicates do not matter. */
@@ -35,7 +38,7 @@ public final class Fingerprint {
                 .formatted(
                         PADDING,
                         VERSION,
-                        severity.ordinal(),
+                        SEVERITIES.indexOf(severity),
                         Digests.sha256(status.label() + "\n" + entries).substring(0, 24));
     }
 
@@ -63,12 +66,8 @@ public final class Fingerprint {
 
     /** The severity of the finding; empty for version 1, which does not contain it. */
     public static Optional<Severity> severity(String fingerprint) {
-        return isVersioned(fingerprint)
-                ? Arrays.stream(Severity.values())
-                        .filter(severity ->
-                                Character.forDigit(severity.ordinal(), 16) == fingerprint.charAt(SEVERITY_DIGIT))
-                        .findFirst()
-                : Optional.empty();
+        int digit = isVersioned(fingerprint) ? Character.digit(fingerprint.charAt(SEVERITY_DIGIT), 16) : -1;
+        return digit >= 0 && digit < SEVERITIES.size() ? Optional.of(SEVERITIES.get(digit)) : Optional.empty();
     }
 
     private static String version(String fingerprint) {
