@@ -99,7 +99,7 @@ final class PackageTest {
     @ParameterizedTest
     @EnumSource(Release.class)
     void packageCanBeInstalledUsedUpgradedAndRemoved(Release release) throws IOException {
-        try (RealCluster lab = RealCluster.apart(2, release)
+        try (RealCluster lab = RealCluster.standaloneBuilder(2, release)
                 .readable(packages, Path.of("/packages"))
                 .start()) {
             RealNode target = lab.nodes().get(0);
