@@ -165,7 +165,7 @@ public final class ShardedRun {
 
     /** Returns the warning for clusters that were not yet known when the hosts were assigned to shards. */
     public static String splitClustersWarning(List<String> clusters) {
-        return ("the members of %s%s were scanned in different shards, so some cluster-wide results are unknown; to keep a cluster in one shard, give it its own inventory group, or use a shared --store that has an earlier run of the same hosts and checks")
+        return "the members of %s%s were scanned in different shards, so some cluster-wide results are unknown; to keep a cluster in one shard, give it its own inventory group, or use a shared --store that has an earlier run of the same hosts and checks"
                 .formatted(
                         String.join(", ", clusters.stream().limit(5).toList()),
                         clusters.size() > 5 ? " and %d more".formatted(clusters.size() - 5) : "");
