@@ -121,6 +121,14 @@ public final class Policies {
                     violation.where(),
                     "certificates.fail_days (%d) must not exceed certificates.warn_days (%d)".formatted(fail, warn));
         }
+        Setting admin = merged.get("host.admin_user");
+        if (admin != null
+                && policy.host().adminUser().isPresent()
+                && policy.host().adminKeys().isEmpty()) {
+            problems.add(
+                    admin.where(),
+                    "host.admin_user needs at least one key in host.admin_keys: add the line from your .pub file");
+        }
         return policy;
     }
 
@@ -145,10 +153,16 @@ public final class Policies {
         IdentityHashMap<Policy, byte[]> texts = new IdentityHashMap<>();
         new TreeMap<>(byNode).forEach((node, policy) -> {
             digest.update((quoted(node) + "\n").getBytes(StandardCharsets.UTF_8));
-            digest.update(texts.computeIfAbsent(
-                    policy, first -> (String.join("\n", canonical(first)) + "\n").getBytes(StandardCharsets.UTF_8)));
+            digest.update(texts.computeIfAbsent(policy, first -> digested(first).getBytes(StandardCharsets.UTF_8)));
         });
         return HexFormat.of().formatHex(digest.digest());
+    }
+
+    /** Omits unused optional keys, so that a policy written before they existed keeps its digest. */
+    private static String digested(Policy policy) {
+        return canonical(policy).stream()
+                .filter(line -> !line.equals("host.admin_user: \"\"") && !line.equals("host.admin_keys: []"))
+                .collect(Collectors.joining("\n", "", "\n"));
     }
 
     private static String quoted(Object value) {

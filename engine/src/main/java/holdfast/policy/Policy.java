@@ -4,6 +4,7 @@ import holdfast.access.AccessList;
 import holdfast.access.Tenant;
 import holdfast.text.BackupTarget;
 import holdfast.text.Cidr;
+import holdfast.text.PublicKeyLine;
 import holdfast.text.Recipient;
 import java.util.List;
 import java.util.Optional;
@@ -131,9 +132,16 @@ public record Policy(
      *
      * @param rootUsers Linux users that may become root, in addition to root and the break-glass users
      * @param acceptedSudoCommands sudo commands that do not count as root access
+     * @param adminUser the administrator account that a fix creates; empty if the policy sets none
+     * @param adminKeys its SSH keys
      */
-    public record Host(List<String> rootUsers, List<String> acceptedSudoCommands) {
+    public record Host(
+            List<String> rootUsers,
+            List<String> acceptedSudoCommands,
+            Optional<String> adminUser,
+            List<PublicKeyLine> adminKeys) {
         public Host {
+            adminKeys = List.copyOf(adminKeys);
             acceptedSudoCommands = List.copyOf(acceptedSudoCommands);
             rootUsers = List.copyOf(rootUsers);
         }

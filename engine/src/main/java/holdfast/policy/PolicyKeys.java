@@ -8,6 +8,7 @@ import holdfast.text.BackupTarget;
 import holdfast.text.Cidr;
 import holdfast.text.Clean;
 import holdfast.text.Names;
+import holdfast.text.PublicKeyLine;
 import holdfast.text.Recipient;
 import java.time.DateTimeException;
 import java.time.LocalDate;
@@ -110,6 +111,14 @@ public final class PolicyKeys {
     /** The format of a string value or list item. */
     public enum Item {
         USER("a Linux user name such as ops", "Linux user names", "^[a-z_][a-z0-9_-]{0,31}$"),
+        ADMIN_USER(
+                "a Linux user name other than root, such as ops, or an empty string",
+                "Linux user names other than root",
+                "^(?!root$)([a-z_][a-z0-9_-]{0,31})?$"),
+        PUBLIC_KEY(
+                "an SSH public key without options, such as the line in ~/.ssh/id_ed25519.pub",
+                "SSH public keys without options",
+                PublicKeyLine.SYNTAX),
         SERVER("a host name or address", "host names or addresses", "^[A-Za-z0-9_:][A-Za-z0-9_.:-]*$"),
         ADDRESS("an IP address", "IP addresses", "^[0-9A-Fa-f.:]+$"),
         FINGERPRINT(
@@ -175,6 +184,8 @@ public final class PolicyKeys {
         Optional<String> validationError(String text) {
             boolean valid = switch (this) {
                 case USER -> Names.isLinuxUser(text);
+                case ADMIN_USER -> text.isEmpty() || (Names.isLinuxUser(text) && !text.equals("root"));
+                case PUBLIC_KEY -> PublicKeyLine.parse(text).isPresent();
                 case SERVER -> Names.isHost(text);
                 case ADDRESS -> Cidr.address(text).isPresent();
                 case PORT -> text.matches("[1-9]\\d{0,4}") && Integer.parseInt(text) <= 65_535;
@@ -196,6 +207,10 @@ public final class PolicyKeys {
             if (this == RECIPIENT && text.startsWith("AGE-SECRET-KEY")) {
                 return Optional.of(
                         "this is a private key, which decrypts all backups and must not be in a policy; get the public key with age-keygen -y");
+            }
+            if (this == PUBLIC_KEY) {
+                // Do not repeat the value, which could be a private key.
+                return Optional.of("this item is not " + singular);
             }
             Optional<Cidr> network = this == NETWORK ? Cidr.enclosing(text) : Optional.empty();
             return Optional.of(network.map(enclosing -> text + " has host bits set: use " + enclosing)
@@ -461,6 +476,16 @@ public final class PolicyKeys {
                     new Type.ListOf(Item.SUDO_COMMAND),
                     p -> p.host().acceptedSudoCommands(),
                     "Commands that any account may run with sudo without counting as root, written as sudo -l prints them. A program without arguments accepts every rule for that program."),
+            new Key(
+                    "host.admin_user",
+                    new Type.One(Item.ADMIN_USER),
+                    p -> p.host().adminUser().orElse(""),
+                    "The administrator account that a fix creates on each node, with sudo and without a password. holdfast then logs in with it instead of root. An empty string means no such account."),
+            new Key(
+                    "host.admin_keys",
+                    new Type.ListOf(Item.PUBLIC_KEY),
+                    p -> p.host().adminKeys().stream().map(PublicKeyLine::text).toList(),
+                    "The SSH public keys of host.admin_user, each as the line in its .pub file. They count as approved for that account."),
             new Key(
                     "logging.max_failed_logins",
                     new Type.IntegerRange(1, 1_000_000),

@@ -9,6 +9,7 @@ import holdfast.problem.SourceLocation;
 import holdfast.text.BackupTarget;
 import holdfast.text.Cidr;
 import holdfast.text.Clean;
+import holdfast.text.PublicKeyLine;
 import holdfast.text.Recipient;
 import holdfast.yaml.Confusables;
 import holdfast.yaml.Value;
@@ -382,7 +383,14 @@ final class PolicyReader {
                         flag(s, "certificates.require_trusted"),
                         texts(s, "certificates.names"),
                         (CaFile) get(s, "certificates.ca_file")),
-                new Policy.Host(texts(s, "host.root_users"), texts(s, "host.accepted_sudo_commands")),
+                new Policy.Host(
+                        texts(s, "host.root_users"),
+                        texts(s, "host.accepted_sudo_commands"),
+                        Optional.of(text(s, "host.admin_user")).filter(user -> !user.isEmpty()),
+                        texts(s, "host.admin_keys").stream()
+                                .map(PublicKeyLine::parse)
+                                .flatMap(Optional::stream)
+                                .toList()),
                 new Policy.Logging(number(s, "logging.max_failed_logins")),
                 new Policy.Cluster(
                         flag(s, "cluster.require_quorum"),

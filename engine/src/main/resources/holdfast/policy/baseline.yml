@@ -27,6 +27,8 @@ certificates:
 host:
   root_users: []
   accepted_sudo_commands: []
+  admin_user: ""
+  admin_keys: []
 logging:
   max_failed_logins: 50
 cluster:
