@@ -4,6 +4,7 @@ import holdfast.drift.Difference;
 import holdfast.policy.Waiver;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
+import holdfast.result.Resolution;
 import holdfast.result.Run;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,8 @@ final class CsvReport {
             "waiver_expires",
             "waiver_expired",
             "change",
-            "fingerprint");
+            "fingerprint",
+            "resolution");
 
     /** Separates multiple lines within a cell. */
     private static final String LINE_SEPARATOR = " | ";
@@ -86,7 +88,8 @@ final class CsvReport {
                 waiver.map(known -> known.expires().toString()).orElse(""),
                 waiver.map(known -> Boolean.toString(finding.waiverExpired())).orElse(""),
                 change.map(Difference.Kind::label).orElse(""),
-                finding.fingerprint());
+                finding.fingerprint(),
+                finding.resolution().map(Resolution::label).orElse(""));
     }
 
     private static List<String> errorRow(Run run, Scope subject, NodeResult.NodeError error) {
@@ -109,6 +112,7 @@ final class CsvReport {
                 "",
                 "",
                 "false",
+                "",
                 "",
                 "",
                 "",

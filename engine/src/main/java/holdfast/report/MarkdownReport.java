@@ -7,6 +7,7 @@ import holdfast.drift.Drift;
 import holdfast.policy.Waiver;
 import holdfast.result.Counts;
 import holdfast.result.Finding;
+import holdfast.result.Resolution;
 import holdfast.result.Run;
 import holdfast.result.WaiverReview;
 import holdfast.text.Plural;
@@ -178,7 +179,7 @@ final class MarkdownReport {
         section(
                 "Failures",
                 "",
-                List.of("severity", "target", "check", "message", "expected", "actual"),
+                List.of("severity", "target", "check", "message", "expected", "actual", "resolution"),
                 rows.stream()
                         .map(row -> List.of(
                                 row.finding().severity().label(),
@@ -191,7 +192,11 @@ final class MarkdownReport {
                                                 .orElse("")
                                         + row.finding().message()),
                                 text(row.finding().expected()),
-                                text(row.finding().actual())))
+                                text(row.finding().actual()),
+                                row.finding()
+                                        .resolution()
+                                        .map(Resolution::displayName)
+                                        .orElse("")))
                         .toList(),
                 MAX_LENGTH);
     }

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param waiver the matching waiver: valid if the status is waived, expired if the status is fail
  * @param fixable whether {@code holdfast fix} can fix it
  * @param fingerprint identifies the result across runs; see {@link Fingerprint}
+ * @param triage what resolves a failure and what causes it; empty for other results and for runs of older versions
  */
 public record Finding(
         String check,
@@ -41,13 +42,61 @@ public record Finding(
         Optional<Remedy> remedy,
         Optional<Waiver> waiver,
         boolean fixable,
-        String fingerprint) {
+        String fingerprint,
+        Optional<Triage> triage) {
 
     private static final Pattern MEASUREMENT = Pattern.compile(" \\(as of [^)]*\\)|[-+]?\\b\\d[\\d.]*");
 
     public Finding {
         evidence = List.copyOf(evidence);
         advice = List.copyOf(advice);
+    }
+
+    /** Creates a finding without a triage. */
+    public Finding(
+            String check,
+            String title,
+            Severity severity,
+            Status status,
+            String message,
+            String expected,
+            String actual,
+            List<String> evidence,
+            List<String> advice,
+            Optional<RenderedFile> snippet,
+            Optional<Remedy> remedy,
+            Optional<Waiver> waiver,
+            boolean fixable,
+            String fingerprint) {
+        this(
+                check,
+                title,
+                severity,
+                status,
+                message,
+                expected,
+                actual,
+                evidence,
+                advice,
+                snippet,
+                remedy,
+                waiver,
+                fixable,
+                fingerprint,
+                Optional.empty());
+    }
+
+    /**
+     * What it takes to resolve this failure; empty unless the status is fail. Runs of older versions recorded only
+     * whether a failure is fixable, so it is also empty for their other failures.
+     */
+    public Optional<Resolution> resolution() {
+        return triage.map(Triage::resolution).or(() -> fixable ? Optional.of(Resolution.FIXABLE) : Optional.empty());
+    }
+
+    /** See {@link Triage#causes}. */
+    public List<String> causes() {
+        return triage.map(Triage::causes).orElse(List.of());
     }
 
     /**
@@ -76,7 +125,8 @@ public record Finding(
                 Optional.of(other),
                 waiver,
                 other instanceof Remedy.Steps,
-                fingerprint);
+                fingerprint,
+                triage);
     }
 
     /** Whether the status is fail or waived. */
@@ -102,6 +152,17 @@ public record Finding(
         return snippet.stream()
                 .flatMap(first -> Stream.concat(Stream.of(first), first.others().stream()))
                 .toList();
+    }
+
+    /**
+     * What resolves a failure, and what causes it.
+     *
+     * @param causes the causes that it can share with failures of other checks; empty if they do not explain all of it
+     */
+    public record Triage(Resolution resolution, List<String> causes) {
+        public Triage {
+            causes = List.copyOf(causes);
+        }
     }
 
     /**

@@ -344,7 +344,8 @@ public record ShardMerge(Run run, List<String> split) {
                         Fingerprint.ofParts(
                                 worst.status(),
                                 worst.severity(),
-                                failing.stream().map(Finding::fingerprint).toList()));
+                                failing.stream().map(Finding::fingerprint).toList()),
+                        worst.triage().map(triage -> new Finding.Triage(triage.resolution(), List.of())));
     }
 
     private static List<String> some(List<Finding> findings, Function<Finding, List<String>> of) {

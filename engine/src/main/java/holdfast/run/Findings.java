@@ -9,6 +9,7 @@ import holdfast.policy.Policy;
 import holdfast.policy.Waiver;
 import holdfast.result.Finding;
 import holdfast.result.Fingerprint;
+import holdfast.result.Resolution;
 import holdfast.template.Templates;
 import holdfast.text.Clean;
 import java.time.Clock;
@@ -106,7 +107,10 @@ final class Findings {
                 isForFix ? fail.remedy() : Optional.empty(),
                 waiver,
                 status == Finding.Status.FAIL && fail.remedy().orElse(null) instanceof Remedy.Steps,
-                Fingerprint.of(status, severity, fail.identity()));
+                Fingerprint.of(status, severity, fail.identity()),
+                status == Finding.Status.FAIL
+                        ? Optional.of(new Finding.Triage(Resolution.of(fail), List.of()))
+                        : Optional.empty());
     }
 
     private List<String> evidence(List<String> lines) {

@@ -10,6 +10,7 @@ import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
 import holdfast.result.Fingerprint;
 import holdfast.result.NodeResult;
+import holdfast.result.Resolution;
 import holdfast.result.Run;
 import holdfast.result.Shard;
 import holdfast.result.WaiverReview;
@@ -311,7 +312,11 @@ public final class JsonReader {
                                 status,
                                 severity,
                                 String.join("\n", List.of(message, expected, actual)) + "\n"
-                                        + String.join("\n", evidence))));
+                                        + String.join("\n", evidence))),
+                finding.optional("resolution")
+                        .map(present -> new Finding.Triage(
+                                finding.constant("resolution", Resolution.values(), Resolution::label),
+                                finding.optional("causes").isPresent() ? finding.texts("causes") : List.of())));
     }
 
     private static Finding.RenderedFile file(Value file) {

@@ -261,6 +261,13 @@ public final class JsonReport {
         json.put("actual", finding.actual().isEmpty() ? null : finding.actual());
         strings(json.putArray("evidence"), finding.evidence());
         json.put("fixable", finding.fixable());
+        // Absent from the findings of older versions, whose stored text must not change.
+        finding.triage().ifPresent(triage -> {
+            json.put("resolution", triage.resolution().label());
+            if (!triage.causes().isEmpty()) {
+                strings(json.putArray("causes"), triage.causes());
+            }
+        });
         strings(json.putArray("advice"), finding.advice());
         if (finding.snippet().isPresent()) {
             JsonObject snippet = json.putObject("snippet");
