@@ -19,7 +19,7 @@ final class OptionHints {
             Map.entry("--ask-vault-pass", VAULT),
             Map.entry("--ask-vault-password", VAULT),
             Map.entry("--vault-id", VAULT),
-            Map.entry("-o", SSH_ARGUMENTS),
+            Map.entry("-o", "to write a report, use --report FORMAT=FILE; " + SSH_ARGUMENTS),
             Map.entry("--ssh-common-args", SSH_ARGUMENTS),
             Map.entry("--ssh-extra-args", SSH_ARGUMENTS),
             Map.entry("-c", "set the connection type with ansible_connection in the inventory"),

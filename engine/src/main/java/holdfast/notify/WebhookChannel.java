@@ -32,6 +32,9 @@ import javax.net.ssl.SSLException;
  */
 public final class WebhookChannel implements Channel {
 
+    /** The error message for a URL that cannot be used. */
+    public static final String INVALID_URL = "a webhook must be a valid https:// URL";
+
     /**
      * The timeouts and retry delays.
      *
@@ -71,7 +74,7 @@ public final class WebhookChannel implements Channel {
                 || address.getHost() == null
                 || address.getPort() > 65_535
                 || address.getPort() == 0) {
-            throw new IllegalArgumentException("a webhook must be a valid https:// URL");
+            throw new IllegalArgumentException(INVALID_URL);
         }
         if (secret.isPresent() && key(secret.get()).length == 0) {
             throw new IllegalArgumentException("the secret is empty");

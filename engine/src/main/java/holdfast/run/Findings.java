@@ -7,6 +7,7 @@ import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
 import holdfast.policy.Waiver;
+import holdfast.result.Causes;
 import holdfast.result.Finding;
 import holdfast.result.Fingerprint;
 import holdfast.result.Resolution;
@@ -109,7 +110,11 @@ final class Findings {
                 status == Finding.Status.FAIL && fail.remedy().orElse(null) instanceof Remedy.Steps,
                 Fingerprint.of(status, severity, fail.identity()),
                 status == Finding.Status.FAIL
-                        ? Optional.of(new Finding.Triage(Resolution.of(fail), List.of()))
+                        ? Optional.of(new Finding.Triage(
+                                Resolution.of(fail),
+                                Causes.of(key.check().id(), fail.identity()).stream()
+                                        .map(cause -> Clean.line(cause, 400))
+                                        .toList()))
                         : Optional.empty());
     }
 

@@ -7,6 +7,7 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
+import holdfast.cli.console.Text;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.ForksOption;
@@ -161,21 +162,21 @@ public final class AccessFailuresCommand implements Callable<Integer> {
                             .formatted(readNodes == 1 ? "this node" : readNodes + " nodes", hours));
             return;
         }
-        String rowFormat = "%6s  %-24s %-20s %-22s %-14s %s";
-        screen.out().println(rowFormat.formatted("failed", "source", "user", "method", "node", "first and last seen"));
+        List<List<String>> table = new ArrayList<>();
+        table.add(List.of("failed", "source", "user", "method", "node", "first and last seen"));
         rows.stream()
                 .limit(MAX_ROWS)
-                .forEach(row -> screen.out()
-                        .println(rowFormat.formatted(
-                                row.failure().count(),
-                                orPlaceholder(row.failure().address(), "?"),
-                                orPlaceholder(row.failure().user(), "(unknown user)"),
-                                row.failure().method().label,
-                                row.node(),
-                                "%s  %s"
-                                        .formatted(
-                                                formatTime(row.failure().first()),
-                                                formatTime(row.failure().last())))));
+                .forEach(row -> table.add(List.of(
+                        "%6d".formatted(row.failure().count()),
+                        orPlaceholder(row.failure().address(), "?"),
+                        orPlaceholder(row.failure().user(), "(unknown user)"),
+                        row.failure().method().label,
+                        row.node(),
+                        "%s  %s"
+                                .formatted(
+                                        formatTime(row.failure().first()),
+                                        formatTime(row.failure().last())))));
+        Text.table(table, screen.columns()).forEach(screen.out()::println);
         int more = rows.size() - MAX_ROWS + omitted;
         if (more > 0) {
             screen.out().println("and %d more with fewer failures".formatted(more));

@@ -1,6 +1,7 @@
 package holdfast.cli.console;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Pads and wraps text that may contain color codes. */
@@ -38,6 +39,25 @@ public final class Text {
             line.append(word);
         }
         lines.add(line.toString());
+        return lines;
+    }
+
+    /** Aligns the cells in columns. Columns that do not fit continue on an indented line. */
+    public static List<String> table(List<List<String>> rows, int columns) {
+        int[] widths = new int[rows.getFirst().size()];
+        rows.forEach(row -> Arrays.setAll(widths, i -> Math.max(widths[i], width(row.get(i)))));
+        List<String> lines = new ArrayList<>();
+        for (List<String> row : rows) {
+            String line = pad(row.getFirst(), widths[0]);
+            for (int i = 1; i < widths.length; i++) {
+                if (width(line) + 2 + widths[i] > columns) {
+                    lines.add(line.stripTrailing());
+                    line = " ".repeat(widths[0]);
+                }
+                line += "  " + pad(row.get(i), widths[i]);
+            }
+            lines.add(line.stripTrailing());
+        }
         return lines;
     }
 

@@ -23,7 +23,6 @@ import holdfast.journal.JournalException;
 import holdfast.report.ReportFormat;
 import holdfast.result.Run;
 import holdfast.session.Sessions;
-import holdfast.text.Plural;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,6 +49,9 @@ final class ChangeOperation implements AutoCloseable {
     private final List<String> quorumOverrides;
     private @Nullable OnInterrupt interrupted;
     private @Nullable Journal journal;
+
+    /** The run that this one undoes; empty for a fix. */
+    private String undoes = "";
 
     ChangeOperation(
             Terminal screen,
@@ -124,8 +126,9 @@ final class ChangeOperation implements AutoCloseable {
         boolean prompting = !fixing.check && !fixing.yes && hasChanges;
         boolean last = fixing.check && command.equals("fix");
         if ((options.printed().isEmpty() && !last) || prompting) {
-            plan(plan, options.printed().isPresent() ? screen.err() : screen.out(), prompting);
+            plan(plan, options.printed().isPresent() ? screen.err() : screen.out(), scope.unreachable());
         }
+        undoes = scope.undoes().orElse("");
         begin(scope);
         if (fixing.check) {
             Rollout recording = rollout(sessions);
@@ -156,18 +159,14 @@ final class ChangeOperation implements AutoCloseable {
         return new Result(plan, outcomes, false, true);
     }
 
-    private void plan(Plan plan, PrintStream out, boolean prompting) {
-        new PlanView(screen, out, fixing.diff || prompting, fixing.confirm(), options.typed(spec)).show(plan);
+    private void plan(Plan plan, PrintStream out, List<String> unreachable) {
+        new PlanView(screen, out, fixing.diff, options.verbose(), fixing.confirm(), options.typed(spec))
+                .show(plan, unreachable);
     }
 
     private boolean confirm(Plan plan) {
-        long clusters = plan.changing().stream()
-                .filter(target -> target.cluster().isPresent())
-                .count();
-        long nodes = plan.changing().size() - clusters;
-        String what = Plural.count(nodes, "node")
-                + (clusters == 0 ? "" : " and %s".formatted(Plural.count(clusters, "cluster")));
-        return screen.readLine("Apply these changes to %s? Type 'yes' to continue: ".formatted(what))
+        return screen.readLine("Apply these changes to %s? Type 'yes' to continue: "
+                        .formatted(PlanView.count(plan.changing())))
                 .equals("yes");
     }
 
@@ -291,9 +290,13 @@ final class ChangeOperation implements AutoCloseable {
         if (command.equals("fix") && fixing.check) {
             // In a dry run the plan is the main result, so it is printed last.
             ConsoleView view = view();
-            view.beforePlan(run);
-            screen.out().println();
-            plan(done.plan(), screen.out(), false);
+            if (done.planned()) {
+                view.beforePlan(run);
+            } else {
+                view.showBriefly(run);
+                screen.out().println();
+            }
+            plan(done.plan(), screen.out(), List.of());
             if (!done.planned()) {
                 screen.out().println(noChangesMessage(done, run));
             }
@@ -308,10 +311,19 @@ final class ChangeOperation implements AutoCloseable {
         } else if (!done.planned()) {
             screen.out().println(noChangesMessage(done, run));
         }
+        if (command.equals("undo")
+                && interrupted != null
+                && interrupted.interrupted()
+                && done.outcomes().stream().anyMatch(outcome -> outcome.state() != State.APPLIED)) {
+            // The run ID is explicit, because 'last' may now refer to this undo.
+            screen.out()
+                    .println("to finish:   " + options.typed(spec).line().replaceFirst(" last(?= |$)", " " + undoes));
+        }
         // After an interrupt, show only what was done and exit.
         if (command.equals("fix") && (interrupted == null || !interrupted.interrupted())) {
             screen.out().println();
-            view().show(run);
+            view().showBriefly(run);
+            view().next(run, true);
         }
     }
 

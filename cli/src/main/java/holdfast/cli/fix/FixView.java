@@ -6,13 +6,18 @@ import holdfast.fix.Outcome;
 import holdfast.journal.Entry.State;
 import holdfast.run.Alias;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.io.PrintStream;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Prints the outcome for each target, then a summary: what changed, what did not, and how to undo it. */
 final class FixView {
+
+    /** How many targets with the same outcome are named. The summary names all of them. */
+    private static final int NAMES = 6;
 
     private final Terminal terminal;
     private final PrintStream out;
@@ -39,8 +44,12 @@ final class FixView {
      * @param run the run ID
      */
     void show(String run, List<Outcome> outcomes) {
-        for (Outcome outcome : outcomes) {
-            out.println("%s %-12s %s".formatted(mark(outcome.state()), name(outcome), describe(outcome)));
+        Map<String, List<Outcome>> same = outcomes.stream()
+                .collect(Collectors.groupingBy(
+                        outcome -> outcome.state() + describe(outcome), LinkedHashMap::new, Collectors.toList()));
+        for (List<Outcome> group : same.values()) {
+            String names = Plural.list(group.stream().map(this::name).toList(), NAMES);
+            out.println("%s %-12s %s".formatted(mark(group.getFirst().state()), names, describe(group.getFirst())));
         }
         out.println();
         out.println((undoing ? "undone:      " : "changed:     ") + names(outcomes, State.APPLIED));

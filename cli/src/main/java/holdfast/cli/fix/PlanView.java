@@ -5,62 +5,99 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
 import holdfast.fix.Plan;
-import holdfast.fix.PlannedCheck;
-import holdfast.fix.PlannedCommand;
-import holdfast.fix.PlannedFile;
 import holdfast.fix.Refusal;
 import holdfast.fix.TargetPlan;
+import holdfast.result.Causes;
 import holdfast.run.Alias;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Prints a plan: what is written, run and reloaded on each node, the risk, and how the change is verified. */
+/** Prints a plan: each change once with the nodes that get it, what is not fixed, and a summary. */
 final class PlanView {
+
+    /** A diff with more lines than this is shown only once. */
+    private static final int LONG_DIFF = 20;
+
+    private static final int INDENT = 11;
+
+    /** In a brief plan, the steps with these labels share a line, with this separator. */
+    private static final Map<String, String> JOINED =
+            Map.of("fixes", ", ", "write", ", ", "edit", ", ", "remove", ", ", "replace", ", ", "run", "; ");
 
     private final Terminal terminal;
     private final PrintStream out;
     private final boolean diffs;
+    private final boolean exact;
     private final Duration confirm;
     private final TypedCommand typed;
 
-    /** Long diffs that were already shown, and for which target. A fleet gets the same script on every node. */
-    private final Map<List<String>, String> shown = new HashMap<>();
-
-    private static final int LONG = 20;
-    private static final int LONG_SCRIPT = 12;
-
-    private String current = "";
+    /** Long diffs that were already shown, and for which target. */
+    private final Map<List<PlanLine>, String> shown = new HashMap<>();
 
     /**
      * Creates the view.
      *
-     * @param diffs whether to show a diff for each file
+     * @param diffs whether to show a diff for each file, and the exact commands
+     * @param verbose whether to show the exact commands
      * @param confirm how long a node waits for confirmation
      * @param typed the command line that produced the plan
      */
-    PlanView(Terminal terminal, PrintStream out, boolean diffs, Duration confirm, TypedCommand typed) {
+    PlanView(Terminal terminal, PrintStream out, boolean diffs, boolean verbose, Duration confirm, TypedCommand typed) {
         this.typed = typed;
         this.terminal = terminal;
         this.out = out;
         this.diffs = diffs;
+        this.exact = diffs || verbose;
         this.confirm = confirm;
     }
 
-    void show(Plan plan) {
+    /**
+     * Prints the plan.
+     *
+     * @param unreachable the selected nodes that could not be read
+     */
+    void show(Plan plan, List<String> unreachable) {
         if (!plan.targets().isEmpty() && !plan.aliases().isEmpty()) {
             plan.aliases().forEach(this::alias);
             out.println();
         }
+        PlanGroups groups = new PlanGroups();
         for (TargetPlan target : plan.targets()) {
-            target(target);
+            if (exact) {
+                groups.add(heading(target), PlanSteps.exact(target, diffs, confirm));
+            } else {
+                PlanSteps.brief(target).forEach(line -> groups.add(heading(target), List.of(line)));
+            }
         }
-        refusals(plan.refusals());
+        groups.byTargets().forEach(this::group);
+        List<Refusal> refusals = plan.refusals().stream()
+                .filter(refusal -> !isFixedIndirectly(refusal, plan))
+                .toList();
+        refusals(refusals);
+        if (!plan.changing().isEmpty()) {
+            summary(plan.changing(), refusals, unreachable);
+        }
+    }
+
+    /** Counts the targets, such as "3 nodes and 1 cluster". */
+    static String count(List<TargetPlan> targets) {
+        long clusters =
+                targets.stream().filter(target -> target.cluster().isPresent()).count();
+        long nodes = targets.size() - clusters;
+        return Stream.of(
+                        nodes == 0 ? "" : Plural.count(nodes, "node"),
+                        clusters == 0 ? "" : Plural.count(clusters, "cluster"))
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(" and "));
     }
 
     private void alias(Alias alias) {
@@ -68,163 +105,139 @@ final class PlanView {
         Text.wrap(Clean.line(sentence, 500), terminal.columns()).forEach(out::println);
     }
 
-    private void target(TargetPlan target) {
-        current = Clean.line(target.target(), 100);
-        out.println(terminal.bold(Clean.line(target.target(), 100))
-                + target.cluster()
-                        .map(name -> " (once, on %s; verified on %s)"
-                                .formatted(
-                                        target.executor().target().name(),
-                                        target.verifiedOn().stream()
-                                                .map(node -> node.target().name())
-                                                .collect(Collectors.joining(", "))))
-                        .orElse(""));
-        for (PlannedCheck check : target.checks()) {
-            line(
-                    "fixes",
-                    "%s%s  %s"
-                            .formatted(
-                                    check.check().id(),
-                                    target.cluster().isPresent() ? " on " + check.node() : "",
-                                    check.finding().message()));
-        }
-        if (target.leftBy().isPresent()) {
-            line(
-                    "run",
-                    "the rollback script left by interrupted run %s: sh /var/lib/holdfast/%s/rollback"
-                            .formatted(target.leftBy().get(), target.leftBy().get()));
-            out.println();
-            return;
-        }
-        if (!target.changes()) {
-            line("", "nothing to change: already up to date");
-            out.println();
-            return;
-        }
-        for (PlannedFile file : target.files()) {
-            file(file);
-        }
-        for (PlannedCommand command : target.commands()) {
-            if (command.isSideEffect()) {
-                line("effect", command.purpose() + "; a rollback or undo restores them");
-                continue;
-            }
-            line(
-                    "run",
-                    "%s   (%s; timeout %d s)"
-                            .formatted(
-                                    script(command.command().strip()),
-                                    command.purpose(),
-                                    command.limit().toSeconds()));
-            if (!command.undo().isEmpty()) {
-                line("  undo", command.undo().strip());
+    private static String heading(TargetPlan target) {
+        return target.cluster().isEmpty()
+                ? target.target()
+                : "%s (once, on %s; verified on %s)"
+                        .formatted(
+                                target.target(),
+                                target.executor().target().name(),
+                                String.join(", ", verifiedOn(target)));
+    }
+
+    private static List<String> verifiedOn(TargetPlan target) {
+        return target.verifiedOn().stream().map(node -> node.target().name()).toList();
+    }
+
+    private void group(PlanGroups.Group group) {
+        String names = group.targets().stream().map(Clean::line).collect(Collectors.joining(", "));
+        Text.wrap(names, terminal.columns()).forEach(line -> out.println(terminal.bold(line)));
+        List<PlanLine> diff = new ArrayList<>();
+        for (PlanLine line : exact ? group.lines() : joined(group.lines())) {
+            if (line.label().equals(PlanLine.DIFF)) {
+                diff.add(line);
+            } else {
+                diff(diff, group);
+                diff.clear();
+                line(line.label(), line.text());
             }
         }
-        target.reloads()
-                .forEach(reload -> line("reload", "%s   (%s)".formatted(plain(reload.command()), reload.purpose())));
-        target.validations().forEach(validate -> line("precheck", validate.purpose()));
-        target.checks().stream()
-                .filter(PlannedCheck::evaluatedFirst)
-                .map(check -> check.check().id())
-                .distinct()
-                .forEach(check -> line(
-                        "precheck", check + " is evaluated against the merged files before any service reads them"));
-        target.rescues().forEach(rescue -> line("rescue", "%s   (%s)".formatted(rescue.command(), rescue.purpose())));
-        line("verify", verification(target));
-        line(
-                "risk",
-                target.guarded()
-                        ? "guarded: could lock you out; a timer on the node rolls back after %d s unless the change is verified"
-                                .formatted(confirm.toSeconds())
-                        : "safe: does not affect node logins; a timer still rolls back if holdfast loses the connection");
-        target.notes().forEach(note -> line("note", note));
         out.println();
     }
 
-    private String script(String text) {
-        long lines = text.lines().count();
-        return diffs || lines <= LONG_SCRIPT ? text : "%d-line script; use --diff to show it".formatted(lines);
+    private static List<PlanLine> joined(List<PlanLine> lines) {
+        Map<String, List<String>> byLabel = new LinkedHashMap<>();
+        lines.forEach(line -> byLabel.computeIfAbsent(line.label(), label -> new ArrayList<>())
+                .add(line.text()));
+        List<PlanLine> joined = new ArrayList<>();
+        byLabel.forEach((label, texts) -> {
+            String separator = JOINED.get(label);
+            (separator == null ? texts : List.of(String.join(separator, texts)))
+                    .forEach(text -> joined.add(new PlanLine(label, text)));
+        });
+        return joined;
     }
 
-    /** Replaces the shell guard that skips a stopped service with plain words. */
-    private static String plain(String command) {
-        String rest = command.replaceFirst("^! systemctl is-active -q \\S+ \\|\\| ", "");
-        return rest.equals(command) ? command : rest + ", if running";
-    }
-
-    private void file(PlannedFile file) {
-        String linked = file.named().equals(file.path()) ? "" : " (a link to %s)".formatted(file.path());
-        if (file.keptOnNode()) {
-            line("replace", file.named() + linked + "   (by the command below; a backup stays on the node)");
-            return;
-        }
-        if (!file.changes()) {
-            line("keep", file.named() + linked + "   (already up to date)");
-            return;
-        }
-        line(
-                file.before().isEmpty() ? "write" : file.after().isEmpty() ? "remove" : "edit",
-                file.named() + linked + (file.before().isEmpty() ? "   (new)" : ""));
-        if (diffs) {
-            List<String> diff = file.diff();
-            String before = shown.getOrDefault(diff, "");
-            if (diff.size() > LONG && !before.isEmpty()) {
-                out.println("    (same diff as on %s)".formatted(before));
-                return;
-            }
-            shown.put(diff, current);
-            diff.forEach(diffLine -> out.println("    " + coloured(Clean.line(diffLine))));
+    private void diff(List<PlanLine> diff, PlanGroups.Group group) {
+        String earlier = diff.size() > LONG_DIFF
+                ? shown.putIfAbsent(List.copyOf(diff), group.targets().getFirst())
+                : null;
+        if (earlier == null) {
+            diff.forEach(line -> out.println("    " + coloured(Clean.line(line.text()))));
+        } else {
+            out.println("    (same diff as on %s)".formatted(Clean.line(earlier, 100)));
         }
     }
 
-    private static String verification(TargetPlan target) {
-        List<String> steps = new ArrayList<>();
-        steps.add("new login as this run's user");
-        if (target.guarded()) {
-            List<String> breakGlassUsers = target.verifiedOn().stream()
-                    .flatMap(node -> node.policy().sshd().breakGlass().stream())
-                    .distinct()
-                    .toList();
-            if (!breakGlassUsers.isEmpty()) {
-                steps.add("SSH key login and root access for %s".formatted(String.join(", ", breakGlassUsers)));
-            }
-            steps.add(
-                    target.peers().others().isEmpty()
-                            ? "health check before and after"
-                            : "cluster health check before and after");
-        }
-        List<String> checks = target.checks().stream()
-                .map(check -> check.check().id())
-                .distinct()
-                .toList();
-        if (!checks.isEmpty()) {
-            steps.add("re-check %s".formatted(String.join(", ", checks)));
-        }
-        return String.join("; ", steps);
+    /** Whether the plan fixes the cause of the refused check on that node. */
+    private static boolean isFixedIndirectly(Refusal refusal, Plan plan) {
+        return plan.targets().stream()
+                .filter(TargetPlan::changes)
+                .flatMap(target -> target.checks().stream())
+                .anyMatch(check -> check.node().equals(refusal.target())
+                        && Causes.isCausedBy(refusal.check(), check.check().id()));
     }
 
     private void refusals(List<Refusal> refusals) {
         if (refusals.isEmpty()) {
             return;
         }
-        out.println(terminal.bold("not fixed automatically"));
-        StepPrinter steps = new StepPrinter(terminal, out, " ".repeat(11) + StepPrinter.bullet(terminal), typed);
+        PlanGroups groups = new PlanGroups();
         for (Refusal refusal : refusals) {
-            line(Clean.line(refusal.target(), 40), refusal.check() + "  " + refusal.why());
-            refusal.instead().forEach(step -> steps.print(Clean.block(step)));
+            groups.add(
+                    refusal.target(),
+                    Stream.concat(Stream.of(refusal.check() + "  " + refusal.why()), refusal.instead().stream())
+                            .map(text -> new PlanLine("", text))
+                            .toList());
+        }
+        out.println(terminal.bold("not fixed automatically"));
+        StepPrinter steps = new StepPrinter(terminal, out, "    " + StepPrinter.bullet(terminal), typed);
+        for (PlanGroups.Group group : groups.merged()) {
+            String text = "%s  %s"
+                    .formatted(
+                            String.join(", ", group.targets()),
+                            group.lines().getFirst().text());
+            String lead = "  ";
+            for (String line : Text.wrap(displayable(text).replace('\n', ' '), terminal.columns() - 4)) {
+                out.println((lead + line).stripTrailing());
+                lead = "    ";
+            }
+            group.lines().stream().skip(1).forEach(step -> steps.print(Clean.block(step.text())));
         }
         out.println();
     }
 
+    /** Prints at most 15 lines, however large the plan is. */
+    private void summary(List<TargetPlan> targets, List<Refusal> refusals, List<String> unreachable) {
+        long checks = targets.stream()
+                .flatMap(target -> PlanSteps.checks(target).stream())
+                .distinct()
+                .count();
+        out.println(terminal.bold("Summary: "
+                + (checks == 0 ? "changes to " : Plural.count(checks, "check") + " to fix on ") + count(targets)));
+        line("risk", PlanSteps.risk(targets.stream().anyMatch(TargetPlan::guarded), confirm));
+        names("skipped", refusals.stream().map(Refusal::check).distinct().toList());
+        names("not read", unreachable);
+        if (!diffs) {
+            line(
+                    "details",
+                    exact ? "--diff shows the exact files" : "-v shows the exact commands, and --diff the exact files");
+        }
+        out.println();
+    }
+
+    private void names(String label, List<String> names) {
+        if (!names.isEmpty()) {
+            line(
+                    label,
+                    Plural.list(names.stream().map(name -> Clean.line(name, 40)).toList(), 3));
+        }
+    }
+
     private void line(String label, String text) {
-        String arrow = terminal.unicode() ? text : text.replace("→", "->");
         List<String> lines = new ArrayList<>();
-        Clean.block(arrow).lines().forEach(one -> lines.addAll(Text.wrap(one, Math.max(30, terminal.columns() - 11))));
+        displayable(text)
+                .lines()
+                .forEach(one -> lines.addAll(Text.wrap(one, Math.max(30, terminal.columns() - INDENT))));
         String lead = "  %-8s ".formatted(label);
         for (String one : lines) {
             out.println((lead + one).stripTrailing());
-            lead = " ".repeat(11);
+            lead = " ".repeat(INDENT);
         }
+    }
+
+    private String displayable(String text) {
+        return Clean.block(terminal.unicode() ? text : text.replace("→", "->"));
     }
 
     private String coloured(String diffLine) {

@@ -71,10 +71,14 @@ record ChannelFactory(
         try {
             return new WebhookChannel(
                     new URI(address), key, trust(), WebhookChannel.RetryPolicy.DEFAULT, Clock.systemUTC());
-        } catch (URISyntaxException | IllegalArgumentException e) {
+        } catch (URISyntaxException e) {
             // The URL may contain a secret, so it is not echoed.
+            throw new UsageError("--notify webhook: " + WebhookChannel.INVALID_URL);
+        } catch (IllegalArgumentException e) {
             throw new UsageError(
-                    "--notify webhook= requires an https:// URL with a host, and --notify-secret requires a file with a non-empty secret");
+                    WebhookChannel.INVALID_URL.equals(e.getMessage())
+                            ? "--notify webhook: " + WebhookChannel.INVALID_URL
+                            : "--notify-secret requires a file with a non-empty secret");
         }
     }
 

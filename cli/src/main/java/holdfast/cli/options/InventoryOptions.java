@@ -131,6 +131,13 @@ public final class InventoryOptions {
                 : Optional.empty();
     }
 
+    /** Whether the command line, the settings or Ansible's configuration name an inventory. */
+    public boolean hasInventory() {
+        return !sources.isEmpty()
+                || inventory(Settings.ofProcess()).isPresent()
+                || !ansible.inventoryContext(true).ansible().inventory().isEmpty();
+    }
+
     /**
      * Loads the inventory from the command line, the settings or Ansible's configuration, in that order. All errors are
      * reported together.

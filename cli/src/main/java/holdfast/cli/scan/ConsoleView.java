@@ -63,12 +63,35 @@ public final class ConsoleView {
      * @param drift the changes since an earlier run, if requested
      */
     public void show(Run run, Optional<Drift> drift) {
+        show(run, drift, List.of());
+    }
+
+    /**
+     * Prints the run.
+     *
+     * @param omitted sentences about the cluster members that were not scanned
+     */
+    void show(Run run, Optional<Drift> drift, List<String> omitted) {
         found(run, drift, Overview.IN_FULL);
+        omitted.stream()
+                .limit(DIFFERENCES)
+                .forEach(sentence ->
+                        Text.wrap("  ", sentence, terminal.columns()).forEach(out::println));
         next(run, true);
     }
 
-    /** Prints the findings that precede a plan, without advice or next steps, which the plan provides. */
+    /** Prints what a plan does not cover, or every finding if all were requested. */
     public void beforePlan(Run run) {
+        if (all) {
+            showBriefly(run);
+            out.println();
+        } else {
+            new Overview(terminal, typed, 0).showUnplanned(run);
+        }
+    }
+
+    /** Prints one entry for each failed check, without advice or next steps. */
+    public void showBriefly(Run run) {
         found(run, Optional.empty(), 0);
     }
 
@@ -242,6 +265,9 @@ public final class ConsoleView {
         Finding finding = reason.finding();
         String rank = finding.status() == Finding.Status.FAIL
                 ? "  " + finding.severity().label()
+                        + finding.resolution()
+                                .map(kind -> "  [" + kind.displayName() + "]")
+                                .orElse("")
                 : "";
         out.println("  %s %s  %s%s"
                 .formatted(symbols.of(finding.status()), terminal.bold(reason.names(8)), finding.check(), rank));

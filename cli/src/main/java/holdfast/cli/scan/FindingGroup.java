@@ -1,5 +1,6 @@
 package holdfast.cli.scan;
 
+import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
@@ -24,15 +25,18 @@ record FindingGroup(Finding finding, List<String> where) {
      *     evidence
      */
     static List<FindingGroup> of(Run run, boolean everything) {
+        return of(run.nodes(), run.clusters(), everything);
+    }
+
+    static List<FindingGroup> of(List<NodeResult> nodes, List<ClusterResult> clusters, boolean everything) {
         Map<String, FindingGroup> reasons = new LinkedHashMap<>();
-        for (NodeResult node : run.nodes()) {
+        for (NodeResult node : nodes) {
             if (node.error().isEmpty()) {
                 node.findings().forEach(finding -> collect(reasons, finding, node.name(), everything));
             }
         }
-        run.clusters()
-                .forEach(cluster -> cluster.findings()
-                        .forEach(finding -> collect(reasons, finding, "cluster " + cluster.name(), everything)));
+        clusters.forEach(cluster -> cluster.findings()
+                .forEach(finding -> collect(reasons, finding, "cluster " + cluster.name(), everything)));
         return reasons.values().stream()
                 .sorted(Comparator.comparingInt((FindingGroup reason) -> order(reason.finding()))
                         .thenComparing(reason -> reason.finding().severity(), Comparator.reverseOrder()))

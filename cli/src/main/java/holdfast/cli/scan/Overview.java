@@ -10,6 +10,7 @@ import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
+import holdfast.result.Resolution;
 import holdfast.result.Run;
 import holdfast.result.WaiverReview;
 import holdfast.text.Clean;
@@ -76,6 +77,21 @@ final class Overview {
      */
     private record CheckGroup(String headline, List<FindingGroup> reasons) {
 
+        String check() {
+            return reasons.get(0).finding().check();
+        }
+
+        /** What resolves these failures, in brackets; empty if the run did not record it. */
+        String resolution() {
+            List<String> kinds = reasons.stream()
+                    .flatMap(reason -> reason.finding().resolution().stream())
+                    .distinct()
+                    .sorted()
+                    .map(Resolution::displayName)
+                    .toList();
+            return kinds.isEmpty() ? "" : "  [%s]".formatted(String.join(", or ", kinds));
+        }
+
         Severity severity() {
             return reasons.get(0).finding().severity();
         }
@@ -91,23 +107,18 @@ final class Overview {
     }
 
     void show(Run run) {
-        List<FindingGroup> reasons = FindingGroup.of(run, false);
+        Consequences consequences = new Consequences(run);
+        List<FindingGroup> reasons = consequences.independent();
         List<CheckGroup> failing = failing(reasons);
-        failing.stream().limit(inFull).forEach(this::failure);
-        failing.stream().skip(inFull).forEach(this::brief);
+        failing.stream().limit(inFull).forEach(group -> failure(group, consequences.of(group.check())));
+        failing.stream().skip(inFull).forEach(group -> brief(group, consequences.of(group.check())));
         if (failing.size() > inFull) {
             if (inFull > 0) {
                 wrapped("use --all to see how to fix these");
             }
             out.println();
         }
-        List<List<FindingGroup>> unknownsByCause = unknownsByCause(reasons);
-        unknownsByCause.stream().limit(MAX_UNKNOWN_CAUSES).forEach(this::unknown);
-        if (unknownsByCause.size() > MAX_UNKNOWN_CAUSES) {
-            wrapped("and %s of unknown results; use --all to list them"
-                    .formatted(Plural.count(unknownsByCause.size() - MAX_UNKNOWN_CAUSES, "more cause")));
-            out.println();
-        }
+        unknowns(reasons);
         notes(run);
         unreachable(run);
         notProxmox(run);
@@ -120,6 +131,38 @@ final class Overview {
         }
         worst(run);
         passed(run);
+    }
+
+    /** Prints only what a plan does not cover: failures without a fix, unknown results and unreachable nodes. */
+    void showUnplanned(Run run) {
+        List<FindingGroup> reasons = FindingGroup.of(run, false);
+        List<String> manual = new Consequences(run)
+                .independent().stream()
+                        .map(FindingGroup::finding)
+                        .filter(finding -> finding.resolution().equals(Optional.of(Resolution.MANUAL)))
+                        .map(Finding::check)
+                        .distinct()
+                        .toList();
+        if (!manual.isEmpty()) {
+            Text.wrap(
+                            "  " + symbols.of(Finding.Status.FAIL) + " ",
+                            "to fix manually: " + Plural.list(manual, NAMES),
+                            terminal.columns())
+                    .forEach(out::println);
+            out.println();
+        }
+        unknowns(reasons);
+        unreachable(run);
+    }
+
+    private void unknowns(List<FindingGroup> reasons) {
+        List<List<FindingGroup>> unknownsByCause = unknownsByCause(reasons);
+        unknownsByCause.stream().limit(MAX_UNKNOWN_CAUSES).forEach(this::unknown);
+        if (unknownsByCause.size() > MAX_UNKNOWN_CAUSES) {
+            wrapped("and %s of unknown results; use --all to list them"
+                    .formatted(Plural.count(unknownsByCause.size() - MAX_UNKNOWN_CAUSES, "more cause")));
+            out.println();
+        }
     }
 
     private static boolean isClean(Run run, List<FindingGroup> reasons) {
@@ -163,13 +206,14 @@ final class Overview {
         }
     }
 
-    private void failure(CheckGroup group) {
+    private void failure(CheckGroup group, List<Finding> consequences) {
         headline(Finding.Status.FAIL, group.headline());
-        wrapped("%s  %s  on %s"
+        wrapped("%s  %s  on %s%s"
                 .formatted(
                         symbols.of(group.severity()),
                         Clean.line(group.reasons().get(0).finding().check(), 80),
-                        group.everywhere().names(NAMES)));
+                        group.everywhere().names(NAMES),
+                        group.resolution()));
         List<FindingGroup> shown = group.reasons()
                 .subList(0, Math.min(MAX_MESSAGES, group.reasons().size()));
         boolean sameAdvice = group.reasons().stream()
@@ -191,21 +235,39 @@ final class Overview {
         if (sameAdvice) {
             steps(group.reasons().get(0).finding());
         }
+        consequences(consequences);
         out.println();
     }
 
-    private void brief(CheckGroup group) {
+    private void brief(CheckGroup group, List<Finding> consequences) {
         Text.wrap(
                         "  " + symbols.of(Finding.Status.FAIL) + " ",
-                        "%s  (%s, %s, on %s)"
+                        "%s  (%s, %s, on %s)%s"
                                 .formatted(
                                         terminal.bold(group.headline()),
                                         group.severity().label(),
                                         Clean.line(
                                                 group.reasons().get(0).finding().check(), 80),
-                                        group.everywhere().names(2)),
+                                        group.everywhere().names(2),
+                                        group.resolution()),
                         terminal.columns())
                 .forEach(out::println);
+        consequences(consequences);
+    }
+
+    private void consequences(List<Finding> consequences) {
+        if (!consequences.isEmpty()) {
+            List<String> checks = consequences.stream()
+                    .map(finding -> "%s (%s)"
+                            .formatted(
+                                    Clean.line(finding.check(), 80),
+                                    finding.undetermined()
+                                            ? "unknown"
+                                            : finding.severity().label()))
+                    .toList();
+            Text.wrap(INDENT + "also causes: ", String.join(", ", checks), terminal.columns())
+                    .forEach(out::println);
+        }
     }
 
     /** Prints the fix steps. Files come before the last step, which applies them. */
@@ -397,7 +459,7 @@ final class Overview {
 
     /** Summarizes the most severe failure for the end of the output. */
     static Optional<String> worstFailure(Run run) {
-        return failing(FindingGroup.of(run, false)).stream()
+        return failing(new Consequences(run).independent()).stream()
                 .findFirst()
                 .map(group ->
                         "%s (%s)".formatted(group.headline(), group.everywhere().names(3)));

@@ -72,7 +72,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Examples:",
-            "  holdfast scan -i root@pve1.example.com,",
+            "  holdfast scan root@pve1.example.com",
             "  holdfast scan -i inventories/fleet -l 'prod:!canary' --report json=scan.json",
             "  holdfast scan -i fleet.yml -u ops -b -t sshd,time -v",
             "  holdfast scan -i fleet.yml --discover    # find members missing from the inventory",
@@ -80,6 +80,9 @@ import picocli.CommandLine.Spec;
             "  holdfast scan -i fleet.yml --notify mail=ops@example.com --notify-on critical,waiver"
         })
 public final class ScanCommand implements Callable<Integer>, UsageErrorListener {
+
+    @Mixin
+    private HostArguments named = new HostArguments();
 
     @Mixin
     private InventoryOptions inventory;
@@ -161,7 +164,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         List<RunOptions.ReportFile> files = options.files();
         ssh.validate();
         List<Check<?>> checks = selection.checks();
-        Inventory loaded = inventory.load();
+        Inventory loaded = named.load(inventory);
         List<Host> selected = inventory.select(loaded);
         Consumer<String> facts = notices.once(options.verbose());
         inventory.chosen().forEach(facts);
@@ -215,7 +218,8 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                 ReportFormat format = options.printed().get();
                 RunOptions.print(screen, format, reported.apply(format));
             } else {
-                new ConsoleView(screen, options.verbose(), options.all, options.typed(spec)).show(run, drift);
+                new ConsoleView(screen, options.verbose(), options.all, named.asOption(options.typed(spec), spec))
+                        .show(run, drift, scanned.omitted());
             }
             // The shard that finishes last sends the notifications for the entire run.
             boolean notified = stored.merged().isEmpty()
@@ -233,8 +237,8 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         }
     }
 
-    /** The run and the API usage of its clusters. */
-    private record ScanResult(Run run, Map<String, ApiUse> uses) {}
+    /** The run, the API usage of its clusters, and the members that it left out. */
+    private record ScanResult(Run run, Map<String, ApiUse> uses, List<String> omitted) {}
 
     @SuppressWarnings("try") // the interrupt hook is only opened and closed
     private ScanResult collect(
@@ -277,7 +281,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             if (discover) {
                 run = run.withDiscovery(Comparison.of(Candidates.of(loaded.hosts(), result)));
             }
-            return new ScanResult(run, result.uses());
+            return new ScanResult(run, result.uses(), OmittedMembers.of(result));
         }
     }
 }

@@ -167,7 +167,12 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                 Commands.literal(new CommandLine(new ScanCommand(environment), Commands.factory(environment)));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         try {
-            return line.parseArgs(words.toArray(String[]::new));
+            ParseResult parsed = line.parseArgs(words.toArray(String[]::new));
+            if (parsed.hasMatchedPositional(0)) {
+                throw new UsageError(
+                        "invalid scan arguments after --: a scheduled scan takes no HOST; select hosts with -i or -l");
+            }
+            return parsed;
         } catch (ParameterException e) {
             throw new UsageError("invalid scan arguments after --: " + Clean.line(Commands.reason(e), 400));
         }

@@ -148,6 +148,12 @@ final class KeyFile {
             if (!attributes.isRegularFile()) {
                 throw new Unusable("private key %s is not a regular file".formatted(path));
             }
+            if (path.toString().endsWith(".pub")
+                    && attributes.size() <= SIZE_LIMIT
+                    && !Files.readString(path, StandardCharsets.ISO_8859_1).contains("PRIVATE KEY")) {
+                throw new Unusable("%s is a public key; specify the private key, which is usually %s"
+                        .formatted(path, path.toString().replaceFirst("\\.pub$", "")));
+            }
             Set<PosixFilePermission> modes = attributes.permissions();
             // As in OpenSSH's sshkey_perm_ok, permissions are not checked on keys owned by another user. systemd
             // credentials are such files: their group bits are the ACL mask.

@@ -1,0 +1,180 @@
+package holdfast.cli.fix;
+
+import holdfast.fix.PlannedCheck;
+import holdfast.fix.PlannedCommand;
+import holdfast.fix.PlannedFile;
+import holdfast.fix.TargetPlan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Describes the plan of one target, briefly or with the exact commands. */
+final class PlanSteps {
+
+    private PlanSteps() {}
+
+    /** Returns the checks, the files, the purpose of each command, and all notes. */
+    static List<PlanLine> brief(TargetPlan target) {
+        List<PlanLine> lines = new ArrayList<>();
+        checks(target).forEach(check -> lines.add(new PlanLine("fixes", check)));
+        if (addIfStepless(target, lines)) {
+            return lines;
+        }
+        target.files().stream()
+                .filter(file -> file.keptOnNode() || file.changes())
+                .forEach(file -> lines.add(new PlanLine(action(file), name(file))));
+        target.commands()
+                .forEach(command ->
+                        lines.add(new PlanLine(command.isSideEffect() ? "effect" : "run", command.purpose())));
+        if (!target.isUndo()) {
+            target.reloads().forEach(reload -> lines.add(new PlanLine("run", reload.purpose())));
+        } else if (!target.reloads().isEmpty()) {
+            // The recorded purposes describe the fix, not its reversal.
+            lines.add(new PlanLine("run", "reload the affected services"));
+        }
+        target.notes().forEach(note -> lines.add(new PlanLine("note", note)));
+        return lines;
+    }
+
+    /**
+     * Returns every step with its exact command.
+     *
+     * @param diffs whether to include a diff for each file
+     * @param confirm how long a node waits for confirmation
+     */
+    static List<PlanLine> exact(TargetPlan target, boolean diffs, Duration confirm) {
+        List<PlanLine> lines = new ArrayList<>();
+        PlanGroups findings = new PlanGroups();
+        for (PlannedCheck check : target.checks()) {
+            findings.add(
+                    check.node(),
+                    List.of(new PlanLine(check.check().id(), check.finding().message())));
+        }
+        findings.merged()
+                .forEach(group -> lines.add(new PlanLine(
+                        "fixes",
+                        "%s%s  %s"
+                                .formatted(
+                                        group.lines().getFirst().label(),
+                                        target.cluster().isPresent() ? " on " + String.join(", ", group.targets()) : "",
+                                        group.lines().getFirst().text()))));
+        if (addIfStepless(target, lines)) {
+            return lines;
+        }
+        for (PlannedFile file : target.files()) {
+            lines.add(file(file));
+            if (diffs && file.changes()) {
+                file.diff().forEach(line -> lines.add(new PlanLine(PlanLine.DIFF, line)));
+            }
+        }
+        for (PlannedCommand command : target.commands()) {
+            if (command.isSideEffect()) {
+                lines.add(new PlanLine("effect", command.purpose() + "; a rollback or undo restores them"));
+                continue;
+            }
+            lines.add(new PlanLine(
+                    "run",
+                    "%s   (%s; timeout %d s)"
+                            .formatted(
+                                    command.command().strip(),
+                                    command.purpose(),
+                                    command.limit().toSeconds())));
+            if (!command.undo().isEmpty()) {
+                lines.add(new PlanLine("  undo", command.undo().strip()));
+            }
+        }
+        target.reloads()
+                .forEach(reload -> lines.add(
+                        new PlanLine("reload", "%s   (%s)".formatted(plain(reload.command()), reload.purpose()))));
+        target.validations().forEach(validate -> lines.add(new PlanLine("precheck", validate.purpose())));
+        target.checks().stream()
+                .filter(PlannedCheck::evaluatedFirst)
+                .map(check -> check.check().id())
+                .distinct()
+                .forEach(check -> lines.add(new PlanLine(
+                        "precheck", check + " is evaluated against the merged files before any service reads them")));
+        target.rescues()
+                .forEach(rescue ->
+                        lines.add(new PlanLine("rescue", "%s   (%s)".formatted(rescue.command(), rescue.purpose()))));
+        lines.add(new PlanLine("verify", verification(target)));
+        lines.add(new PlanLine("risk", risk(target.guarded(), confirm)));
+        target.notes().forEach(note -> lines.add(new PlanLine("note", note)));
+        return lines;
+    }
+
+    static String risk(boolean guarded, Duration confirm) {
+        return guarded
+                ? "guarded: could lock you out; a timer on the node rolls back after %d s unless the change is verified"
+                        .formatted(confirm.toSeconds())
+                : "safe: does not affect node logins; a timer still rolls back if holdfast loses the connection";
+    }
+
+    /** Returns the ids of the checks that the plan fixes. */
+    static List<String> checks(TargetPlan target) {
+        return target.checks().stream()
+                .map(check -> check.check().id())
+                .distinct()
+                .toList();
+    }
+
+    /** Describes a plan that has no steps of its own, and returns whether this is one. */
+    private static boolean addIfStepless(TargetPlan target, List<PlanLine> lines) {
+        target.leftBy()
+                .ifPresent(run -> lines.add(new PlanLine(
+                        "run",
+                        "the rollback script left by interrupted run %s: sh /var/lib/holdfast/%s/rollback"
+                                .formatted(run, run))));
+        if (!target.changes()) {
+            lines.add(new PlanLine("", "nothing to change: already up to date"));
+        }
+        return target.leftBy().isPresent() || !target.changes();
+    }
+
+    /** Replaces the shell guard that skips a stopped service with plain words. */
+    private static String plain(String command) {
+        String rest = command.replaceFirst("^! systemctl is-active -q \\S+ \\|\\| ", "");
+        return rest.equals(command) ? command : rest + ", if running";
+    }
+
+    private static PlanLine file(PlannedFile file) {
+        if (file.keptOnNode()) {
+            return new PlanLine(action(file), name(file) + "   (by the command below; a backup stays on the node)");
+        }
+        return file.changes()
+                ? new PlanLine(action(file), name(file) + (file.before().isEmpty() ? "   (new)" : ""))
+                : new PlanLine("keep", name(file) + "   (already up to date)");
+    }
+
+    private static String action(PlannedFile file) {
+        if (file.keptOnNode()) {
+            return "replace";
+        }
+        return file.before().isEmpty() ? "write" : file.after().isEmpty() ? "remove" : "edit";
+    }
+
+    private static String name(PlannedFile file) {
+        return file.named() + (file.named().equals(file.path()) ? "" : " (a link to %s)".formatted(file.path()));
+    }
+
+    private static String verification(TargetPlan target) {
+        List<String> steps = new ArrayList<>();
+        steps.add("new login as this run's user");
+        if (target.guarded()) {
+            List<String> breakGlassUsers = target.verifiedOn().stream()
+                    .flatMap(node -> node.policy().sshd().breakGlass().stream())
+                    .distinct()
+                    .toList();
+            if (!breakGlassUsers.isEmpty()) {
+                steps.add("SSH key login and root access for %s".formatted(String.join(", ", breakGlassUsers)));
+            }
+            steps.add(
+                    target.peers().others().isEmpty()
+                            ? "health check before and after"
+                            : "cluster health check before and after");
+        }
+        if (!checks(target).isEmpty()) {
+            steps.add("re-check %s".formatted(String.join(", ", checks(target))));
+        }
+        return String.join("; ", steps);
+    }
+}

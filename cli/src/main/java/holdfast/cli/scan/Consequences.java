@@ -1,0 +1,65 @@
+package holdfast.cli.scan;
+
+import holdfast.result.Causes;
+import holdfast.result.ClusterResult;
+import holdfast.result.Finding;
+import holdfast.result.NodeResult;
+import holdfast.result.Run;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Separates the findings that another failure explains, so that they can be listed under it. */
+final class Consequences {
+
+    private final Map<String, Map<String, Finding>> byCause = new LinkedHashMap<>();
+    private final List<FindingGroup> independent;
+
+    Consequences(Run run) {
+        Set<String> read = run.nodes().stream()
+                .filter(node -> node.error().isEmpty())
+                .map(NodeResult::name)
+                .collect(Collectors.toSet());
+        List<NodeResult> nodes = run.nodes().stream()
+                .map(node -> node.withFindings(separate(node.findings(), false)))
+                .toList();
+        List<ClusterResult> clusters = run.clusters().stream()
+                .map(cluster -> cluster.withFindings(separate(cluster.findings(), read.containsAll(cluster.members()))))
+                .toList();
+        independent = FindingGroup.of(nodes, clusters, false);
+    }
+
+    /** The findings that no other failure explains. */
+    List<FindingGroup> independent() {
+        return independent;
+    }
+
+    /** The consequences of a check's failures, one for each check. */
+    List<Finding> of(String check) {
+        return List.copyOf(byCause.getOrDefault(check, Map.of()).values());
+    }
+
+    /**
+     * Records the consequences and returns the other findings.
+     *
+     * @param withUnknown whether unknown results can be consequences; an unreachable member is a cause of its own
+     */
+    private List<Finding> separate(List<Finding> findings, boolean withUnknown) {
+        List<Finding> rest = new ArrayList<>();
+        for (Finding finding : findings) {
+            Optional<Finding> cause =
+                    withUnknown || !finding.undetermined() ? Causes.causeOf(finding, findings) : Optional.empty();
+            if (cause.isPresent()) {
+                byCause.computeIfAbsent(cause.get().check(), check -> new LinkedHashMap<>())
+                        .putIfAbsent(finding.check(), finding);
+            } else {
+                rest.add(finding);
+            }
+        }
+        return rest;
+    }
+}

@@ -1,0 +1,126 @@
+package holdfast.cli.scan;
+
+import holdfast.checks.Catalogue;
+import holdfast.cli.console.TypedCommand;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.options.InventoryOptions;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
+import holdfast.problem.Problems;
+import holdfast.text.Clean;
+import holdfast.text.Shell;
+import java.io.File;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Parameters;
+
+/** The hosts in {@code scan HOST...}, which stand for {@code -l} or {@code -i}. */
+final class HostArguments {
+
+    private static final Pattern FILE_NAME = Pattern.compile(".*/.*|.*\\.(ya?ml|ini|json|toml|html)");
+    private static final Pattern ADDRESS = Pattern.compile("[\\d.]+|.*[@:].*");
+
+    @Parameters(
+            paramLabel = "HOST",
+            arity = "0..*",
+            description =
+                    "Hosts or groups from the inventory, or other hosts as [USER@]HOST (default: the entire inventory)")
+    private List<String> words = new ArrayList<>();
+
+    /** The option that selects the same hosts in any command; empty if one option is not enough. */
+    private Optional<String> equivalent = Optional.empty();
+
+    /** Loads the inventory, and sets its options so that they select these hosts. */
+    Inventory load(InventoryOptions options) {
+        if (words.isEmpty()) {
+            return options.load();
+        }
+        if (options.limit != null) {
+            throw new UsageError("HOST and --limit both select hosts; use only one of them");
+        }
+        List<String> hosts = words.stream()
+                .flatMap(word -> Stream.of(word.split(",", -1)))
+                .filter(host -> !host.isBlank())
+                .distinct()
+                .toList();
+        if (hosts.isEmpty()) {
+            throw new UsageError("HOST is empty; name a host, or omit it to scan the entire inventory");
+        }
+        boolean explicit = !options.sources.isEmpty();
+        Optional<Inventory> configured = options.hasInventory() ? Optional.of(options.load()) : Optional.empty();
+        List<String> known = configured.stream()
+                .flatMap(inventory ->
+                        Stream.concat(inventory.hosts().stream().map(Host::name), inventory.groups().keySet().stream()))
+                .toList();
+        List<String> others =
+                hosts.stream().filter(host -> !known.contains(host)).toList();
+        others.forEach(host -> validate(host, known, explicit));
+        if (others.isEmpty()) {
+            options.limit = String.join(",", hosts);
+            equivalent = Optional.of(" -l " + Shell.word(options.limit));
+            return configured.orElseThrow();
+        }
+        String list = String.join(",", others) + ",";
+        if (others.size() == hosts.size()) {
+            options.sources = List.of(list);
+            equivalent = Optional.of(" -i " + Shell.word(list));
+        } else {
+            options.sources =
+                    Stream.concat(options.sources.stream(), Stream.of(list)).toList();
+            options.limit = String.join(
+                    ",", hosts.stream().map(HostArguments::withoutUserAndPort).toList());
+        }
+        return options.load();
+    }
+
+    private static String withoutUserAndPort(String host) {
+        return host.substring(host.lastIndexOf('@') + 1).replaceFirst("^([^:]+):\\d+$", "$1");
+    }
+
+    private static void validate(String host, List<String> known, boolean explicit) {
+        String shown = Clean.line(host, 200);
+        if (FILE_NAME.matcher(host).matches() || new File(host).isFile()) {
+            throw new UsageError("'%s' looks like a file, not a host; to use it as the inventory: holdfast scan -i %s"
+                    .formatted(shown, Shell.word(shown)));
+        }
+        if (Catalogue.ALL.stream().anyMatch(check -> check.id().equals(host))) {
+            throw new UsageError("'%s' is a check, not a host; to run only this check: holdfast scan --checks %s"
+                    .formatted(shown, shown));
+        }
+        Optional<String> similar =
+                ADDRESS.matcher(host).matches() ? Optional.empty() : Problems.didYouMean(host, known);
+        if (explicit || similar.isPresent()) {
+            throw new UsageError("'%s' is not in the inventory%s To scan it without the inventory: holdfast scan -i %s"
+                    .formatted(
+                            shown,
+                            similar.map(name -> "; did you mean %s?".formatted(Clean.line(name, 80)))
+                                    .orElse("."),
+                            Shell.word(shown + ",")));
+        }
+    }
+
+    /** Replaces the hosts with an option, because the suggested commands take no HOST. */
+    TypedCommand asOption(TypedCommand typed, CommandSpec spec) {
+        if (words.isEmpty()) {
+            return typed;
+        }
+        if (equivalent.isEmpty()) {
+            return TypedCommand.NOTHING;
+        }
+        StringBuilder line = new StringBuilder(typed.program());
+        boolean isValue = true;
+        for (String argument : spec.root().commandLine().getParseResult().originalArgs()) {
+            if (isValue || !(words.contains(argument) || argument.equals("--"))) {
+                line.append(' ').append(Shell.word(argument));
+            }
+            OptionSpec option = argument.startsWith("-") ? spec.findOption(argument) : null;
+            isValue = option != null && option.arity().max() > 0;
+        }
+        return new TypedCommand(typed.program(), line + equivalent.get(), typed.targetOptions() + equivalent.get());
+    }
+}

@@ -1,0 +1,98 @@
+package holdfast.cli.fix;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.Program;
+import holdfast.lab.embedded.SimulatedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The length of the first plan for a fresh cluster. A dry run prints all that precedes the prompt, and more. */
+@Tag("integration")
+final class ShortPlanTest {
+
+    private static SimulatedCluster fresh() throws IOException {
+        SimulatedCluster cluster = SimulatedCluster.start(3);
+        cluster.nodes()
+                .forEach(node -> node.file("/etc/ssh/sshd_config", """
+                        Include sshd_config.d/*.conf
+                        PermitRootLogin yes
+                        KbdInteractiveAuthentication no
+                        UsePAM yes
+                        """)
+                        .without("/etc/ssh/sshd_config.d/00-root.conf")
+                        .without("/var/lib/holdfast-backup/last")
+                        .without("/etc/systemd/system/timers.target.wants/holdfast-backup.timer")
+                        .file("/etc/pve/firewall/cluster.fw", "[OPTIONS]\nenable: 0\n"));
+        Files.writeString(policy(cluster), "backup: { to: 'root@backup.example.com:/srv/pve' }\n");
+        return cluster;
+    }
+
+    private static Path policy(SimulatedCluster cluster) {
+        return cluster.directory().resolve("fresh.yml");
+    }
+
+    private static Invocation run(SimulatedCluster cluster, int columns, String... more) {
+        List<String> words = new ArrayList<>(List.of(more));
+        words.addAll(List.of(
+                "-i",
+                cluster.inventory().toString(),
+                "-F",
+                cluster.sshConfig().toString(),
+                "-u",
+                "ops",
+                "-b",
+                "--policy",
+                policy(cluster).toString()));
+        return Program.of(cluster).runWithColumns(columns, words.toArray(String[]::new));
+    }
+
+    private static void assertShort(SimulatedCluster cluster, String... command) {
+        for (int columns : List.of(80, 100)) {
+            Invocation run = run(cluster, columns, command);
+            assertThat((run.err() + run.out()).lines()).hasSizeLessThan(60);
+            assertThat(run.out().lines()).allMatch(line -> line.length() <= columns || line.contains("holdfast fix"));
+            assertThat(run.out().substring(run.out().indexOf("Summary: ")).lines())
+                    .hasSizeLessThanOrEqualTo(15);
+            assertThat(run.out())
+                    .contains("3 nodes and 1 cluster", "could lock you out")
+                    .doesNotContain("systemctl", "firewall.exposure");
+        }
+    }
+
+    @Test
+    void firstPlanIsShortAndDetailsAreOnRequest() throws IOException {
+        try (SimulatedCluster cluster = fresh()) {
+            assertShort(cluster, "fix", "--check");
+            assertThat(run(cluster, 400, "fix", "--check").out())
+                    .contains(
+                            "sshd.root-login",
+                            "firewall.enabled",
+                            "backup.cluster-config",
+                            "pve1, pve2, pve3\n  fixes",
+                            "are not encrypted")
+                    .doesNotContain("checks passed");
+            assertThat(run(cluster, 400, "fix", "--check", "-v").out())
+                    .contains("systemctl")
+                    .doesNotContain("+++ ");
+            assertThat(run(cluster, 400, "fix", "--check", "--diff").out())
+                    .containsOnlyOnce("+++ " + FixBench.ROOT_LOGIN);
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void resultAndUndoPlanAreShort() throws IOException {
+        try (SimulatedCluster cluster = fresh()) {
+            String out = run(cluster, 80, "fix", "--yes").out();
+            assertThat(out.substring(out.indexOf("Summary: ")).lines()).hasSizeLessThan(30);
+            assertShort(cluster, "undo", "last", "--check");
+        }
+    }
+}
