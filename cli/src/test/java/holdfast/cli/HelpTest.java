@@ -125,6 +125,7 @@ final class HelpTest {
                 "scan -f | Missing required parameter for option '--forks' | -f, --forks=N",
                 "scan --ask-vault-pass | use --vault-password-file with a file | scan --help",
                 "scan --list-hosts | 'holdfast inventory list' | scan --help",
+                "scan -o x.html | use --report FORMAT=FILE | scan --help",
                 "scan -J jump | ProxyJump | scan --help",
                 "fix --auto-approve | --yes | fix --help",
                 "fix --dry-run | 'holdfast fix --check' | fix --help",

@@ -83,6 +83,42 @@ final class LaunchedTest extends OwnState {
         }
     }
 
+    @Test
+    @Tag("exhaustive")
+    void interruptedUndoSaysHowToFinish() throws IOException, InterruptedException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
+            copyClientFiles(cluster);
+            Launched fixed =
+                    launch("", "fix -i fleet.yml -F ssh_config --private-key key -u ops -b --yes -t sshd".split(" "));
+            // The shell's process becomes the program, which is signaled once the undo has taken its first step.
+            String interrupt = """
+                    (while kill -0 $$; do
+                        grep -ls '"command":"undo"' state/runs/*/journal.jsonl | xargs -r grep -l '"lock"' | grep -q . && kill $$ && break
+                        sleep 0.05
+                    done) >/dev/null 2>&1 &
+                    """;
+            assertThat(launch(interrupt, "undo", "last", "--yes").output())
+                    .contains("to finish:   ./holdfast undo %s --yes".formatted(toUndo("./holdfast", fixed.output())));
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void hostArgumentsUseConfiguredInventory() throws IOException, InterruptedException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            copyClientFiles(cluster);
+            Files.writeString(directory.resolve("holdfast.yml"), "inventory: fleet.yml\n");
+            String scan = "scan -F ssh_config -t time --private-key ";
+            assertThat(launch("", (scan + "key pve2").split(" ")).output()).contains("not scanned: pve1, pve3");
+            assertThat(launch("", (scan + "key pve2 root@pve3").split(" ")).output())
+                    .contains("2 nodes: 2 clean", "not scanned: pve1\n");
+            Files.writeString(directory.resolve("key.pub"), "ssh-ed25519 AAAA\n");
+            assertThat(launch("", (scan + "key.pub pve2").split(" ")).output().replaceAll("\\s+", " "))
+                    .contains("is a public key")
+                    .doesNotContain("chmod");
+        }
+    }
+
     /** As on a hardened machine: nothing in /tmp can be executed, and the home directory is read-only. */
     private Launched hardened(String... words) throws IOException, InterruptedException {
         Path home = Files.createDirectories(directory.resolve("home"));

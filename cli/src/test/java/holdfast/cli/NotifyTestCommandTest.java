@@ -43,6 +43,7 @@ final class NotifyTestCommandTest {
                 "--notify mail=a@example.com --notify-smtp mail.example.com | smtp://[USER@]HOST[:PORT]",
                 "--notify mail=a@example.com --notify-smtp smtp://ops:hunter2@mail.example.com | must not contain a password",
                 "--notify mail=a@example.com --notify-smtp smtp://mail.example.com --notify-from x,y | --notify-from requires a single",
+                "--notify webhook=http://example.invalid/hunter2 | --notify webhook: a webhook must be a valid https:// URL",
                 "--notify fax=1 | supports the channel types command, webhook and mail",
             })
     void invalidOptionIsRejectedBeforeSending(String options, String message) {

@@ -44,7 +44,7 @@ final class SurvivalRealTest {
     private static void runningButDisabledService(RealNode node, RealFix bench) throws JournalException {
         node.sh("systemctl disable ssh");
 
-        Invocation fixed = bench.fix("ops", "{}", "-b", "--yes", "--checks", "host.boots");
+        Invocation fixed = bench.fix("ops", "{}", "-b", "--yes", "-v", "--checks", "host.boots");
 
         assertThat(words(fixed)).contains("changed: pve2").contains("ssh.service is running but disabled");
         assertThat(node.sh("systemctl is-enabled ssh; systemctl daemon-reload; systemctl is-active ssh"))
@@ -61,7 +61,7 @@ final class SurvivalRealTest {
         // Another member's key, as after reinstalling a node under an old name.
         node.sh("sed 's/^pve1 /pve3 /' /etc/pve/nodes/pve1/ssh_known_hosts >/tmp/k && cat /tmp/k >" + known);
 
-        Invocation fixed = bench.fix("ops", "{}", "-b", "--yes", "--checks", "cluster.member-login");
+        Invocation fixed = bench.fix("ops", "{}", "-b", "--yes", "-v", "--checks", "cluster.member-login");
 
         assertThat(words(fixed))
                 .contains("2 members cannot log in to pve3: Host key verification failed.")
