@@ -119,7 +119,7 @@ final class TemplateValues {
 
     static IllegalStateException notAllowed(String template, Class<?> model, String component, String type) {
         return new IllegalStateException(
-                ("template %s.ftl: component %s of %s is %s; templates accept only numbers, booleans, labeled enums, printable values, and lists of these")
+                "template %s.ftl: component %s of %s is %s; templates accept only numbers, booleans, labeled enums, printable values, and lists of these"
                         .formatted(template, component, model.getName(), type));
     }
 }
