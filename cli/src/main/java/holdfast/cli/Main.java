@@ -19,6 +19,7 @@ import holdfast.cli.notify.NotifyCommand;
 import holdfast.cli.quorum.QuorumCommand;
 import holdfast.cli.report.ReportCommand;
 import holdfast.cli.scan.ScanCommand;
+import holdfast.cli.scan.WaiveCommand;
 import holdfast.cli.schedule.ScheduleCommand;
 import holdfast.cli.token.TokenCommand;
 import holdfast.problem.ProblemsException;
@@ -51,33 +52,36 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         subcommands = {
+            InitCommand.class,
             ScanCommand.class,
-            QuorumCommand.class,
-            AccessCommand.class,
-            BackupCommand.class,
-            FirewallCommand.class,
-            TokenCommand.class,
             FixCommand.class,
             UndoCommand.class,
+            WaiveCommand.class,
+            ScheduleCommand.class,
+            QuorumCommand.class,
+            AccessCommand.class,
+            FirewallCommand.class,
+            TokenCommand.class,
+            BackupCommand.class,
+            InventoryCommand.class,
+            HistoryCommand.class,
             ReportCommand.class,
             ApproveCommand.class,
-            HistoryCommand.class,
-            ScheduleCommand.class,
-            NotifyCommand.class,
             ChecksCommand.class,
-            TemplatesCommand.class,
-            InventoryCommand.class,
-            InitCommand.class,
             ConfigCommand.class,
+            NotifyCommand.class,
+            TemplatesCommand.class,
             DemoCommand.class,
             CompletionCommand.class
         },
         footer = {
             "",
             "Getting started:",
-            "  holdfast demo    # scan simulated nodes",
-            "  holdfast scan -i root@pve1.example.com,    # scan one of your nodes",
-            "  holdfast inventory discover --help    # build a cluster inventory"
+            "  holdfast init root@pve1.example.com    # set up a cluster; changes no node",
+            "  holdfast fix    # show a plan, confirm, apply",
+            "  holdfast schedule install    # scan every night",
+            "",
+            "Tutorial: docs/tutorial.md. The docs directory is in the source tree, and in share/doc/holdfast of an installation."
         })
 public final class Main implements Runnable {
 

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The state of a waiver after a run.
@@ -167,6 +168,33 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                     "matches nothing: no check is named '%s'%s"
                             .formatted(waiver.check(), Problems.hint(waiver.check(), known.checks())));
         }
+        for (ClusterResult cluster : clusters) {
+            boolean namesCluster = waiver.namesCluster(cluster.name(), cluster.members());
+            if (findings.isEmpty()
+                    && !namesCluster
+                    && waiver.names(cluster.members())
+                    && isAboutAny(waiver, cluster.findings())) {
+                return new WaiverReview(
+                        waiver,
+                        State.UNMATCHED,
+                        0,
+                        "matches nothing: the check applies to the entire cluster; write nodes: [%s]"
+                                .formatted(cluster.name()));
+            }
+            if (findings.isEmpty()
+                    && namesCluster
+                    && !waiver.names(cluster.members())
+                    && nodes.stream()
+                            .anyMatch(node ->
+                                    cluster.members().contains(node.name()) && isAboutAny(waiver, node.findings()))) {
+                return new WaiverReview(
+                        waiver,
+                        State.UNMATCHED,
+                        0,
+                        "matches nothing: the check applies to each node; write nodes: [%s]"
+                                .formatted(String.join(", ", cluster.members())));
+            }
+        }
         boolean noSuchNode = none(known.hosts(), host -> waiver.names(List.of(host)))
                 && clusters.stream().noneMatch(cluster -> waiver.names(List.of(cluster.name())));
         // The names of clusters that were not selected are not known.
@@ -179,12 +207,22 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                             .formatted(
                                     String.join(" or ", waiver.nodes()),
                                     waiver.nodes().size() == 1
-                                            ? Problems.hint(waiver.nodes().get(0), known.hosts())
+                                            ? Problems.hint(
+                                                    waiver.nodes().get(0),
+                                                    Stream.concat(
+                                                                    known.hosts().stream(),
+                                                                    clusters.stream()
+                                                                            .map(ClusterResult::name))
+                                                            .toList())
                                             : ""));
         }
         return unknown
                 ? new WaiverReview(waiver, State.UNTOLD, 0, "the waived check was not run, or its result is unknown")
                 : new WaiverReview(waiver, State.UNNEEDED, 0, "not needed: the waived check does not fail");
+    }
+
+    private static boolean isAboutAny(Waiver waiver, List<Finding> findings) {
+        return findings.stream().anyMatch(finding -> waiver.isAbout(finding.check()));
     }
 
     private static boolean read(NodeResult node) {

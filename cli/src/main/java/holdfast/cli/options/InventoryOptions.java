@@ -115,6 +115,11 @@ public final class InventoryOptions {
         return arguments;
     }
 
+    /** Returns the policy files in order. After {@link #load}, they include those from the settings. */
+    public List<Path> policyFiles() {
+        return List.copyOf(policies);
+    }
+
     /** Returns notes on the inventory and policy that came from settings, with their sources. */
     public List<String> chosen() {
         return chosen;

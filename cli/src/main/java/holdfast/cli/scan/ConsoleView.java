@@ -112,10 +112,21 @@ public final class ConsoleView {
 
     // ------------------------------------------------------------------ waivers
 
-    /** Prints the waivers that need attention. Active waivers are shown with their findings. */
+    /** Prints the active waivers and those that need attention. */
     private void waivers(Run run) {
         for (WaiverReview review : run.waivers()) {
-            if (review.needsAttention()) {
+            if (review.state() == WaiverReview.State.USED) {
+                out.println("  %s %s  waived until %s"
+                        .formatted(
+                                symbols.of(Finding.Status.WAIVED),
+                                terminal.bold(Clean.line(review.waiver().check(), 80)),
+                                review.waiver().expires()));
+                wrapped("for %s by %s: %s"
+                        .formatted(
+                                Clean.line(String.join(", ", review.waiver().nodes()), 200),
+                                Clean.line(review.waiver().owner(), 80),
+                                Clean.line(review.waiver().reason(), 200)));
+            } else if (review.needsAttention()) {
                 boolean expired = review.state() == WaiverReview.State.EXPIRED;
                 out.println("  %s %s  waiver %s"
                         .formatted(

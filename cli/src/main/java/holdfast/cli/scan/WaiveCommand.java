@@ -1,0 +1,277 @@
+package holdfast.cli.scan;
+
+import holdfast.check.Check;
+import holdfast.checks.Catalogue;
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.ExitCode;
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.Operator;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.console.Version;
+import holdfast.cli.history.Archive;
+import holdfast.cli.options.ForksOption;
+import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.StoreOptions;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
+import holdfast.policy.Waiver;
+import holdfast.policy.WaiverEditor;
+import holdfast.problem.Problems;
+import holdfast.result.ClusterResult;
+import holdfast.result.Finding;
+import holdfast.result.NodeResult;
+import holdfast.run.Scan;
+import holdfast.session.Sessions;
+import holdfast.template.Templates;
+import holdfast.text.Clean;
+import holdfast.text.Glob;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Adds a waiver to the policy file. */
+@Command(
+        name = "waive",
+        description = "Accept a failed check until a date, by adding a waiver to the policy file.",
+        mixinStandardHelpOptions = true,
+        versionProvider = Version.class,
+        sortOptions = false,
+        exitCodeListHeading = ExitCode.HEADING,
+        exitCodeList = {
+            "0:the policy contains the waiver",
+            "2:usage, inventory or policy error, or nothing to waive; the policy is unchanged"
+        },
+        footer = {
+            "",
+            "The check is run to find the nodes and clusters on which it fails. Nothing is changed on the nodes. Comments in the policy file are preserved.",
+            "",
+            "Examples:",
+            "  holdfast waive backup.guests --until 2027-03-31 --why 'new backup server in March'",
+            "  holdfast waive certificate.served --on pve3 --until 30d --why 'ticket 4711' --who ops@example.com"
+        })
+public final class WaiveCommand implements Callable<Integer> {
+
+    @Parameters(paramLabel = "CHECK", description = "ID of the check")
+    private String id = "";
+
+    @Option(
+            names = "--on",
+            paramLabel = "NODE",
+            split = ",",
+            description = "Node or cluster to waive the check on (repeatable; default: those on which it fails now)")
+    private List<String> on = new ArrayList<>();
+
+    @Option(
+            names = "--until",
+            required = true,
+            paramLabel = "DATE",
+            description = "Last day of the waiver, as YYYY-MM-DD or a number of days such as 30d")
+    private String until = "";
+
+    @Option(names = "--why", required = true, paramLabel = "TEXT", description = "Reason for the waiver")
+    private String why = "";
+
+    @Option(names = "--who", paramLabel = "NAME", description = "Owner of the waiver (default: the local user)")
+    private @Nullable String who;
+
+    @Mixin
+    private InventoryOptions inventory;
+
+    @Mixin
+    private SshOptionGroup ssh;
+
+    @Mixin
+    private StoreOptions store;
+
+    @Mixin
+    private ForksOption forks = new ForksOption();
+
+    private final Environment environment;
+
+    WaiveCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Check<?> check = check();
+        LocalDate expires = expiry();
+        String owner = who == null ? Operator.name() : who.strip();
+        if (why.isBlank() || owner.isBlank()) {
+            throw new UsageError("a waiver requires a reason and an owner, for example: --why 'ticket 4711'");
+        }
+        ssh.validate();
+        Inventory loaded = inventory.load();
+        List<Host> hosts = inventory.select(loaded);
+        policyFile();
+        // A cluster's name is known only after its members were read.
+        List<String> nodes = !on.isEmpty() && check instanceof Check.OfNode<?>
+                ? named(loaded.hosts().stream().map(Host::name).toList())
+                : subjects(scan(check, hosts));
+        Waiver waiver = new Waiver(id, nodes, why.strip(), owner, expires);
+        PolicyFile file = policyFile();
+        List<Host> affected = hosts.stream()
+                .filter(host -> check instanceof Check.OfCluster<?> || waiver.names(List.of(host.name())))
+                .toList();
+        boolean exists = !affected.isEmpty()
+                && affected.stream().allMatch(host -> host.policy().waivers().contains(waiver));
+        if (!exists) {
+            add(waiver, file, affected);
+        }
+        environment
+                .terminal()
+                .out()
+                .println(Clean.line(
+                        "%s %s on %s until %s (owner: %s) in %s"
+                                .formatted(
+                                        exists ? "already waived:" : "waived",
+                                        id,
+                                        String.join(", ", nodes),
+                                        expires,
+                                        owner,
+                                        file.path()),
+                        2000));
+        return 0;
+    }
+
+    private void add(Waiver waiver, PolicyFile file, List<Host> affected) {
+        List<Waiver> inFile = WaiverEditor.waivers(file.text());
+        for (Host host : affected) {
+            if (!host.policy().waivers().equals(inFile)) {
+                throw manually(
+                        waiver,
+                        "the inventory sets 'waivers' for %s, which overrides the policy file; add the lines above to its 'holdfast:' variable"
+                                .formatted(host.name()));
+            }
+        }
+        file.write(WaiverEditor.add(file.text(), waiver)
+                .orElseThrow(() -> manually(
+                        waiver,
+                        "cannot edit %s safely, because it uses JSON or inline YAML, or the reason or owner is not valid; add the lines above manually"
+                                .formatted(file.path()))));
+    }
+
+    private UsageError manually(Waiver waiver, String reason) {
+        environment.terminal().err().print(WaiverEditor.yaml(waiver));
+        return new UsageError(reason);
+    }
+
+    private Check<?> check() {
+        return Catalogue.ALL.stream()
+                .filter(check -> check.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new UsageError("no check is named '%s'%s"
+                        .formatted(
+                                Clean.line(id, 80),
+                                Problems.hint(
+                                        id,
+                                        Catalogue.ALL.stream().map(Check::id).toList()))));
+    }
+
+    private LocalDate expiry() {
+        LocalDate today = LocalDate.ofInstant(environment.now(), ZoneOffset.UTC);
+        LocalDate last;
+        try {
+            last = until.matches("\\d{1,4}d")
+                    ? today.plusDays(Long.parseLong(until.replace("d", "")))
+                    : LocalDate.parse(until);
+        } catch (DateTimeParseException e) {
+            throw new UsageError("--until: '%s' is not a valid date; use YYYY-MM-DD or a number of days such as 30d"
+                    .formatted(Clean.line(until, 80)));
+        }
+        if (last.isBefore(today)) {
+            throw new UsageError("--until: %s is in the past".formatted(last));
+        }
+        return last;
+    }
+
+    /** Returns the file whose list of waivers is effective: a later file's list replaces an earlier one. */
+    private PolicyFile policyFile() {
+        List<PolicyFile> files =
+                inventory.policyFiles().stream().map(PolicyFile::read).toList().reversed();
+        if (files.isEmpty()) {
+            throw new UsageError(
+                    "there is no policy file for the waiver; run 'holdfast init', or create an empty file and specify it with --policy");
+        }
+        return files.stream()
+                .filter(file -> WaiverEditor.hasWaivers(file.text()))
+                .findFirst()
+                .orElse(files.getFirst());
+    }
+
+    private Scan.Result scan(Check<?> check, List<Host> hosts) throws InterruptedException {
+        Notices notices = new Notices(environment, false);
+        try (Sessions sessions = ssh.sessions(notices);
+                Archive archive = Archive.open(store, false, notices)) {
+            Scan.Result result = new Scan(
+                            sessions,
+                            List.of(check),
+                            forks.reads(),
+                            notices.progress(),
+                            new Templates(Catalogue.class.getClassLoader()))
+                    .remembering(archive.past(/* deep= */ true))
+                    .run(ssh.assignments(hosts, notices, notices.once(false)));
+            result.nodes()
+                    .forEach(node -> node.error()
+                            .ifPresent(error -> notices.accept("%s could not be read and is not included: %s"
+                                    .formatted(node.name(), error.message()))));
+            return result;
+        }
+    }
+
+    /** Returns the names for the waiver: those from {@code --on}, or those on which the check fails. */
+    private List<String> subjects(Scan.Result result) {
+        if (!on.isEmpty()) {
+            for (ClusterResult cluster : result.clusters()) {
+                Waiver wanted = new Waiver(id, on, why, "", LocalDate.MAX);
+                if (wanted.names(cluster.members()) && !wanted.namesCluster(cluster.name(), cluster.members())) {
+                    throw new UsageError("%s applies to the entire cluster, not to one member; use --on %s"
+                            .formatted(id, cluster.name()));
+                }
+            }
+            return named(Stream.concat(
+                            result.clusters().stream().map(ClusterResult::name),
+                            result.nodes().stream().map(NodeResult::name))
+                    .toList());
+        }
+        List<String> failing = Stream.concat(
+                        result.nodes().stream()
+                                .filter(node -> fails(node.findings()))
+                                .map(NodeResult::name),
+                        result.clusters().stream()
+                                .filter(cluster -> fails(cluster.findings()))
+                                .map(ClusterResult::name))
+                .distinct()
+                .toList();
+        if (failing.isEmpty()) {
+            throw new UsageError(
+                    "%s does not fail on any node that was read; to waive it anyway, for example an unknown result, use --on"
+                            .formatted(id));
+        }
+        return failing;
+    }
+
+    private static boolean fails(List<Finding> findings) {
+        return findings.stream().anyMatch(Finding::failing);
+    }
+
+    private List<String> named(List<String> known) {
+        for (String name : on) {
+            if (known.stream().noneMatch(candidate -> Glob.matches(name, candidate))) {
+                throw new UsageError("--on: '%s' is not a node or cluster that %s applies to%s"
+                        .formatted(Clean.line(name, 80), id, Problems.hint(name, known)));
+            }
+        }
+        return on;
+    }
+}

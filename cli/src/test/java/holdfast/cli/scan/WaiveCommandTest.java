@@ -1,0 +1,123 @@
+package holdfast.cli.scan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.console.Operator;
+import holdfast.cli.replay.Replay;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class WaiveCommandTest {
+
+    private static final String ORIGINAL = "# our policy\nprofile: baseline # for now\n";
+
+    private Replay cluster;
+    private Path policy;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        cluster = Replay.of(Replay.PVE9, directory).fault("pve2", "time.");
+        Stream.of("pve1", "pve2", "pve3").forEach(node -> cluster.fault(node, "access.files"));
+        policy = Files.writeString(directory.resolve("policy.yml"), ORIGINAL);
+    }
+
+    private Invocation run(String words) {
+        return cluster.run(Stream.concat(Stream.of(words.split(" ")), Stream.of("--policy", policy.toString()))
+                .toArray(String[]::new));
+    }
+
+    @Test
+    void waivesFailingNodesAndScanListsTheExpiry() throws IOException {
+        assertThat(run("scan --checks time.synchronized").code()).isEqualTo(1);
+        Invocation waived = run("waive time.synchronized --until 2099-01-31 --why ticket");
+        assertThat(waived.out())
+                .startsWith("waived time.synchronized on pve2 until 2099-01-31 (owner: " + Operator.name());
+        String written = Files.readString(policy);
+        assertThat(written).startsWith(ORIGINAL);
+
+        Invocation scan = run("scan --checks time.synchronized");
+        assertThat(scan.code()).isZero();
+        assertThat(scan.out()).contains("time.synchronized  waived until 2099-01-31", "for pve2 by");
+
+        assertThat(run("waive time.synchronized --until 2099-01-31 --why ticket")
+                        .out())
+                .startsWith("already waived");
+        assertThat(policy).hasContent(written);
+    }
+
+    @Test
+    void clusterCheckIsWaivedUnderTheClusterName() {
+        assertThat(run("waive access.expired-tokens --until 30d --why ticket --who ops")
+                        .out())
+                .contains(" on recorded until ");
+        assertThat(run("scan --checks access.expired-tokens").code()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "time.synchronised --until 30d | time.synchronized",
+                "time.synchronized --until 2020-01-01 | is in the past",
+                "time.synchronized --until 31.01.2099 | is not a valid date",
+                "time.synchronized --until 30d --on pve22 | did you mean",
+                "access.expired-tokens --until 30d --on pve1 | use --on recorded",
+                "sshd.crypto --until 30d | does not fail"
+            })
+    void errorLeavesThePolicyUnchanged(String words, String message) {
+        Invocation refused = run("waive " + words + " --why ticket");
+        assertThat(refused.code()).isEqualTo(2);
+        assertThat(refused.err()).contains(message);
+        assertThat(policy).hasContent(ORIGINAL);
+    }
+
+    @Test
+    void refusesWhenTheInventoryOverridesTheWaivers() throws IOException {
+        Files.writeString(
+                cluster.inventory(),
+                "holdfast={'waivers': [{'check': 'a', 'nodes': ['b'], 'reason': 'r', 'owner': 'o', 'expires': '2099-01-01'}]}\n",
+                StandardOpenOption.APPEND);
+        assertThat(run("waive time.synchronized --until 30d --why ticket").err())
+                .contains("overrides the policy file");
+        assertThat(policy).hasContent(ORIGINAL);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void preservesEncodingAndWindowsLineEndings(Charset charset) throws IOException {
+        String original = "\uFEFF" + ORIGINAL.replace("\n", "\r\n");
+        Files.writeString(policy, original, charset);
+        assertThat(run("waive time.synchronized --on pve2 --until 30d --why ticket")
+                        .code())
+                .isZero();
+        assertThat(Files.readString(policy, charset)).startsWith(original).doesNotContainPattern("[^\r]\n");
+        assertThat(run("scan --checks time.synchronized").code()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "access.expired-tokens | pve1 | write nodes: [recorded]",
+                "time.synchronized | recorded | write nodes: [pve1, pve2, pve3]",
+                "access.expired-tokens | recordet | did you mean"
+            })
+    void unmatchedWaiverIsReportedWithTheCorrectName(String check, String node, String message) throws IOException {
+        Files.writeString(
+                policy,
+                "waivers: [{check: %s, nodes: [%s], reason: r, owner: o, expires: 2099-01-01}]\n"
+                        .formatted(check, node));
+        assertThat(run("scan --checks " + check).out().replaceAll("\\s+", " ")).contains("waiver unmatched", message);
+    }
+}
