@@ -7,6 +7,8 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.IHelpSectionRenderer;
@@ -22,6 +24,7 @@ final class HelpPages {
     /** Commands with fewer options get no headings. */
     private static final int MIN_OPTIONS_FOR_HEADINGS = 14;
 
+    private static final Pattern STYLE = Pattern.compile("\\e\\[[\\d;]*m");
     private static final String COMMENT = "    # ";
 
     /** Headings by the mixin class that declares the options. A command's own options come first. */
@@ -44,6 +47,13 @@ final class HelpPages {
             Map.entry("ColourOption", "Output"),
             Map.entry("ForksOption", "Output"));
 
+    /** The headings of the top-level commands, by the first command under each. */
+    private static final Map<String, String> COMMAND_HEADINGS = Map.of(
+            "init", "Everyday commands",
+            "quorum", "Clusters and access",
+            "history", "History and reports",
+            "checks", "Reference and setup");
+
     private HelpPages() {}
 
     /** Formats the help of a command and its subcommands. */
@@ -51,6 +61,10 @@ final class HelpPages {
         Map<String, IHelpSectionRenderer> sections = new LinkedHashMap<>(line.getHelpSectionMap());
         sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, HelpPages::options);
         sections.put(UsageMessageSpec.SECTION_KEY_FOOTER, HelpPages::footer);
+        sections.put(
+                UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING,
+                help -> isTopLevel(help) ? "" : help.commandListHeading());
+        sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpPages::commands);
         line.setHelpSectionMap(sections);
         abbreviate(line);
     }
@@ -85,6 +99,24 @@ final class HelpPages {
             text.append(help.optionListExcludingGroups(options));
         });
         return text.toString();
+    }
+
+    private static boolean isTopLevel(Help help) {
+        return help.commandSpec().parent() == null;
+    }
+
+    private static String commands(Help help) {
+        if (!isTopLevel(help)) {
+            return help.commandList();
+        }
+        return help.commandList()
+                .lines()
+                .map(line -> {
+                    String heading = COMMAND_HEADINGS.get(
+                            STYLE.matcher(line).replaceAll("").replaceFirst("^  (\\S+) .*", "$1"));
+                    return (heading == null ? "" : "\n" + heading + ":\n") + line + "\n";
+                })
+                .collect(Collectors.joining());
     }
 
     private static String heading(OptionSpec option) {

@@ -263,7 +263,7 @@ final class BadInputTest {
     void missingCommandListsCommands() {
         Invocation run = Invocation.of();
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains("Commands:", "scan ", "missing command");
+        assertThat(run.err()).contains("Everyday commands:", "scan ", "missing command");
         assertThat(run.out()).isEmpty();
     }
 

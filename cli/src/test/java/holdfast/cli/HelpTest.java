@@ -141,4 +141,16 @@ final class HelpTest {
         assertThat(run.err()).contains(message.strip(), entry.strip());
         assertThat(run.err().lines().count()).as("only what helps").isLessThan(6);
     }
+
+    @Test
+    void topLevelHelpGroupsCommandsWithEverydayOnesFirst() {
+        assertThat(Invocation.of("--help").out())
+                .containsSubsequence(
+                        "\nEveryday commands:\n  init ",
+                        "  fix ",
+                        "  schedule ",
+                        "\nClusters and access:\n  quorum ",
+                        "\nHistory and reports:\n  history ",
+                        "\nReference and setup:\n  checks ");
+    }
 }
