@@ -119,6 +119,7 @@ final class ConfigCommand implements Callable<Integer> {
                 yield sources.isEmpty() ? "-" : "%s (from Ansible)".formatted(String.join(", ", sources));
             }
             case POLICY -> "baseline";
+            case PRIVATE_KEY -> "the SSH agent and the SSH configuration";
             case SSH_CONFIG -> "~/.ssh/config, /etc/ssh/ssh_config";
             case FORKS -> "automatic";
             case STORE -> environment.state().resolve("history.db").toString();

@@ -4,27 +4,35 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
-import holdfast.cli.history.Archive;
-import holdfast.cli.history.RunLookup;
+import holdfast.cli.history.Baseline;
+import holdfast.cli.init.MailOptions;
+import holdfast.cli.init.PolicyOptions;
+import holdfast.cli.init.Project;
+import holdfast.cli.init.Survey;
+import holdfast.cli.inventory.DiscoverCommand;
 import holdfast.cli.options.ColourOption;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
-import holdfast.result.NodeResult;
-import holdfast.text.Cidr;
-import holdfast.text.Names;
+import holdfast.cli.settings.SettingKey;
+import holdfast.cli.settings.Trust;
+import holdfast.result.Run;
 import holdfast.text.Shell;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +41,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Creates an inventory, a policy and an approved baseline run, starting from one cluster member. */
+/** Creates an inventory, a policy, settings and an approved baseline run, starting from one cluster member. */
 @Command(
         name = "init",
         description = "Set up a fleet: discover a cluster, write an inventory and a policy, and record a baseline.",
@@ -48,11 +56,11 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "",
-            "In a terminal, init prompts for any missing values. It changes nothing on the nodes.",
+            "init writes fleet.yml, policy.yml and holdfast.yml, so that later commands in that directory need no options. In a terminal, it proposes policy values from the nodes and prompts for what no option sets. It changes nothing on the nodes. If it was interrupted, run it again: it keeps the existing files and continues.",
             "",
             "Examples:",
-            "  holdfast init",
-            "  holdfast init root@pve1.example.com --yes",
+            "  holdfast init root@pve1.example.com",
+            "  holdfast init root@pve1.example.com --approve-access --admin-user ops --trust --yes",
             "  holdfast init ops@192.0.2.11 -b -d fleet --admin-network 203.0.113.0/24 --break-glass ops --yes"
         })
 final class InitCommand implements Callable<Integer> {
@@ -71,26 +79,18 @@ final class InitCommand implements Callable<Integer> {
     @Nullable
     private Path directory;
 
-    @Option(
-            names = "--profile",
-            paramLabel = "NAME",
-            description = "Policy profile: baseline or enhanced (default: baseline)")
-    @Nullable
-    private String profile;
+    @Mixin
+    private PolicyOptions policy = new PolicyOptions();
+
+    @Mixin
+    private MailOptions mail = new MailOptions();
 
     @Option(
-            names = "--admin-network",
-            paramLabel = "CIDR",
-            split = ",",
-            description = "Network from which the nodes are administered (repeatable)")
-    private List<String> networks = new ArrayList<>();
-
-    @Option(
-            names = "--break-glass",
-            paramLabel = "USER",
-            split = ",",
-            description = "User that must always be able to log in with an SSH key and become root (repeatable)")
-    private List<String> breakGlass = new ArrayList<>();
+            names = "--trust",
+            negatable = true,
+            description =
+                    "Add the directory to trust in your config.yml, so that all settings in its holdfast.yml apply")
+    private @Nullable Boolean trust;
 
     @Option(
             names = "--known-hosts",
@@ -104,7 +104,7 @@ final class InitCommand implements Callable<Integer> {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not prompt")
+            description = "Do not prompt, and record only what the options specify")
     private boolean yes;
 
     @Option(names = "--force", description = "Overwrite existing files")
@@ -128,118 +128,150 @@ final class InitCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
+        Prompts prompts = Prompts.of(terminal, yes);
         ssh.validate();
-        String seedHost = valueOrPrompt(
-                member,
-                "SSH address of any cluster member ([USER@]HOST): ",
-                "",
-                "specify a cluster member, for example root@pve1.example.com");
-        if (seedHost.isEmpty()) {
-            throw new UsageError("specify a cluster member, for example: holdfast init root@pve1.example.com");
-        }
-        Path where = Path.of(
-                valueOrPrompt(directory == null ? null : directory.toString(), "Output directory [.]: ", ".", ""));
-        String chosen = valueOrPrompt(profile, "Policy profile, baseline or enhanced [baseline]: ", "baseline", "");
-        if (!chosen.equals("baseline") && !chosen.equals("enhanced")) {
-            throw new UsageError("--profile must be baseline or enhanced, not '%s'".formatted(chosen));
-        }
-        List<String> admin = words(networks, "Admin networks, such as 203.0.113.0/24 (leave empty for none): ");
-        admin.stream()
-                .filter(network -> !network.contains("/") || Cidr.parse(network).isEmpty())
-                .forEach(network -> {
-                    throw new UsageError(
-                            "--admin-network: '%s' is not a valid network; use CIDR notation, such as 203.0.113.0/24 or 203.0.113.7/32"
-                                    .formatted(network));
-                });
-        List<String> breakGlassUsers =
-                words(breakGlass, "Break-glass users, with SSH key login and root access (leave empty for none): ");
-        breakGlassUsers.stream().filter(user -> !Names.isLinuxUser(user)).forEach(user -> {
-            throw new UsageError("--break-glass: '%s' is not a valid user name".formatted(user));
-        });
-        directory(where);
-        GeneratedFiles files = new GeneratedFiles(where);
-        OutputFile policy = new OutputFile("--directory", files.policy()).check(force);
-        new OutputFile("--directory", files.inventory()).check(force);
-        int found = discover(seedHost, files);
-        if (found == 2 || !Files.exists(files.inventory())) {
+        policy.validate();
+        mail.validate(prompts);
+        String seedHost = member != null
+                ? member.strip()
+                : prompts.enabled()
+                        ? prompts.value("SSH address of any cluster member ([USER@]HOST)", "", InitCommand::host)
+                        : "";
+        host(seedHost);
+        Project project = new Project(directory == null ? Path.of(".") : directory);
+        project.create();
+        Baseline baseline = new Baseline(store, new Notices(environment, false));
+        boolean continues = !force && project.isStarted();
+        boolean approved = continues
+                && Files.exists(project.policy())
+                && baseline.exists(List.of(project.inventory().toString()));
+        // A script can rely on the error to detect a directory that is already set up.
+        boolean replace = force
+                || (continues
+                        && (!approved || prompts.enabled() || trust != null || !Files.exists(project.settings())));
+        new OutputFile("--directory", project.policy()).check(replace);
+        new OutputFile("--directory", project.inventory()).check(replace);
+        // After a fix, the member's address may name a user that can no longer log in.
+        int found = approved ? 0 : continues ? discoverAgain(seedHost, project) : discover(seedHost, project);
+        if (found == 2 || !Files.exists(project.inventory())) {
             return found;
         }
-        policy.write(policy(chosen, admin, breakGlassUsers), force);
-        println("wrote " + files.policy());
+        if (continues) {
+            kept(project.inventory());
+        }
+        // Settings that were already there may come from another person.
+        boolean ownSettings = force || !Files.exists(project.settings());
+        writeFiles(project, prompts);
+        if (!Trust.covers(project.settings())
+                && (trust != null ? trust : prompts.confirm(Trust.question(project.settings()), ownSettings))) {
+            println(Trust.add(project.settings()));
+        }
         println("");
-        return baseline(files, found);
+        int scanned = approved ? 0 : baseline(project, baseline);
+        if (scanned != 0
+                && !(scanned == 3 && baseline.exists(List.of(project.inventory().toString())))) {
+            return scanned;
+        }
+        next(project);
+        return scanned == 3 || found == 3 ? 3 : 0;
     }
 
-    /** The files that init creates. */
-    private record GeneratedFiles(Path directory) {
-        Path inventory() {
-            return directory.resolve("fleet.yml").normalize();
+    private static String host(String text) {
+        if (text.isEmpty()) {
+            throw new UsageError("specify a cluster member, for example: holdfast init root@pve1.example.com");
         }
-
-        Path policy() {
-            return directory.resolve("policy.yml").normalize();
-        }
+        DiscoverCommand.validateMember(text);
+        return text;
     }
 
-    // ------------------------------------------------------------------ prompts
-
-    private String valueOrPrompt(@Nullable String given, String question, String defaultValue, String missing) {
-        if (given != null) {
-            return given.strip();
-        }
-        if (yes || !Boolean.getBoolean("holdfast.stdin.terminal")) {
-            if (defaultValue.isEmpty() && !missing.isEmpty()) {
-                throw new UsageError(missing);
+    private void writeFiles(Project project, Prompts prompts) throws IOException, InterruptedException {
+        Optional<Path> configuration = ssh.configuration();
+        // SSH reads only the files of host keys that its configuration names.
+        if (knownHosts != null && !isSame(knownHosts, defaultKnownHosts())) {
+            if (configuration.filter(file -> isSame(file, project.sshConfig())).isEmpty()
+                    && isMissing(project.sshConfig())) {
+                write(project.sshConfig(), Project.sshConfigText(knownHosts, configuration));
             }
-            return defaultValue;
+            ssh.useConfiguration(project.sshConfig());
         }
-        String input = terminal.readLine(question);
-        return input.isEmpty() ? defaultValue : input;
-    }
-
-    private List<String> words(List<String> given, String question) {
-        if (!given.isEmpty()) {
-            return given;
+        if (isMissing(project.policy())) {
+            Survey survey = policy.needsSurvey(prompts)
+                    ? Survey.of(project.inventory(), ssh, new Notices(environment, false))
+                    : new Survey(List.of(), List.of());
+            write(project.policy(), policy.policy(survey, prompts));
         }
-        String input = valueOrPrompt(null, question, "", "");
-        return input.isEmpty() ? List.of() : List.of(input.split("[\\s,]+"));
-    }
-
-    private static void directory(Path where) throws IOException {
-        if (Files.exists(where) && !Files.isDirectory(where)) {
-            throw new UsageError("--directory: %s is not a directory".formatted(where));
-        }
-        if (!Files.exists(where)) {
-            Files.createDirectories(
-                    where, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-x---")));
+        if (isMissing(project.settings())) {
+            Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
+            ssh.key().ifPresent(file -> settings.put(SettingKey.PRIVATE_KEY, absolute(file)));
+            ssh.configuration().ifPresent(file -> settings.put(SettingKey.SSH_CONFIG, absolute(file)));
+            store.arguments().stream()
+                    .skip(1)
+                    .forEach(value -> settings.put(
+                            SettingKey.STORE,
+                            store.none() || value.startsWith("jdbc:") ? value : absolute(Path.of(value))));
+            settings.putAll(mail.settings(prompts));
+            write(project.settings(), project.settingsText(settings));
         }
     }
 
-    // ------------------------------------------------------------------ inventory, policy and baseline
+    /** Whether a file is to be written. An existing one is kept, unless {@code --force} was given. */
+    private boolean isMissing(Path file) {
+        if (force || !Files.exists(file)) {
+            return true;
+        }
+        kept(file);
+        return false;
+    }
 
-    private int discover(String seedHost, GeneratedFiles files) {
-        List<String> words = new ArrayList<>(List.of(
-                "inventory",
-                "discover",
-                seedHost,
-                "-o",
-                files.inventory().toString(),
-                "--known-hosts",
-                keys().toString()));
-        words.addAll(ssh.arguments());
-        words.add("--step");
+    private void kept(Path file) {
+        println("kept %s as it is; to write it again from the options and prompts, use --force".formatted(file));
+    }
+
+    private void write(Path file, String text) {
+        new OutputFile("--directory", file).write(text, force);
+        println("wrote " + file);
+    }
+
+    private int discover(String seedHost, Project project) {
+        List<String> words = discovery(seedHost);
+        words.addAll(List.of("-o", project.inventory().toString()));
         if (force) {
             words.add("--force");
         }
-        return run(words);
+        return run(environment, words);
+    }
+
+    /** Adds the host keys of members that were unreachable before, and leaves the inventory as it is. */
+    private int discoverAgain(String seedHost, Project project) throws IOException {
+        ByteArrayOutputStream inventory = new ByteArrayOutputStream();
+        int found = run(
+                environment.with(terminal.withOut(new PrintStream(inventory, true, StandardCharsets.UTF_8))),
+                discovery(seedHost));
+        if (project.isOtherCluster(inventory.toString(StandardCharsets.UTF_8))) {
+            throw new UsageError(
+                    "%s already exists and describes another cluster; choose another directory with -d, or use --force to overwrite it"
+                            .formatted(project.inventory()));
+        }
+        return found;
+    }
+
+    private List<String> discovery(String seedHost) {
+        List<String> words = new ArrayList<>(
+                List.of("inventory", "discover", seedHost, "--known-hosts", keys().toString(), "--step"));
+        words.addAll(ssh.arguments());
+        return words;
+    }
+
+    private static Path defaultKnownHosts() {
+        return Path.of(System.getProperty("user.home", ""), ".ssh", "known_hosts");
     }
 
     private Path keys() {
         if (knownHosts != null) {
             return knownHosts;
         }
-        Path file = Path.of(System.getProperty("user.home", ""), ".ssh", "known_hosts");
+        Path file = defaultKnownHosts();
         Path parent = file.getParent();
         if (parent == null || !Files.isDirectory(parent)) {
             throw new UsageError("cannot save host keys: directory %s does not exist; create it or use --known-hosts"
@@ -248,87 +280,62 @@ final class InitCommand implements Callable<Integer> {
         return file;
     }
 
-    /** Returns the initial policy, with comments on what to edit next. The keys are documented in docs/policy.md. */
-    static String policy(String profile, List<String> networks, List<String> breakGlass) {
-        StringBuilder text = new StringBuilder("""
-                # Policy for this fleet. List only what differs from the profile; see docs/policy.md for all keys.
-                profile: %s
-                """.formatted(profile));
-        Map<String, String> parts = new LinkedHashMap<>();
-        if (!breakGlass.isEmpty()) {
-            parts.put("sshd:\n  break_glass: ", breakGlass.stream().collect(Collectors.joining(", ", "[", "]")));
-        }
-        if (!networks.isEmpty()) {
-            parts.put(
-                    "firewall:\n  admin_networks: ",
-                    networks.stream().map(network -> '"' + network + '"').collect(Collectors.joining(", ", "[", "]")));
-        }
-        parts.forEach(
-                (key, value) -> text.append('\n').append(key).append(value).append('\n'));
-        return text.append("""
-
-                # A waiver accepts a failure until a given date. All five keys are required; an expired waiver is reported as a failure.
-                # waivers:
-                #   - check: certificate.served
-                #     nodes: [pve3]
-                #     reason: The wildcard certificate arrives in January
-                #     owner: ops@example.com
-                #     expires: 2027-01-31
-                """).toString();
-    }
-
-    private int baseline(GeneratedFiles files, int found) {
+    private int baseline(Project project, Baseline baseline) {
         List<String> scan = new ArrayList<>(List.of(
                 "scan",
                 "-i",
-                files.inventory().toString(),
+                project.inventory().toString(),
                 "--policy",
-                files.policy().toString()));
+                project.policy().toString()));
         scan.addAll(connectionOptions());
-        String scanCommand =
-                RunOptions.program() + " " + scan.stream().map(Shell::word).collect(Collectors.joining(" "));
         scan.addAll(store.arguments());
-        List<String> first = new ArrayList<>(scan);
         // Suppress the scan's next-step hint; init prints its own.
-        first.addAll(List.of("--called-as", ""));
-        int scanned = run(first);
+        scan.addAll(List.of("--called-as", ""));
+        int scanned = run(environment, scan);
         if (scanned == 2 || scanned > 3) {
             return scanned;
         }
         println("");
-        List<String> unreadableNodes = unreadableNodes();
+        Run run = baseline.last(List.of(project.inventory().toString()))
+                .orElseThrow(
+                        () -> new UsageError("the scan was not stored; resolve the errors above, then run init again"));
+        List<String> unreadableNodes = Baseline.unreadableNodes(run);
         if (!unreadableNodes.isEmpty()) {
             println("baseline not approved: %s could not be read, and a baseline must cover every node"
                     .formatted(String.join(", ", unreadableNodes)));
-            println(
-                    "next: resolve the errors above (host keys are read from UserKnownHostsFile in your SSH configuration), then run:");
-            println("  %s".formatted(scanCommand));
-            println("  %s approve last --why '…'".formatted(RunOptions.program()));
+            println("next: resolve the errors above, then run init again to continue");
             return 3;
         }
-        List<String> approve = new ArrayList<>(List.of("approve", "last", "--why", why));
+        List<String> approve = new ArrayList<>(List.of("approve", run.id(), "--why", why));
         approve.addAll(store.arguments());
-        int approved = run(approve);
-        if (approved != 0) {
-            return approved;
-        }
+        int approved = run(environment, approve);
         println("");
-        println("next: preview the fixes, compare against this baseline, or schedule a daily scan:");
-        String rest = scanCommand.substring((RunOptions.program() + " scan").length());
-        println("  %s fix%s --check --diff".formatted(RunOptions.program(), rest));
-        println("  %s scan%s --since approved --fail-on-drift".formatted(RunOptions.program(), rest));
-        println("  %s schedule print --%s --since approved".formatted(RunOptions.program(), rest));
-        return scanned == 3 || found == 3 ? 3 : 0;
+        return approved != 0 ? approved : scanned == 3 ? 3 : 0;
     }
 
-    /** Returns the nodes that the latest stored scan could not read. */
-    private List<String> unreadableNodes() {
-        try (Archive archive = Archive.existing(store, new Notices(environment, false))) {
-            return archive.runs().run(RunLookup.LAST).nodes().stream()
-                    .filter(node -> node.state() != NodeResult.State.OK)
-                    .map(NodeResult::name)
-                    .toList();
+    private void next(Project project) {
+        List<String> fix = new ArrayList<>(List.of("fix"));
+        boolean trusted = Trust.covers(project.settings());
+        if (!trusted) {
+            ssh.configuration().ifPresent(file -> fix.addAll(List.of("-F", absolute(file))));
+            fix.addAll(store.arguments());
         }
+        ssh.arguments().stream().filter(word -> word.matches("-[kK]")).forEach(fix::add);
+        println("next: review and apply the fixes, then schedule a nightly scan:");
+        if (!isSame(project.directory(), Path.of(""))) {
+            println("  cd " + Shell.word(project.directory().toString()));
+        }
+        println("  %s %s"
+                .formatted(RunOptions.program(), fix.stream().map(Shell::word).collect(Collectors.joining(" "))));
+        println("  %s schedule install".formatted(RunOptions.program()));
+    }
+
+    private static String absolute(Path file) {
+        return file.toAbsolutePath().normalize().toString();
+    }
+
+    private static boolean isSame(Path one, Path other) {
+        return absolute(one).equals(absolute(other));
     }
 
     /** Returns the SSH options without the user and {@code -b}, which are already in the inventory. */
@@ -342,13 +349,13 @@ final class InitCommand implements Callable<Integer> {
         return words;
     }
 
-    private int run(List<String> words) {
+    private int run(Environment in, List<String> words) {
         List<String> all = new ArrayList<>(words);
         if (colours.off) {
             all.add("--no-color");
         }
         terminal.out().flush();
-        return Main.run(environment, all.toArray(String[]::new));
+        return Main.run(in, all.toArray(String[]::new));
     }
 
     private void println(String line) {

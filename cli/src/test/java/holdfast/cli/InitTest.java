@@ -19,6 +19,10 @@ import org.junit.jupiter.api.Test;
 class InitTest extends OwnState {
 
     private Invocation init(SimulatedCluster cluster, String... more) {
+        return program().run(words(cluster, more));
+    }
+
+    private String[] words(SimulatedCluster cluster, String... more) {
         List<String> words = new ArrayList<>(List.of(
                 "init",
                 "pve1",
@@ -29,7 +33,7 @@ class InitTest extends OwnState {
                 "--known-hosts",
                 directory.resolve("known_hosts").toString()));
         words.addAll(List.of(more));
-        return program().run(words.toArray(String[]::new));
+        return words.toArray(String[]::new);
     }
 
     @Test
@@ -46,16 +50,78 @@ class InitTest extends OwnState {
             assertThat(Files.readString(policy)).contains("break_glass: [ops]", "2001:db8::/64");
             List<String> next = made.out()
                     .lines()
-                    .dropWhile(line -> !line.startsWith("next: preview the fixes"))
+                    .dropWhile(line -> !line.startsWith("next: "))
                     .skip(1)
-                    .map(line -> line.strip().replaceFirst("^\\S+ ", ""))
+                    .map(String::strip)
                     .toList();
             assertThat(next).hasSize(3);
-            // The suggested commands work as printed.
-            Invocation since = program().run(next.get(1).split(" "));
+            assertThat(next.get(0)).isEqualTo("cd " + directory.resolve("fleet"));
+            // The SSH configuration in holdfast.yml does not apply without trust.
+            assertThat(next.get(1)).endsWith(" fix -F " + directory.resolve("fleet/fleet.ssh_config"));
+            assertThat(next.get(2)).endsWith(" schedule install");
+            assertThat(Files.readString(policy)).doesNotContain("admin_user", "authorized_keys");
+            assertThat(made.out()).doesNotContain("to trust in");
+            Invocation since = program()
+                    .run(
+                            "scan",
+                            "-i",
+                            inventory.toString(),
+                            "--policy",
+                            policy.toString(),
+                            "-F",
+                            cluster.sshConfig().toString(),
+                            "--since",
+                            "approved",
+                            "--fail-on-drift");
             assertThat(since.out()).contains("since the approved run").contains(": no changes");
             assertThat(since.code()).isZero();
-            assertThat(program().run(next.get(0).split(" ")).code()).isLessThan(2);
+            Invocation again = init(cluster, "--yes");
+            assertThat(again.code()).isEqualTo(2);
+            assertThat(again.err()).contains("already exists");
+        }
+    }
+
+    @Test
+    void promptsRepeatAfterInvalidInputAndInterruptedRunContinues() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            String[] words = words(cluster, "--admin-network", "192.0.2.0/24", "-u", "root");
+            Path file = directory.resolve("fleet/policy.yml");
+            Invocation ended =
+                    program().answering(List.of("perhaps", "", "root", "anna", "nas", "/mnt/pve/nas/holdfast"), words);
+            assertThat(ended.code()).as(ended.out() + ended.err()).isEqualTo(2);
+            assertThat(ended.out()).contains("SSH key        SHA256:", "your key");
+            assertThat(ended.err())
+                    .contains(
+                            "type 'yes' or 'no'",
+                            "cannot be the administrator",
+                            "not a valid backup destination",
+                            "the input ended");
+            Problems problems = new Problems();
+            Policy policy = Policies.read(List.of(file), problems).base();
+            assertThat(problems.list()).isEmpty();
+            assertThat(policy.sshd().authorizedKeys()).isNotEmpty();
+            assertThat(Files.readString(file))
+                    .contains("admin_user: anna", "admin_keys: [\"", "to: /mnt/pve/nas/holdfast");
+
+            String edited = Files.readString(file) + "# edited\n";
+            Files.writeString(file, edited);
+            Invocation continued =
+                    program().answering(List.of("ops", "ops@example.com", "ftp://x", "mail.example.com", "n"), words);
+            assertThat(continued.code()).as(continued.out() + continued.err()).isZero();
+            assertThat(continued.out()).contains("kept " + file, "approved run");
+            assertThat(file).hasContent(edited);
+            assertThat(Files.readString(directory.resolve("fleet/holdfast.yml")))
+                    .contains(
+                            "inventory: fleet.yml",
+                            "policy: policy.yml",
+                            "mail=ops@example.com",
+                            "smtp://mail.example.com");
+
+            int commands = cluster.node(1).commands().size();
+            Invocation repeated = program().answering(List.of(""), words);
+            assertThat(repeated.code()).isZero();
+            assertThat(repeated.out()).doesNotContain("wrote", "approved run", "to trust in");
+            assertThat(cluster.node(1).commands()).hasSize(commands);
         }
     }
 
@@ -79,25 +145,13 @@ class InitTest extends OwnState {
             assertThat(init(cluster, "--yes", "--admin-network", "192.0.2.0/33").err())
                     .contains("192.0.2.0/33");
             assertThat(init(cluster, "--yes", "--break-glass", "a b").err()).contains("not a valid user name");
+            assertThat(init(cluster, "--yes", "--admin-user", "root").err()).contains("cannot be the administrator");
+            assertThat(init(cluster, "--yes", "--backup-to", "nas").err()).contains("not a valid backup destination");
+            assertThat(init(cluster, "--yes", "--mail", "ops@example.com").err())
+                    .contains("--notify-smtp");
             assertThat(program().run("init", "--yes").err()).contains("specify a cluster member");
             assertThat(directory.resolve("fleet")).doesNotExist();
             assertThat(cluster.node(1).commands()).isEmpty();
-        }
-    }
-
-    @Test
-    void generatedPolicyIsValidForEveryProfile() throws IOException {
-        for (String profile : List.of("baseline", "enhanced")) {
-            Path file = Files.writeString(
-                    directory.resolve(profile + ".yml"),
-                    InitCommand.policy(profile, List.of("192.0.2.0/24", "2001:db8::/64"), List.of("ops", "anna")));
-            Problems problems = new Problems();
-            Policy policy = Policies.read(List.of(file), problems).base();
-            assertThat(problems.list()).isEmpty();
-            assertThat(policy.profile()).isEqualTo(profile);
-            assertThat(policy.sshd().breakGlass()).containsExactly("ops", "anna");
-            assertThat(policy.firewall().adminNetworks()).hasSize(2);
-            assertThat(policy.waivers()).isEmpty();
         }
     }
 }

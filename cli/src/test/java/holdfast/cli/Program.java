@@ -13,9 +13,12 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** The program inside a test, with the test's own state directory, connector and clock. */
 public record Program(Path state, Function<Supplier<Connector>, Connector> connector, Clock clock) {
@@ -69,7 +72,25 @@ public record Program(Path state, Function<Supplier<Connector>, Connector> conne
         return run(100, err, args);
     }
 
+    /** Runs in a terminal that gives these answers and then ends. Prompts and answers appear on standard output. */
+    public Invocation answering(List<String> answers, String... args) {
+        Iterator<String> remaining = answers.iterator();
+        return run(
+                100,
+                new ByteArrayOutputStream(),
+                terminal -> terminal.withInput(prompt -> {
+                    Optional<String> answer = remaining.hasNext() ? Optional.of(remaining.next()) : Optional.empty();
+                    terminal.out().println(prompt + answer.orElse(""));
+                    return answer;
+                }),
+                args);
+    }
+
     private Invocation run(int columns, ByteArrayOutputStream err, String... args) {
+        return run(columns, err, UnaryOperator.identity(), args);
+    }
+
+    private Invocation run(int columns, ByteArrayOutputStream err, UnaryOperator<Terminal> input, String... args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Terminal terminal = new Terminal(
                 new PrintStream(out, true, UTF_8),
@@ -79,7 +100,7 @@ public record Program(Path state, Function<Supplier<Connector>, Connector> conne
                 false,
                 true,
                 columns);
-        int code = Main.run(environment(terminal), args);
+        int code = Main.run(environment(input.apply(terminal)), args);
         return new Invocation(code, out.toString(UTF_8), err.toString(UTF_8), this);
     }
 }

@@ -28,6 +28,11 @@ public interface Connection extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** The key used to authenticate, as a line of {@code authorized_keys}; empty for a certificate or a password. */
+    default Optional<String> publicKey() {
+        return Optional.empty();
+    }
+
     /** What the server offered in the key exchange; empty for this machine. */
     default Optional<OfferedAlgorithms> offered() {
         return Optional.empty();

@@ -90,6 +90,17 @@ public record Schedule(
         /** An existing user. */
         record Named(UserName user) implements Runner {}
 
+        /**
+         * The person who installs the timer, with that person's history.
+         *
+         * @param stateHome the value of {@code XDG_STATE_HOME}
+         */
+        record Owner(UserName user, Path stateHome) implements Runner {
+            public Owner {
+                absolute("the state directory", stateHome);
+            }
+        }
+
         /** The user whose service manager owns the units. */
         record Self() implements Runner {}
     }

@@ -55,6 +55,8 @@ public final class Units {
             boolean system,
             boolean named,
             Word user,
+            boolean owner,
+            Word stateHome,
             boolean agent,
             Word agentSocket,
             boolean postgresql,
@@ -68,9 +70,11 @@ public final class Units {
 
     /** Returns the service unit with its digest, hardened as far as Java allows. */
     public String service(Schedule schedule) {
+        Optional<Schedule.Runner.Owner> owner =
+                schedule.runner() instanceof Schedule.Runner.Owner runner ? Optional.of(runner) : Optional.empty();
         Optional<UserName> named = schedule.runner() instanceof Schedule.Runner.Named(UserName user)
                 ? Optional.of(user)
-                : Optional.empty();
+                : owner.map(Schedule.Runner.Owner::user);
         return UnitFile.withDigest(templates.render(
                 SERVICE,
                 new Service(
@@ -83,6 +87,8 @@ public final class Units {
                         !(schedule.runner() instanceof Schedule.Runner.Self),
                         named.isPresent(),
                         named.map(user -> new Word(user.text())).orElse(NONE),
+                        owner.isPresent(),
+                        owner.map(runner -> word(runner.stateHome())).orElse(NONE),
                         schedule.agentSocket().isPresent(),
                         schedule.agentSocket().map(Units::word).orElse(NONE),
                         schedule.credentials().stream()

@@ -203,6 +203,11 @@ public final class RootSession implements AutoCloseable {
         return new LoginUsed(connection.user(), connection.byKey(), connection.key(), connection.offered());
     }
 
+    /** See {@link Connection#publicKey}. */
+    public Optional<String> publicKey() {
+        return connection.publicKey();
+    }
+
     /** The node's verified host key; empty for this machine. */
     public Optional<HostKey> hostKey() {
         return connection.hostKey();

@@ -83,7 +83,8 @@ public final class YamlWriter {
         return list.stream().noneMatch(item -> item instanceof Map || item instanceof List);
     }
 
-    private static String line(Object value) {
+    /** Returns a value on one line. */
+    public static String line(Object value) {
         return switch (value) {
             case String text -> text(text);
             case Boolean flag -> flag.toString();

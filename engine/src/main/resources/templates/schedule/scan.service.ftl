@@ -40,9 +40,15 @@ DynamicUser=yes
 User=holdfast
 Environment=HOME=%S/holdfast-schedule
 </#if>
+<#if owner>
+# The scan reads this user's files in place and adds to this user's history.
+Environment=XDG_STATE_HOME=${stateHome}
+ReadWritePaths=${stateHome}/holdfast
+<#else>
 StateDirectory=<#list stateDirectories as directory>${directory}<#sep> </#list>
 StateDirectoryMode=0700
 Environment=XDG_STATE_HOME=%S
+</#if>
 <#list writable as directory>
 ReadWritePaths=${directory}
 </#list>
@@ -65,7 +71,11 @@ RestrictRealtime=yes
 RestrictSUIDSGID=yes
 LockPersonality=yes
 NoNewPrivileges=yes
+<#if owner>
+# RemoveIPC is not set because it would also remove the shared memory of this user's other programs.
+<#else>
 RemoveIPC=yes
+</#if>
 PrivateUsers=yes
 CapabilityBoundingSet=
 AmbientCapabilities=

@@ -178,6 +178,27 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 : unknown("the following could not be determined: %s", String.join("; ", unread));
     }
 
+    /** Returns the keys that a policy must list to keep them. */
+    static List<RootAccess.Key> withoutMemberKeys(Facts facts, Membership membership) {
+        LoginKeys keys = facts.sshd().keys();
+        Optional<String> own = keys.of(LoginKeys.OWN).stream()
+                .flatMap(file -> file.keys().stream())
+                .map(LoginKey::fingerprint)
+                .findFirst();
+        return users(facts.accounts()).stream()
+                .flatMap(user -> keys.of(user).stream()
+                        .flatMap(file ->
+                                failingKeys(user, file, membership, own, List.of(), new LoginUsed(user, false))
+                                        .stream()))
+                .filter(failing -> failing.kind().equals(WEAK) || failing.kind().equals("unlisted-key"))
+                .map(failing -> new RootAccess.Key(
+                        failing.key().fingerprint(),
+                        failing.key().comment(),
+                        failing.user().equals(LoginKeys.AUTHORITIES) ? "certificate authority" : failing.user(),
+                        failing.kind().equals(WEAK)))
+                .toList();
+    }
+
     /** Returns root, the certificate authorities, and the accounts that can become root. */
     private static List<String> users(Accounts accounts) {
         return Stream.concat(

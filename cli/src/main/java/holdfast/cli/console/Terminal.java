@@ -1,5 +1,6 @@
 package holdfast.cli.console;
 
+import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param colour whether to use colors: a terminal, and no {@code NO_COLOR}
  * @param unicode whether the locale supports non-ASCII symbols
  * @param columns the terminal width
+ * @param input the source of answers to prompts; empty if standard input is not a terminal
  */
 public record Terminal(
         PrintStream out,
@@ -27,7 +29,56 @@ public record Terminal(
         boolean errIsTerminal,
         boolean colour,
         boolean unicode,
-        int columns) {
+        int columns,
+        Optional<Input> input) {
+
+    /** Reads the answers to prompts. Tests pass their own. */
+    public interface Input {
+
+        /** Returns the answer; empty at the end of the input. */
+        Optional<String> line(String prompt);
+
+        /** Like {@link #line}, without echo. */
+        default Optional<char[]> secret(String prompt) {
+            return line(prompt).map(String::toCharArray);
+        }
+    }
+
+    private record ConsoleInput() implements Input {
+        @Override
+        public Optional<String> line(String prompt) {
+            return Optional.ofNullable(console().readLine("%s", prompt));
+        }
+
+        @Override
+        public Optional<char[]> secret(String prompt) {
+            return Optional.ofNullable(console().readPassword("%s", prompt));
+        }
+
+        private static Console console() {
+            return Objects.requireNonNull(System.console(), "the launcher detected a terminal");
+        }
+    }
+
+    /** Creates a terminal that prompts on this process's standard input. */
+    public Terminal(
+            PrintStream out,
+            PrintStream err,
+            boolean outIsTerminal,
+            boolean errIsTerminal,
+            boolean colour,
+            boolean unicode,
+            int columns) {
+        this(
+                out,
+                err,
+                outIsTerminal,
+                errIsTerminal,
+                colour,
+                unicode,
+                columns,
+                Boolean.getBoolean("holdfast.stdin.terminal") ? Optional.of(new ConsoleInput()) : Optional.empty());
+    }
 
     /** The color of unknown results and warnings. Unlike yellow, magenta is readable on both white and black. */
     public static final String WARNING_COLOR = "35";
@@ -61,7 +112,20 @@ public record Terminal(
     }
 
     public Terminal withoutColour() {
-        return new Terminal(out, err, outIsTerminal, errIsTerminal, false, unicode, columns);
+        return new Terminal(out, err, outIsTerminal, errIsTerminal, false, unicode, columns, input);
+    }
+
+    public Terminal withInput(Input other) {
+        return new Terminal(out, err, outIsTerminal, errIsTerminal, colour, unicode, columns, Optional.of(other));
+    }
+
+    /** Returns a terminal that writes its results to another stream. */
+    public Terminal withOut(PrintStream other) {
+        return new Terminal(other, err, false, errIsTerminal, false, unicode, columns, input);
+    }
+
+    public boolean canPrompt() {
+        return input.isPresent();
     }
 
     /** Applies an SGR code such as {@code 31;1} if colors are enabled. */
@@ -79,12 +143,10 @@ public record Terminal(
      * @throws UsageError if standard input is not a terminal
      */
     public String readLine(String prompt) {
-        if (!Boolean.getBoolean("holdfast.stdin.terminal")) {
-            throw new UsageError("cannot prompt for input: standard input is not a terminal");
-        }
-        String answer = Objects.requireNonNull(System.console(), "the launcher detected a terminal")
-                .readLine("%s", prompt);
-        return answer == null ? "" : answer.strip();
+        return input.orElseThrow(() -> new UsageError("cannot prompt for input: standard input is not a terminal"))
+                .line(prompt)
+                .orElse("")
+                .strip();
     }
 
     /**
@@ -93,11 +155,9 @@ public record Terminal(
      * @throws UsageError if standard input is not a terminal
      */
     public char[] readPassword(String prompt) {
-        if (!Boolean.getBoolean("holdfast.stdin.terminal")) {
-            throw new UsageError("cannot prompt for the %s: standard input is not a terminal".formatted(prompt));
-        }
-        char[] answer = Objects.requireNonNull(System.console(), "the launcher detected a terminal")
-                .readPassword("%s: ", prompt);
-        return answer == null ? new char[0] : answer;
+        return input.orElseThrow(() ->
+                        new UsageError("cannot prompt for the %s: standard input is not a terminal".formatted(prompt)))
+                .secret(prompt + ": ")
+                .orElseGet(() -> new char[0]);
     }
 }

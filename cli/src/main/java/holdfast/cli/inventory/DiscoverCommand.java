@@ -66,7 +66,7 @@ import picocli.CommandLine.Parameters;
             "  holdfast inventory discover ops@192.0.2.11 -b -o lab.yml    # also writes lab.known_hosts",
             "  holdfast inventory discover pve1 -o lab.yml --known-hosts ~/.ssh/known_hosts"
         })
-final class DiscoverCommand implements Callable<Integer> {
+public final class DiscoverCommand implements Callable<Integer> {
 
     private static final Pattern MEMBER =
             Pattern.compile("(?:(?<user>[^@]*)@)?(?:\\[(?<six>[^\\]]*)]|(?<host>[^:\\[\\]]*))(?::(?<port>\\d{1,9}))?");
@@ -208,7 +208,19 @@ final class DiscoverCommand implements Callable<Integer> {
 
     // ------------------------------------------------------------------ the member to query
 
-    private Target target() {
+    /**
+     * Validates {@code [USER@]HOST[:PORT]}.
+     *
+     * @throws UsageError if it is invalid
+     */
+    public static void validateMember(String member) {
+        parse(member);
+    }
+
+    private record Address(
+            String host, OptionalInt port, @Nullable String user) {}
+
+    private static Address parse(String member) {
         Matcher parts = MEMBER.matcher(member);
         boolean six = Names.isIpv6(member.substring(member.indexOf('@') + 1));
         String host;
@@ -223,31 +235,37 @@ final class DiscoverCommand implements Callable<Integer> {
                 port = OptionalInt.of(Integer.parseInt(parts.group("port")));
             }
         } else {
-            throw invalidMember("expected [USER@]HOST[:PORT]");
+            throw invalidMember(member, "expected [USER@]HOST[:PORT]");
         }
         if (!Names.isHost(host) || (parts.matches() && parts.group("six") != null && !Names.isIpv6(host))) {
-            throw invalidMember("'%s' is not a valid host name or IP address".formatted(host));
+            throw invalidMember(member, "'%s' is not a valid host name or IP address".formatted(host));
         }
         if (port.isPresent() && (port.getAsInt() < 1 || port.getAsInt() > 65535)) {
-            throw invalidMember("the port must be between 1 and 65535");
+            throw invalidMember(member, "the port must be between 1 and 65535");
         }
         if (user != null && !Names.isLogin(user)) {
-            throw invalidMember("'%s' is not a valid user name".formatted(user));
+            throw invalidMember(member, "'%s' is not a valid user name".formatted(user));
         }
+        return new Address(host, port, user);
+    }
+
+    private Target target() {
+        Address address = parse(member);
+        String user = address.user();
         if (user != null && ssh.user != null && !user.equals(ssh.user)) {
-            throw invalidMember("the user conflicts with -u %s".formatted(ssh.user));
+            throw invalidMember(member, "the user conflicts with -u %s".formatted(ssh.user));
         }
         return new Target(
-                host,
-                host,
-                port,
+                address.host(),
+                address.host(),
+                address.port(),
                 Optional.ofNullable(user).or(() -> Optional.ofNullable(ssh.user)),
-                Optional.ofNullable(ssh.privateKey),
+                ssh.key(),
                 ssh.login().become(),
                 false);
     }
 
-    private UsageError invalidMember(String why) {
+    private static UsageError invalidMember(String member, String why) {
         return new UsageError("invalid cluster member '%s': %s (example: root@pve1.example.com)"
                 .formatted(Clean.line(member, 100), why));
     }

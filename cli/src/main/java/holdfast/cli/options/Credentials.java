@@ -19,7 +19,7 @@ import java.util.Optional;
 public record Credentials(Optional<Path> directory) {
 
     /** The passphrase of a private key. */
-    static final String PASSPHRASE = "holdfast.passphrase";
+    public static final String PASSPHRASE = "holdfast.passphrase";
 
     /** The password for {@code -K}. */
     public static final String SUDO_PASSWORD = "holdfast.sudo-password";

@@ -111,7 +111,7 @@ public final class SshOptionGroup {
         return new Login(
                 Optional.ofNullable(user),
                 port == null ? OptionalInt.empty() : OptionalInt.of(port),
-                Optional.ofNullable(privateKey),
+                key(),
                 become || askBecomePassword);
     }
 
@@ -150,7 +150,7 @@ public final class SshOptionGroup {
                 "--private-key "
                         + login.privateKey().map(SshOptionGroup::absolute).orElse(""),
                 "ansible_ssh_private_key_file",
-                login.privateKey().map(SshOptionGroup::absolute),
+                Optional.ofNullable(privateKey).map(SshOptionGroup::absolute),
                 hosts,
                 host -> host.access().privateKey().map(SshOptionGroup::absolute),
                 notices);
@@ -245,6 +245,17 @@ public final class SshOptionGroup {
         sshConfig = sshConfig == null ? null : directory.resolve(sshConfig);
     }
 
+    /** Returns the private key from the option or the settings. */
+    public Optional<Path> key() {
+        return Optional.ofNullable(privateKey)
+                .or(() -> recorded ? Optional.empty() : Settings.ofProcess().file(SettingKey.PRIVATE_KEY));
+    }
+
+    /** Replaces the SSH configuration file. */
+    public void useConfiguration(Path file) {
+        sshConfig = file;
+    }
+
     /** Returns the SSH configuration file from the option or the settings, which replaces the user's own. */
     public Optional<Path> configuration() {
         return Optional.ofNullable(sshConfig)
@@ -259,7 +270,7 @@ public final class SshOptionGroup {
         if (port != null && (port < 1 || port > 65_535)) {
             throw new UsageError("--port must be 1 to 65535, not " + port);
         }
-        requireReadable("--private-key", privateKey);
+        requireReadable("--private-key", key().orElse(null));
         requireReadable("--ssh-config", configuration().orElse(null));
         if (user != null && !user.matches("[A-Za-z0-9_][A-Za-z0-9_.@\\\\-]{0,63}")) {
             throw new UsageError("--user: '" + user + "' is not a valid user name");
@@ -310,9 +321,7 @@ public final class SshOptionGroup {
         if (askPassword) {
             arguments.add("-k");
         }
-        if (privateKey != null) {
-            arguments.addAll(List.of("--private-key", absolute(privateKey)));
-        }
+        key().ifPresent(file -> arguments.addAll(List.of("--private-key", absolute(file))));
         configuration().ifPresent(file -> arguments.addAll(List.of("-F", absolute(file))));
         if (hostKeys != HostKeys.STRICT) {
             arguments.addAll(List.of("--host-keys", Choice.OfHostKeys.word(hostKeys)));
@@ -333,8 +342,31 @@ public final class SshOptionGroup {
     }
 
     private Sessions sessions(Notices notices, Timeouts timeouts) {
+        return sessions(
+                notices,
+                timeouts,
+                SshEnvironment.ofThisProcess(),
+                prompter(environment.terminal(), notices.progress()));
+    }
+
+    /** Sets up connections as a timer would: without this session's environment, which includes its SSH agent. */
+    public Sessions unattendedSessions(Notices notices, Optional<Path> agent, Prompter prompter) {
+        SshEnvironment own = SshEnvironment.ofThisProcess();
+        return sessions(
+                notices,
+                timeouts(),
+                new SshEnvironment(own.home(), own.user(), name -> switch (name) {
+                    case "SSH_AUTH_SOCK" -> agent.map(Path::toString);
+                    case "HOME", "USER", "LOGNAME", "SHELL", "PATH" ->
+                        own.variable().apply(name);
+                    default -> Optional.empty();
+                }),
+                prompter);
+    }
+
+    private Sessions sessions(Notices notices, Timeouts timeouts, SshEnvironment process, Prompter prompter) {
         Optional<Secret> sudoPassword = sudoPassword();
-        Connector remote = environment.connector().apply(() -> sshConnector(notices, timeouts));
+        Connector remote = environment.connector().apply(() -> sshConnector(notices, timeouts, process, prompter));
         return new Sessions(
                 new RootLoginHint(new RoutingConnector(remote, new LocalConnector()), environment::runs),
                 sudoPassword,
@@ -369,12 +401,12 @@ public final class SshOptionGroup {
         return environment.limits().ssh().scaled(timeout / (double) TIMEOUT);
     }
 
-    private SshConnector sshConnector(Notices notices, Timeouts timeouts) {
-        SshOptions options = SshOptions.of(SshEnvironment.ofThisProcess(), notices)
+    private SshConnector sshConnector(Notices notices, Timeouts timeouts, SshEnvironment process, Prompter prompter) {
+        SshOptions options = SshOptions.of(process, notices)
                 .withTimeouts(timeouts)
                 .withAskPassword(askPassword)
                 .withHostKeys(hostKeys)
-                .withPrompter(prompter(environment.terminal(), notices.progress()));
+                .withPrompter(prompter);
         Optional<Path> configuration = configuration();
         if (configuration.isPresent()) {
             options = options.withConfigFiles(List.of(configuration.get()));

@@ -91,6 +91,20 @@ record ScanArguments(List<ScanArguments.Argument> words) {
             throw new UsageError(
                     "missing scan arguments; add them after --, for example: -- -i /etc/holdfast/fleet.yml");
         }
+        return withSettings(environment, words);
+    }
+
+    /** Returns the scan that {@code holdfast scan} runs in this directory, with these additional arguments. */
+    static ScanArguments ofProject(Environment environment, List<String> more) {
+        Settings settings = Settings.ofProcess();
+        List<String> words = new ArrayList<>(more);
+        for (SettingKey key : List.of(SettingKey.PRIVATE_KEY, SettingKey.STORE)) {
+            settings.get(key).ifPresent(setting -> words.addAll(List.of(key.option(), setting.value())));
+        }
+        return withSettings(environment, words);
+    }
+
+    private static ScanArguments withSettings(Environment environment, List<String> words) {
         ParseResult parsed = parse(environment, words);
         if (parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested()) {
             throw new UsageError(
@@ -361,6 +375,36 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                 .distinct()
                 .toList();
         return new Requirements(files, inventory.ansible.consulted());
+    }
+
+    /** Returns the scan's command, parsed for use in this process. */
+    Parsed parsed(Environment environment, List<Schedule.Credential> credentials) {
+        return new Parsed(parse(environment, forValidation(credentials)));
+    }
+
+    /** The option groups of a scan. */
+    record Parsed(ParseResult result) {
+        InventoryOptions inventory() {
+            return mixin(result, "inventory", InventoryOptions.class);
+        }
+
+        SshOptionGroup ssh() {
+            return mixin(result, "ssh", SshOptionGroup.class);
+        }
+
+        StoreOptions store() {
+            return mixin(result, "store", StoreOptions.class);
+        }
+
+        boolean comparesWithApproved() {
+            return "approved".equals(mixin(result, "since", SinceOptions.class).since);
+        }
+
+        /** Runs the scan in this process, without its next-step hint. */
+        int run() throws InterruptedException {
+            result.commandSpec().findOption("--called-as").setValue("");
+            return ((ScanCommand) result.commandSpec().userObject()).call();
+        }
     }
 
     /**

@@ -22,6 +22,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Examples:",
+            "  holdfast schedule install    # in the directory that holdfast init set up",
             "  holdfast schedule print -- -i /etc/holdfast/fleet.yml --since approved",
             "  sudo holdfast schedule install --on-calendar 04:30 --credential ssh-key=/root/.ssh/id_ed25519 \\",
             "      -- -i /etc/holdfast/fleet.yml -F /etc/holdfast/ssh_config --private-key %%d/ssh-key",

@@ -11,18 +11,19 @@ import holdfast.schedule.Schedule;
 import holdfast.schedule.UnitFile;
 import holdfast.schedule.Units;
 import holdfast.store.StoreException;
-import holdfast.template.Templates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Writes the units, enables the timer, and verifies that it is active. */
 @Command(
@@ -32,22 +33,42 @@ import picocli.CommandLine.Option;
         versionProvider = Version.class,
         sortOptions = false,
         exitCodeListHeading = ExitCode.HEADING,
-        exitCodeList = {"0:the timer is installed and active", "2:nothing was installed"},
+        exitCodeList = {
+            "0:the timer is installed and active",
+            "1:the timer is installed, but its first run failed",
+            "2:nothing was installed"
+        },
         footer = {
+            "",
+            "Without scan arguments, the timer runs as you, with the inventory, policy, SSH key and notification settings of this directory and with your history. holdfast uses sudo where it needs root, offers to approve the current state as the baseline, and runs the scan once.",
             "",
             "Everything, including the scan arguments, is validated first. If a step fails, the previous units are restored. Installing again replaces the units unless they were edited manually.",
             "",
             "Examples:",
+            "  holdfast schedule install",
             "  sudo holdfast schedule install --on-calendar 04:30 --credential ssh-key=/root/.ssh/id_ed25519 \\",
             "      -- -i /etc/holdfast/fleet.yml -F /etc/holdfast/ssh_config --private-key %%d/ssh-key",
             "  holdfast schedule install --user-unit --on-calendar hourly -- -i fleet.yml --notify mail=ops@example.com"
         })
 final class ScheduleInstallCommand implements Callable<Integer> {
 
+    static final String LINGER =
+            "the timer runs only while you are logged in; to keep it running: loginctl enable-linger";
+
     @Mixin
     private ScheduleOptions options = new ScheduleOptions();
 
-    @Option(names = "--force", description = "Overwrite units that were edited manually or not written by holdfast")
+    @Mixin
+    private ProjectInstall.Options project = new ProjectInstall.Options();
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec spec;
+
+    @Option(
+            names = "--force",
+            description =
+                    "Overwrite units that were edited manually, not written by holdfast or scan another inventory, and skip the checks of the history and of sendmail")
     private boolean force;
 
     private final Environment environment;
@@ -59,19 +80,22 @@ final class ScheduleInstallCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
+        if (options.isProject()) {
+            return new ProjectInstall(environment, options, project, force)
+                    .run(spec.root().commandLine().getParseResult().originalArgs());
+        }
+        project.refuseWithArguments();
         ScheduleOptions.Planned planned = options.planned(environment);
         Schedule schedule = planned.schedule();
         Systemd systemd = Systemd.of(options.userUnit);
-        List<String> errors = ScheduleOptions.errors(planned);
-        if (!errors.isEmpty()) {
-            errors.forEach(error -> terminal.err().println("holdfast: " + error));
-            throw new UsageError("the scheduled scan would fail because of the errors above; nothing was installed");
+        List<String> errors = new ArrayList<>(ScheduleOptions.errors(planned));
+        if (errors.isEmpty() && !force) {
+            HistoryCheck.error(planned, environment, Schedule.OWN_STATE).ifPresent(errors::add);
         }
-        Units units = new Units(new Templates(Units.class.getClassLoader()));
-        Map<Path, String> wanted = new LinkedHashMap<>();
-        wanted.put(systemd.file(schedule.service()), units.service(schedule));
-        wanted.put(systemd.file(schedule.timer()), units.timer(schedule));
+        ScheduleOptions.refuse(errors, terminal);
+        UnitInstaller installer = new UnitInstaller(systemd, schedule, terminal);
+        Map<Path, String> wanted = installer.units();
         if (options.userUnit) {
             Files.createDirectories(systemd.units());
         }
@@ -79,15 +103,9 @@ final class ScheduleInstallCommand implements Callable<Integer> {
             throw new UsageError(
                     "%s is not writable; run as root, or use --user-unit for a user timer".formatted(systemd.units()));
         }
-        systemd.require();
-        for (Path file : wanted.keySet()) {
-            refuseForeign(file);
-        }
+        installer.check(force);
         ScheduleOptions.notes(planned).forEach(note -> terminal.err().println("note: " + note));
-        Map<Path, Optional<String>> before = new LinkedHashMap<>();
-        for (Path file : wanted.keySet()) {
-            before.put(file, Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty());
-        }
+        Map<Path, Optional<String>> before = installer.installed();
         Map<Path, String> legacyServices =
                 options.userUnit ? Map.of() : LegacyScheduleState.services(systemd, wanted.keySet());
         if (!options.userUnit && (LegacyScheduleState.ofThisMachine().isPresent() || !legacyServices.isEmpty())) {
@@ -95,20 +113,8 @@ final class ScheduleInstallCommand implements Callable<Integer> {
             before.replaceAll(
                     (file, text) -> text.map(old -> UnitFile.of(old) == UnitFile.UNMODIFIED ? Units.moved(old) : old));
         }
-        boolean done = false;
-        try {
-            wanted.forEach(this::write);
-            enable(systemd, schedule);
-            done = true;
-        } finally {
-            if (!done) {
-                restore(systemd, schedule, before);
-            }
-        }
-        Map<String, String> timer = systemd.properties(schedule.timer(), "NextElapseUSecRealtime");
-        terminal.out()
-                .println("%s is active; next run: %s"
-                        .formatted(schedule.timer(), timer.getOrDefault("NextElapseUSecRealtime", "")));
+        wanted.forEach((file, text) -> terminal.out().println("# " + file + "\n" + text));
+        installer.install(before);
         terminal.out()
                 .println("to run it now: systemctl%s start %s; to check it: %s schedule status%s"
                         .formatted(
@@ -117,8 +123,7 @@ final class ScheduleInstallCommand implements Callable<Integer> {
                                 RunOptions.program(),
                                 options.userUnit ? " --user-unit" : ""));
         if (options.userUnit) {
-            terminal.out()
-                    .println("the timer runs only while you are logged in; to keep it running: loginctl enable-linger");
+            terminal.out().println(LINGER);
         }
         return 0;
     }
@@ -126,7 +131,7 @@ final class ScheduleInstallCommand implements Callable<Integer> {
     /** Other schedules share the history and are migrated with it. */
     private void migrateLegacyState(Systemd systemd, Map<Path, String> services) throws IOException {
         for (String name : systemd.schedules()) {
-            requireSuccess(systemd.systemctl("stop", Schedule.service(name)), "failed to stop a running scan");
+            systemd.systemctl("stop", Schedule.service(name)).require("failed to stop a running scan");
         }
         try {
             // If a migration was interrupted at the very end, only the services remain to be updated.
@@ -137,93 +142,9 @@ final class ScheduleInstallCommand implements Callable<Integer> {
             throw new UsageError(e.why());
         }
         services.forEach((file, text) -> new OutputFile("install", file).write(text, true));
-        requireSuccess(systemd.systemctl("daemon-reload"), "systemctl daemon-reload failed");
+        systemd.systemctl("daemon-reload").require("systemctl daemon-reload failed");
         terminal.out()
                 .println("moved the history and reports of scheduled scans from %s (reserved for fixes) to %s"
                         .formatted(Schedule.FIXES, Schedule.OWN_STATE));
-    }
-
-    private void refuseForeign(Path file) throws IOException {
-        if (!Files.exists(file, java.nio.file.LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-        if (!Files.isRegularFile(file, java.nio.file.LinkOption.NOFOLLOW_LINKS)) {
-            throw new UsageError("%s is not a regular file; remove it first".formatted(file));
-        }
-        switch (UnitFile.of(Files.readString(file))) {
-            case UNMODIFIED -> {}
-            case CHANGED -> {
-                if (!force) {
-                    throw new UsageError(
-                            "%s was edited manually; move the changes to a drop-in (systemctl edit %s), then overwrite the file with --force"
-                                    .formatted(file, file.getFileName()));
-                }
-            }
-            case FOREIGN -> {
-                if (!force) {
-                    throw new UsageError(
-                            "%s was not written by holdfast; choose another --name, or overwrite it with --force"
-                                    .formatted(file));
-                }
-            }
-        }
-    }
-
-    private void write(Path file, String text) {
-        terminal.out().println("# " + file);
-        terminal.out().println(text);
-        new OutputFile("install", file).write(text, true);
-    }
-
-    private static void enable(Systemd systemd, Schedule schedule) {
-        requireSuccess(systemd.systemctl("daemon-reload"), "systemctl daemon-reload failed");
-        for (String unit : List.of(schedule.service(), schedule.timer())) {
-            Map<String, String> properties = systemd.properties(unit, "LoadState", "LoadError");
-            if (!"loaded".equals(properties.get("LoadState"))) {
-                throw new UsageError("systemd failed to load %s (%s %s); nothing was installed"
-                        .formatted(unit, properties.get("LoadState"), properties.get("LoadError")));
-            }
-        }
-        requireSuccess(systemd.systemctl("enable", schedule.timer()), "failed to enable the timer");
-        // An active timer recalculates its next run only when it is restarted.
-        requireSuccess(systemd.systemctl("restart", schedule.timer()), "failed to start the timer");
-        Map<String, String> timer = systemd.properties(schedule.timer(), "ActiveState", "NextElapseUSecRealtime");
-        if (!"active".equals(timer.get("ActiveState"))
-                || timer.getOrDefault("NextElapseUSecRealtime", "").isEmpty()) {
-            throw new UsageError("%s has no next run scheduled (state: %s); nothing was installed"
-                    .formatted(schedule.timer(), timer.get("ActiveState")));
-        }
-    }
-
-    private static void requireSuccess(Systemd.CommandOutcome result, String failure) {
-        if (!result.succeeded()) {
-            throw new UsageError("%s: %s; nothing was installed".formatted(failure, result.why()));
-        }
-    }
-
-    /** Restores the previous units after a failed installation. */
-    private void restore(Systemd systemd, Schedule schedule, Map<Path, Optional<String>> before) {
-        boolean fresh = before.values().stream().allMatch(Optional::isEmpty);
-        try {
-            if (fresh) {
-                systemd.systemctl("disable", "--now", schedule.timer());
-            }
-            for (Map.Entry<Path, Optional<String>> file : before.entrySet()) {
-                if (file.getValue().isPresent()) {
-                    new OutputFile("install", file.getKey())
-                            .write(file.getValue().get(), true);
-                } else {
-                    Files.deleteIfExists(file.getKey());
-                }
-            }
-            systemd.systemctl("daemon-reload");
-            if (!fresh) {
-                systemd.systemctl("restart", schedule.timer());
-            }
-        } catch (IOException | UsageError e) {
-            terminal.err()
-                    .println("holdfast: failed to restore the previous units: %s; check %s"
-                            .formatted(e.getMessage(), before.keySet()));
-        }
     }
 }

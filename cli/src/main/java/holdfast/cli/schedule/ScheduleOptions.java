@@ -2,6 +2,7 @@ package holdfast.cli.schedule;
 
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
+import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
 import holdfast.schedule.Schedule;
@@ -68,7 +69,8 @@ final class ScheduleOptions {
     @Option(
             names = "--user",
             paramLabel = "USER",
-            description = "Run the scan as this user (default: a systemd dynamic user)")
+            description =
+                    "Run the scan as this user (default: you without scan arguments, otherwise a systemd dynamic user)")
     @Nullable
     private String user;
 
@@ -99,7 +101,9 @@ final class ScheduleOptions {
     @Nullable
     private Path program;
 
-    @Parameters(paramLabel = "SCAN-ARGUMENTS", description = "Arguments for holdfast scan, after --")
+    @Parameters(
+            paramLabel = "SCAN-ARGUMENTS",
+            description = "Arguments for holdfast scan, after -- (default: the settings of this directory)")
     private List<String> arguments = new ArrayList<>();
 
     /**
@@ -115,6 +119,16 @@ final class ScheduleOptions {
      * @throws UsageError if it is invalid
      */
     Planned planned(Environment environment) {
+        return planned(environment, List.of(), List.of());
+    }
+
+    /** Whether to schedule the scan that the settings describe, for the user who runs this command. */
+    boolean isProject() {
+        return arguments.isEmpty() && user == null;
+    }
+
+    /** Like {@link #planned(Environment)}, with additional scan arguments for a project, and additional credentials. */
+    Planned planned(Environment environment, List<String> more, List<Schedule.Credential> moreCredentials) {
         try {
             TimerSpec timerSpec = timerSpec();
             List<Schedule.Credential> given = Stream.concat(
@@ -127,7 +141,8 @@ final class ScheduleOptions {
             if (userUnit && user != null) {
                 throw new UsageError("--user cannot be combined with --user-unit, which always runs as you");
             }
-            ScanArguments scan = ScanArguments.of(environment, arguments);
+            ScanArguments scan =
+                    isProject() ? ScanArguments.ofProject(environment, more) : ScanArguments.of(environment, arguments);
             ScanArguments.Requirements needs = scan.check(environment, given);
             return new Planned(
                     new Schedule(
@@ -138,12 +153,9 @@ final class ScheduleOptions {
                             timerSpec,
                             delay,
                             limit,
-                            userUnit
-                                    ? new Schedule.Runner.Self()
-                                    : user == null
-                                            ? new Schedule.Runner.Dynamic()
-                                            : new Schedule.Runner.Named(new UserName(user)),
-                            given,
+                            runner(environment),
+                            Stream.concat(given.stream(), moreCredentials.stream())
+                                    .toList(),
                             Optional.ofNullable(agent),
                             stateDirectories(scan),
                             writable(scan)),
@@ -152,6 +164,16 @@ final class ScheduleOptions {
         } catch (IllegalArgumentException e) {
             throw new UsageError(String.valueOf(e.getMessage()));
         }
+    }
+
+    private Schedule.Runner runner(Environment environment) {
+        if (userUnit) {
+            return new Schedule.Runner.Self();
+        }
+        if (isProject()) {
+            return new Schedule.Runner.Owner(new UserName(Operator.name()), directoryOf(environment.state()));
+        }
+        return user == null ? new Schedule.Runner.Dynamic() : new Schedule.Runner.Named(new UserName(user));
     }
 
     private TimerSpec timerSpec() {
@@ -181,7 +203,7 @@ final class ScheduleOptions {
         }
     }
 
-    private Path program() {
+    Path program() {
         // The displayed name may be resolved through PATH, but a timer needs the file.
         String started = System.getProperty("holdfast.launcher", System.getProperty("holdfast.program", ""));
         if (program == null && started.isEmpty()) {
@@ -264,6 +286,7 @@ final class ScheduleOptions {
             case Schedule.Runner.Dynamic ignored ->
                 Optional.of(FilePermissionCheck.anonymous("the service's dynamic user"));
             case Schedule.Runner.Named(UserName named) -> Systemd.account(named.text());
+            case Schedule.Runner.Owner owner -> Systemd.account(owner.user().text());
             case Schedule.Runner.Self ignored -> Systemd.account(Operator.name());
         };
         if (reader.isEmpty()) {
@@ -321,6 +344,14 @@ final class ScheduleOptions {
         return errors;
     }
 
+    /** Ends the installation if there are errors. */
+    static void refuse(List<String> errors, Terminal terminal) {
+        if (!errors.isEmpty()) {
+            errors.forEach(error -> terminal.err().println("holdfast: " + error));
+            throw new UsageError("the scheduled scan would fail because of the errors above; nothing was installed");
+        }
+    }
+
     private static void readable(FilePermissionCheck who, Path file, List<String> errors) {
         Optional<String> why = who.reading(file);
         why.ifPresent(errors::add);
@@ -344,7 +375,7 @@ final class ScheduleOptions {
         ScanArguments scan = planned.scan();
         List<String> notes = new ArrayList<>();
         boolean system = !(schedule.runner() instanceof Schedule.Runner.Self);
-        if (system && !scan.has("--notify-smtp") && scan.words().stream().anyMatch(ScheduleOptions::isMail)) {
+        if (system && usesSendmail(scan)) {
             notes.add(
                     "--notify mail=: the hardened service cannot use a setgid sendmail (Postfix, Exim, dma); specify an SMTP server with --notify-smtp instead");
         }
@@ -354,12 +385,19 @@ final class ScheduleOptions {
             notes.add(
                     "the scan's user has no ~/.ssh; add the nodes' host keys to /etc/ssh/ssh_known_hosts, or use -F with an SSH configuration that sets UserKnownHostsFile");
         }
-        if (system && scan.has("approved") && !scan.has("--store")) {
+        if (system
+                && !(schedule.runner() instanceof Schedule.Runner.Owner)
+                && scan.has("approved")
+                && !scan.has("--store")) {
             notes.add(
                     "the service compares with the approved run in its own history (%s), where only the service's user can approve runs; use a dedicated --user, or share a history with --store (see docs/schedule.md)"
                             .formatted(Schedule.OWN_STATE));
         }
         return notes;
+    }
+
+    static boolean usesSendmail(ScanArguments scan) {
+        return !scan.has("--notify-smtp") && scan.words().stream().anyMatch(ScheduleOptions::isMail);
     }
 
     private static boolean isMail(ScanArguments.Argument word) {

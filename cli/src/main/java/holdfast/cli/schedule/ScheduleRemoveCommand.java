@@ -79,6 +79,7 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
                     .formatted(systemd.units(), userUnit ? "" : ", or use --user-unit for a user timer"));
         }
         systemd.require();
+        Path retained = InstalledService.read(systemd.file(service)).state(systemd, environment);
         String dropIns = systemd.properties(service, "DropInPaths").getOrDefault("DropInPaths", "");
         requireSuccess(systemd.systemctl("disable", "--now", timer), "failed to stop the timer");
         requireSuccess(systemd.systemctl("stop", service), "failed to stop the running scan");
@@ -95,9 +96,7 @@ final class ScheduleRemoveCommand implements Callable<Integer> {
         if (!"not-found".equals(systemd.properties(timer, "LoadState").get("LoadState"))) {
             throw new UsageError("%s is still loaded; check it with: systemctl status %s".formatted(timer, timer));
         }
-        terminal.out()
-                .println("retained: the history and reports in %s, and the credential files"
-                        .formatted(systemd.state(environment)));
+        terminal.out().println("retained: the history and reports in %s, and the credential files".formatted(retained));
         if (!dropIns.isEmpty()) {
             terminal.out().println("also retained: the drop-ins " + dropIns);
         }

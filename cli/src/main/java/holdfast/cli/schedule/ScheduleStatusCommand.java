@@ -5,6 +5,9 @@ import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
+import holdfast.cli.settings.SettingKey;
+import holdfast.cli.settings.Settings;
+import holdfast.problem.ProblemsException;
 import holdfast.schedule.Schedule;
 import holdfast.schedule.UnitFile;
 import holdfast.text.Clean;
@@ -57,7 +60,7 @@ final class ScheduleStatusCommand implements Callable<Integer> {
         List<String> names = name == null ? systemd.schedules() : List.of(checked(systemd, name));
         if (names.isEmpty()) {
             terminal.out()
-                    .println("no schedules found in %s; install one with: holdfast schedule install -- -i INVENTORY"
+                    .println("no schedules found in %s; install one with: holdfast schedule install"
                             .formatted(systemd.units()));
             return 0;
         }
@@ -113,6 +116,8 @@ final class ScheduleStatusCommand implements Callable<Integer> {
         out.println("  timer       %s, %s".formatted(timer.get("ActiveState"), timer.get("UnitFileState")));
         out.println("  next run    %s".formatted(orElse(timer.get("NextElapseUSecRealtime"), "none")));
         out.println("  last run    " + last(service));
+        InstalledService installed = InstalledService.read(systemd.file(serviceUnit));
+        installed.describe(settings()).forEach(line -> out.println("  " + Clean.line(line, 1000)));
         for (String unit : List.of(serviceUnit, timerUnit)) {
             Path file = systemd.file(unit);
             String text = Files.exists(file) ? Files.readString(file) : "";
@@ -130,12 +135,34 @@ final class ScheduleStatusCommand implements Callable<Integer> {
             }
         }
         out.println("  history     %s; for the last run's output: journalctl%s -u %s"
-                .formatted(systemd.state(environment).resolve("history.db"), userUnit ? " --user" : "", serviceUnit));
+                .formatted(
+                        installed.values(SettingKey.STORE).stream()
+                                .findFirst()
+                                .orElseGet(() -> installed
+                                        .state(systemd, environment)
+                                        .resolve("history.db")
+                                        .toString()),
+                        userUnit ? " --user" : "",
+                        serviceUnit));
         if (!enabled) {
             out.println("  action      enable the timer: systemctl%s enable --now %s"
                     .formatted(userUnit ? " --user" : "", timerUnit));
         }
         return active && enabled && !failed;
+    }
+
+    /** An error in the settings must not hide the state of the timers. */
+    private Settings settings() {
+        try {
+            Settings settings = Settings.ofProcess();
+            settings.get(SettingKey.POLICY);
+            settings.get(SettingKey.INVENTORY);
+            return settings;
+        } catch (ProblemsException e) {
+            terminal.err()
+                    .println("note: the settings are invalid, so they are not compared; to see why: holdfast config");
+            return Settings.NONE;
+        }
     }
 
     private static String last(Map<String, String> service) {
@@ -152,7 +179,7 @@ final class ScheduleStatusCommand implements Callable<Integer> {
     }
 
     /** Describes a scan's exit code: 0 passed, 1 findings, 2 usage error, 3 unknown or incomplete. */
-    private static String meaning(String result, String code) {
+    static String meaning(String result, String code) {
         if (result.equals("timeout")) {
             return "failed: exceeded --time-limit";
         }

@@ -1,9 +1,10 @@
 package holdfast.cli.schedule;
 
-import holdfast.cli.console.Environment;
+import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.options.RunOptions;
 import holdfast.process.Subprocess;
-import holdfast.schedule.Schedule;
 import holdfast.text.Clean;
 import holdfast.text.Reasons;
 import java.io.IOException;
@@ -26,8 +27,13 @@ import java.util.stream.Stream;
  *
  * @param user whether this is the user's manager instead of the system's
  * @param units the directory for the administrator's units
+ * @param sudo the prefix of commands that need root; empty if none is needed
  */
-record Systemd(boolean user, Path units) {
+record Systemd(boolean user, Path units, List<String> sudo) {
+
+    Systemd(boolean user, Path units) {
+        this(user, units, List.of());
+    }
 
     private static final Duration DEADLINE = Duration.ofSeconds(60);
 
@@ -56,10 +62,73 @@ record Systemd(boolean user, Path units) {
                         .resolve("systemd/user"));
     }
 
+    /**
+     * Returns a manager that makes its changes through sudo, if they need it. sudo may prompt for a password now.
+     *
+     * @throws UsageError if sudo is missing or refuses
+     */
+    Systemd elevated(Terminal terminal) throws InterruptedException {
+        if (user || Files.isWritable(units)) {
+            return this;
+        }
+        List<String> prefix = terminal.canPrompt() ? List.of("sudo") : List.of("sudo", "-n");
+        terminal.out().println("using sudo to install the timer in " + units);
+        String why;
+        try {
+            if (interactive(Stream.concat(prefix.stream(), Stream.of("true")).toList()) == 0) {
+                return new Systemd(false, units, prefix);
+            }
+            why = "sudo failed";
+        } catch (IOException e) {
+            why = "sudo is not installed";
+        }
+        throw new UsageError(
+                "a system timer requires root, and %s; nothing was installed. A user timer needs no root: %s schedule install --user-unit"
+                        .formatted(why, RunOptions.program()));
+    }
+
+    /** Runs a program on this process's terminal and returns its exit code. */
+    static int interactive(List<String> command) throws IOException, InterruptedException {
+        try (Subprocess process = Subprocess.start(new ProcessBuilder(command).inheritIO())) {
+            return process.waitFor();
+        }
+    }
+
+    /** Runs a program that needs root, with this standard input. */
+    CommandOutcome asRoot(String input, String... words) {
+        return run(Stream.concat(sudo.stream(), Stream.of(words)).toList(), input, DEADLINE);
+    }
+
+    /** Replaces a unit file atomically. */
+    void write(Path file, String text) {
+        if (sudo.isEmpty()) {
+            new OutputFile("install", file).write(text, true);
+        } else {
+            asRoot(text, "sh", "-c", "umask 022 && cat > \"$1.new\" && mv -f \"$1.new\" \"$1\"", "sh", file.toString())
+                    .require("cannot write " + file);
+        }
+    }
+
+    /** Removes a unit file if it exists. */
+    void delete(Path file) throws IOException {
+        if (sudo.isEmpty()) {
+            Files.deleteIfExists(file);
+        } else {
+            asRoot("", "rm", "-f", "--", file.toString()).require("cannot remove " + file);
+        }
+    }
+
     /** A command's exit code and output. */
     record CommandOutcome(int exit, String output) {
         boolean succeeded() {
             return exit == 0;
+        }
+
+        /** Ends the installation if the command failed. */
+        void require(String failure) {
+            if (!succeeded()) {
+                throw new UsageError("%s: %s; nothing was installed".formatted(failure, why()));
+            }
         }
 
         /** Returns the last line of output, for an error message. */
@@ -77,14 +146,19 @@ record Systemd(boolean user, Path units) {
      * @throws UsageError if it is missing or times out
      */
     CommandOutcome systemctl(String... words) {
-        List<String> command = new ArrayList<>();
+        return systemctl(DEADLINE, words);
+    }
+
+    /** Like {@link #systemctl(String...)}, with another timeout. */
+    CommandOutcome systemctl(Duration deadline, String... words) {
+        List<String> command = new ArrayList<>(words[0].equals("show") ? List.of() : sudo);
         command.add(System.getProperty("holdfast.systemctl", "systemctl"));
         if (user) {
             command.add("--user");
         }
         command.add("--no-pager");
         command.addAll(Arrays.asList(words));
-        return run(command, DEADLINE);
+        return run(command, deadline);
     }
 
     /**
@@ -93,13 +167,24 @@ record Systemd(boolean user, Path units) {
      * @throws UsageError if it is missing or times out
      */
     static CommandOutcome run(List<String> command, Duration deadline) {
+        return run(command, "", deadline);
+    }
+
+    private static CommandOutcome run(List<String> command, String input, Duration deadline) {
         String shown = String.join(" ", command);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectInput(Path.of("/dev/null").toFile());
+                .redirectInput(
+                        input.isEmpty()
+                                ? ProcessBuilder.Redirect.from(
+                                        Path.of("/dev/null").toFile())
+                                : ProcessBuilder.Redirect.PIPE);
         builder.environment().put("LC_ALL", "C");
         try (Subprocess process = Subprocess.start(builder)) {
             Subprocess.Capture output = process.captureOutput();
+            if (!input.isEmpty()) {
+                process.write(input);
+            }
             return new CommandOutcome(process.waitFor(deadline), output.text());
         } catch (TimeoutException e) {
             throw new UsageError("'%s' timed out after %d s; check the state of systemd on this machine"
@@ -178,10 +263,5 @@ record Systemd(boolean user, Path units) {
                 .collect(Collectors.toSet());
         return Optional.of(new FilePermissionCheck(
                 "user " + name, Integer.parseInt(number.output().strip()), numbers));
-    }
-
-    /** Returns the state directory of scheduled scans. */
-    Path state(Environment environment) {
-        return user ? environment.state() : Schedule.OWN_STATE;
     }
 }

@@ -44,7 +44,15 @@ public record Setting(SettingKey key, List<String> values, Level level, String s
     /** Returns the referenced files that do not exist. */
     public List<String> missing() {
         return switch (key) {
-            case INVENTORY, POLICY, SSH_CONFIG, TEMPLATES, NOTIFY_PASSWORD, NOTIFY_SECRET, NOTIFY_CA, TRUST ->
+            case INVENTORY,
+                    POLICY,
+                    SSH_CONFIG,
+                    PRIVATE_KEY,
+                    TEMPLATES,
+                    NOTIFY_PASSWORD,
+                    NOTIFY_SECRET,
+                    NOTIFY_CA,
+                    TRUST ->
                 values.stream()
                         .filter(value -> !value.contains(",") && !Files.exists(Path.of(value)))
                         .toList();

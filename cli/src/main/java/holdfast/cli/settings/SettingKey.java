@@ -13,6 +13,7 @@ public enum SettingKey {
     INVENTORY("--inventory", Form.SOURCES, true),
     POLICY("--policy", Form.FILES, true),
     SSH_CONFIG("--ssh-config", Form.FILE, false),
+    PRIVATE_KEY("--private-key", Form.FILE, true),
     TEMPLATES("--templates", Form.FILE, false),
     FORKS("--forks", Form.FORKS, false),
     STORE("--store", Form.STORE, false),
@@ -23,7 +24,7 @@ public enum SettingKey {
     NOTIFY_FROM("--notify-from", Form.TEXT, false),
     NOTIFY_SECRET("--notify-secret", Form.FILE, false),
     NOTIFY_CA("--notify-ca", Form.FILE, false),
-    /** Directories whose {@code holdfast.yml} may set any key. */
+    /** Directories whose {@code holdfast.yml} may set any key, or such files themselves. */
     TRUST("", Form.FILES, false);
 
     /** The type of a value. */

@@ -16,6 +16,9 @@ public final class Settings {
     /** The system property that names the user's settings file; {@code none} disables the settings. */
     public static final String PROPERTY = "holdfast.config";
 
+    /** The name of a project's settings file. */
+    public static final String PROJECT = "holdfast.yml";
+
     /** No settings. */
     public static final Settings NONE =
             new Settings(Map.of(), Optional.empty(), Optional.empty(), List.of(), new Problems(), false);
@@ -81,6 +84,11 @@ public final class Settings {
     /** Returns a setting whose value is a single file. */
     public Optional<Path> file(SettingKey key) {
         return get(key).map(setting -> setting.files().getFirst());
+    }
+
+    /** Returns the trusted paths, which errors in the project's file cannot affect. */
+    Optional<Setting> trust() {
+        return Optional.ofNullable(effective.get(SettingKey.TRUST));
     }
 
     public Optional<Path> userFile() {

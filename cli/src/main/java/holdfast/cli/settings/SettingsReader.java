@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /** Reads settings from the user's file, the environment and the nearest project file, and reports all errors. */
 final class SettingsReader {
 
-    private static final String PROJECT = "holdfast.yml";
     private static final Pattern TOP_KEY = Pattern.compile("(?m)^['\"]?([\\w-]+)['\"]?\\s*:");
 
     private final SettingsLocations locations;
@@ -108,7 +107,7 @@ final class SettingsReader {
      */
     private Optional<Path> project() {
         for (Path at = locations.workingDirectory(); at != null; at = at.getParent()) {
-            Path file = at.resolve(PROJECT);
+            Path file = at.resolve(Settings.PROJECT);
             if (Files.isRegularFile(file)) {
                 try {
                     return Optional.of(file.toRealPath());
@@ -121,7 +120,7 @@ final class SettingsReader {
         return Optional.empty();
     }
 
-    private static boolean isTrusted(Path file, @Nullable Setting trust) {
+    static boolean isTrusted(Path file, @Nullable Setting trust) {
         return trust != null && trust.values().stream().anyMatch(directory -> isBelow(file, directory));
     }
 
@@ -163,18 +162,17 @@ final class SettingsReader {
                 .orElse(true);
     }
 
-    /** Whether a file is below a directory, after resolving links. */
+    /** Whether a file is at or below a path, after resolving links. */
     private static boolean isBelow(Path file, String directory) {
         try {
-            Path parent = file.toRealPath().getParent();
-            return parent != null && parent.startsWith(Path.of(directory).toRealPath());
+            return file.toRealPath().startsWith(Path.of(directory).toRealPath());
         } catch (IOException e) {
             return false;
         }
     }
 
     /** Whether only the user and root can have written the file. */
-    private static boolean hasSafeOwnership(Path file) {
+    static boolean hasSafeOwnership(Path file) {
         try {
             Path directory = file.toRealPath().getParent();
             return directory != null && isSafeEntry(file.toRealPath()) && isSafeEntry(directory);

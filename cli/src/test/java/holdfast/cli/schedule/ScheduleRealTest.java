@@ -193,6 +193,53 @@ final class ScheduleRealTest {
     }
 
     @Test
+    void ordinaryUserGoesFromInitToWorkingTimer() {
+        node.sh(
+                "useradd -m sam && echo 'sam ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/sam"
+                        + " && install -d -o sam -m 700 /home/sam/.ssh /home/sam/fleet"
+                        + " && install -o sam -m 600 /root/key /home/sam/.ssh/lab && install -o sam /etc/holdfast/known_hosts /home/sam/.ssh/");
+        String sam = "cd /home/sam/fleet && runuser -u sam -- ";
+        try {
+            ExecOutcome init = node.exec(
+                    sam + PROGRAM + " init ops@" + node.address() + " -b --private-key ../.ssh/lab --trust --yes");
+            assertThat(init.out()).as(init.err()).contains("approved run", "schedule install");
+            // On a lab node some results can be unknown, which is not the subject of this test.
+            node.writeFile("/etc/systemd/system/holdfast-own.service.d/lab.conf", "[Service]\nSuccessExitStatus=3\n");
+
+            ExecOutcome installed = node.exec(sam + PROGRAM + " schedule install --name own --approve");
+            assertThat(installed.exit()).as(installed.out() + installed.err()).isZero();
+            assertThat(installed.out()).contains("using sudo", "approved run", "the timer works");
+            assertThat(property("holdfast-own.service", "User")).isEqualTo("sam");
+            String show = installed
+                    .out()
+                    .lines()
+                    .filter(line -> line.contains(" report show "))
+                    .toList()
+                    .getLast();
+            assertThat(node.exec("cd / && runuser -u sam -- " + show).err()).isEmpty();
+            assertThat(node.exec(sam + PROGRAM + " schedule status own").out())
+                    .contains("policy      /home/sam/fleet/policy.yml", "/home/sam/.local/state/holdfast/history.db")
+                    .doesNotContain("differs");
+
+            // Through sudo, the timer is the same. A failed first run is an error.
+            node.writeFile(
+                    "/etc/systemd/system/holdfast-own.service.d/lab.conf",
+                    "[Service]\nInaccessiblePaths=/home/sam/fleet\n");
+            ExecOutcome failed = node.exec(sam + "sudo " + PROGRAM + " schedule install --name own");
+            assertThat(failed.exit()).as(failed.out() + failed.err()).isEqualTo(1);
+            assertThat(failed.err()).contains("its first run failed", "policy.yml");
+            assertThat(property("holdfast-own.service", "User")).isEqualTo("sam");
+
+            node.sh(sam + "ssh-keygen -q -p -N secret -f ../.ssh/lab");
+            assertThat(node.exec(sam + PROGRAM + " schedule install --name own").err())
+                    .contains("has a passphrase");
+        } finally {
+            holdfast("schedule remove own");
+            node.sh("rm -rf /etc/sudoers.d/sam /etc/systemd/system/holdfast-own.service.d");
+        }
+    }
+
+    @Test
     void failedInstallationLeavesNoUnits() {
         node.writeFile(
                 "/etc/systemd/system/holdfast-broken.timer.d/odd.conf", "[Timer]\nOnCalendar=\nOnCalendar=nonsense\n");

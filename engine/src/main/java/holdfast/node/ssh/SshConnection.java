@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -182,6 +183,18 @@ final class SshConnection implements Connection {
     @Override
     public Optional<String> key() {
         return byKey() ? context.signedWith() : Optional.empty();
+    }
+
+    @Override
+    public Optional<String> publicKey() {
+        // A certificate is offered before its key and has the same fingerprint.
+        return key().flatMap(used -> context.identities.stream()
+                        .map(Identity::offered)
+                        .filter(offered -> Blobs.fingerprint(offered).equals(used))
+                        .findFirst())
+                .filter(offered -> Blobs.plain(offered).equals(offered))
+                .map(Blobs::of)
+                .map(blob -> Blobs.typeOf(blob) + " " + Base64.getEncoder().encodeToString(blob));
     }
 
     @Override

@@ -1,0 +1,59 @@
+package holdfast.checks.sshd;
+
+import holdfast.accounts.Account;
+import holdfast.accounts.Accounts;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.text.Cidr;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Who has root access to a node now. {@code init} proposes a policy from it.
+ *
+ * @param keys the keys with root access, without those of current and former cluster members
+ * @param users the accounts other than root that can become root
+ * @param client the controller's address as the node sees it
+ */
+public record RootAccess(List<Key> keys, List<String> users, Optional<Cidr> client) {
+
+    public RootAccess {
+        keys = List.copyOf(keys);
+        users = List.copyOf(users);
+    }
+
+    /** A key, and the account that accepts it. */
+    public record Key(String fingerprint, String comment, String user, boolean isWeak) {}
+
+    /** Uses the probes of {@link AuthorizedKeys}. An incomplete list is unknown, because a fix removes unlisted keys. */
+    public static Probe<Reading<RootAccess>> probe(Policy policy) {
+        return Probe.both(new AuthorizedKeys().probe(policy), new Probe.Login(), (facts, login) -> of(facts));
+    }
+
+    private static Reading<RootAccess> of(AuthorizedKeys.Facts facts) {
+        LoginKeys keys = facts.sshd().keys();
+        Accounts accounts = facts.accounts();
+        if (!keys.isComplete()
+                || keys.error().isPresent()
+                || !accounts.isComplete()
+                || !accounts.withUnknownRules().isEmpty()) {
+            return Reading.unknown("the list of accounts, keys or sudo rules is incomplete");
+        }
+        Set<String> privileged = accounts.privileged();
+        return facts.membership()
+                .then(membership -> Reading.known(new RootAccess(
+                        AuthorizedKeys.withoutMemberKeys(facts, membership),
+                        accounts.all().stream()
+                                .filter(account -> !account.isExpired() || account.isSystem())
+                                .map(Account::name)
+                                .filter(name -> privileged.contains(name) && !name.equals("root"))
+                                .toList(),
+                        facts.sshd().callers().stream()
+                                .filter(caller -> caller.kind() == Sshd.Kind.CLIENT)
+                                .flatMap(caller -> Cidr.parse(caller.address()).stream())
+                                .filter(address -> !address.isLoopback())
+                                .findFirst())));
+    }
+}

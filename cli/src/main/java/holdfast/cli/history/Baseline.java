@@ -1,0 +1,64 @@
+package holdfast.cli.history;
+
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.Operator;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.StoreOptions;
+import holdfast.result.NodeResult;
+import holdfast.result.Run;
+import holdfast.store.StoreException;
+import java.util.List;
+import java.util.Optional;
+
+/** What the commands that offer to approve a baseline need from the history. */
+public record Baseline(StoreOptions store, Notices notices) {
+
+    /** Whether a scan of these inventory sources has been approved. */
+    public boolean exists(List<String> sources) {
+        if (store.none() || !store.address().exists()) {
+            return false;
+        }
+        try (Archive archive = Archive.existing(store, notices)) {
+            return archive.store()
+                    .approved(String.join(" ", RunOptions.absolute(sources)))
+                    .isPresent();
+        } catch (StoreException e) {
+            throw new UsageError(e.why());
+        }
+    }
+
+    /** Returns the latest scan of these inventory sources. */
+    public Optional<Run> last(List<String> sources) {
+        if (!store.address().exists()) {
+            return Optional.empty();
+        }
+        try (Archive archive = Archive.existing(store, notices)) {
+            return archive.runs()
+                    .lastOf(String.join(" ", RunOptions.absolute(sources)))
+                    .map(RunLookup.ReferenceRun::run);
+        }
+    }
+
+    /** Approves a run in the name of the local user. */
+    public void approve(Run run, String why) {
+        try (Archive archive = Archive.existing(store, notices)) {
+            archive.store()
+                    .approve(
+                            run.id(),
+                            Operator.name(),
+                            why,
+                            notices.environment().now());
+        } catch (StoreException e) {
+            throw new UsageError(e.why());
+        }
+    }
+
+    /** Returns the nodes that a run could not read. A baseline must cover every node. */
+    public static List<String> unreadableNodes(Run run) {
+        return run.nodes().stream()
+                .filter(node -> node.state() != NodeResult.State.OK)
+                .map(NodeResult::name)
+                .toList();
+    }
+}

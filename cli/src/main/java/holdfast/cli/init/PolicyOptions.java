@@ -1,0 +1,208 @@
+package holdfast.cli.init;
+
+import holdfast.checks.sshd.RootAccess;
+import holdfast.cli.console.Operator;
+import holdfast.cli.console.Prompts;
+import holdfast.cli.console.UsageError;
+import holdfast.text.BackupTarget;
+import holdfast.text.Cidr;
+import holdfast.text.Clean;
+import holdfast.text.Names;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The policy values of {@code init}: from options, or proposed from the nodes and confirmed at a prompt. */
+public final class PolicyOptions {
+
+    @Option(
+            names = "--profile",
+            paramLabel = "NAME",
+            description = "Policy profile: baseline or enhanced (default: baseline)")
+    private String profile = "baseline";
+
+    @Option(
+            names = "--admin-network",
+            paramLabel = "CIDR",
+            split = ",",
+            description = "Network from which the nodes are administered (repeatable)")
+    private List<String> networks = new ArrayList<>();
+
+    @Option(
+            names = "--break-glass",
+            paramLabel = "USER",
+            split = ",",
+            description = "User that must always be able to log in with an SSH key and become root (repeatable)")
+    private List<String> breakGlass = new ArrayList<>();
+
+    @Option(
+            names = "--approve-access",
+            negatable = true,
+            description =
+                    "Approve the SSH keys and sudo users found on the nodes, and this machine's address as an admin network")
+    private @Nullable Boolean approveAccess;
+
+    @Option(
+            names = "--admin-user",
+            paramLabel = "USER",
+            description =
+                    "Administrator account that fix creates with your SSH key before it disables root's login, or none")
+    private @Nullable String adminUser;
+
+    @Option(
+            names = "--backup-to",
+            paramLabel = "TARGET",
+            description =
+                    "Destination of the configuration backups: a directory on the nodes, USER@HOST:DIRECTORY, or none")
+    private @Nullable String backupTo;
+
+    /** Validates the options before any node is contacted. */
+    public void validate() {
+        profile = profile.strip();
+        if (!profile.equals("baseline") && !profile.equals("enhanced")) {
+            throw new UsageError("--profile must be baseline or enhanced, not '%s'".formatted(profile));
+        }
+        networks.forEach(network -> network("--admin-network: ", network));
+        breakGlass.forEach(user -> user("--break-glass: ", user));
+        if (adminUser != null) {
+            Prompts.unlessNone(adminUser, name -> administrator("--admin-user: ", name));
+        }
+        if (backupTo != null) {
+            Prompts.unlessNone(backupTo, text -> target("--backup-to: ", text));
+        }
+    }
+
+    /** Whether the policy depends on what is on the nodes. */
+    public boolean needsSurvey(Prompts prompts) {
+        return prompts.enabled() || Boolean.TRUE.equals(approveAccess) || adminUser != null;
+    }
+
+    /** Prompts for the values that no option sets, and returns the policy file. */
+    public String policy(Survey found, Prompts prompts) {
+        List<String> proposed = networks.isEmpty() ? found.clients() : networks;
+        boolean any = !found.keys().isEmpty()
+                || !found.users().isEmpty()
+                || !found.clients().isEmpty();
+        if (any || !found.errors().isEmpty()) {
+            show(found, proposed, prompts.terminal().out());
+        }
+        boolean approved = approveAccess != null
+                ? approveAccess
+                : any && prompts.confirm("Approve this access in the policy?", true);
+        List<String> admin = !networks.isEmpty() || (approved && !proposed.isEmpty())
+                ? proposed
+                : prompts.optional(
+                                "Admin networks, such as 203.0.113.0/24",
+                                Optional.empty(),
+                                answer -> Stream.of(answer.split("[\\s,]+"))
+                                        .map(word -> network("", word))
+                                        .toList())
+                        .orElse(List.of());
+        Optional<String> administrator = administrator(found, approved, prompts);
+        Optional<BackupTarget> backup = backupTo != null
+                ? Prompts.unlessNone(backupTo, BackupTarget::new)
+                : prompts.optional(
+                        "Destination of the configuration backups (DIRECTORY on the nodes or USER@HOST:DIRECTORY)",
+                        found.backupTarget(),
+                        answer -> target("", answer));
+        return new PolicyDraft(
+                        profile,
+                        admin,
+                        breakGlass,
+                        approved ? found.keys() : List.of(),
+                        approved ? found.users() : List.of(),
+                        administrator,
+                        found.publicKeys(),
+                        backup)
+                .text();
+    }
+
+    private static void show(Survey found, List<String> networks, PrintStream out) {
+        out.println();
+        found.errors().forEach(error -> out.println(Clean.line(error, 400)));
+        if (!found.errors().isEmpty()) {
+            out.println("No keys or users are proposed, because not every node could be read.");
+        }
+        out.println("Root access to the nodes, apart from the cluster members:");
+        for (RootAccess.Key key : found.keys()) {
+            out.println("  SSH key        "
+                    + Clean.line(
+                            "%s %s (%s%s%s)"
+                                    .formatted(
+                                            key.fingerprint(),
+                                            Clean.line(key.comment(), 60),
+                                            key.user(),
+                                            found.isLoginKey(key) ? ", your key" : "",
+                                            key.isWeak() ? ", weak: replace it" : ""),
+                            200));
+        }
+        found.users().forEach(user -> out.println("  sudo user      " + user));
+        networks.forEach(network -> out.println(
+                "  admin network  " + network + (found.clients().contains(network) ? " (this machine)" : "")));
+    }
+
+    private Optional<String> administrator(Survey found, boolean approved, Prompts prompts) {
+        if (adminUser != null) {
+            Optional<String> given = Prompts.unlessNone(adminUser, name -> name);
+            if (given.isPresent() && found.publicKeys().isEmpty()) {
+                throw new UsageError(
+                        "--admin-user requires a login with an SSH key, not a password or certificate; install your key with ssh-copy-id, then run init again");
+            }
+            return given;
+        }
+        if (!prompts.enabled()
+                || !found.logsInAsRoot()
+                || !breakGlass.isEmpty()
+                || found.publicKeys().isEmpty()) {
+            return Optional.empty();
+        }
+        // Prefer an account that already accepts the operator's key.
+        String proposed = Stream.concat(
+                        found.keys().stream()
+                                .filter(key -> approved && found.isLoginKey(key))
+                                .map(RootAccess.Key::user),
+                        Stream.of(Operator.name()))
+                .filter(name -> Names.isLinuxUser(name) && !name.equals("root"))
+                .findFirst()
+                .orElse("pveadmin");
+        prompts.terminal()
+                .out()
+                .println("holdfast fix disables root's SSH login. It first sets up an account with your key and sudo.");
+        return prompts.optional("Administrator account", Optional.of(proposed), answer -> administrator("", answer));
+    }
+
+    private static String administrator(String option, String name) {
+        if (name.equals("root") || name.matches("y|n|yes|no")) {
+            throw new UsageError("%s'%s' cannot be the administrator account; specify another user name, or none"
+                    .formatted(option, name));
+        }
+        return user(option, name);
+    }
+
+    private static String user(String option, String name) {
+        if (!Names.isLinuxUser(name)) {
+            throw new UsageError("%s'%s' is not a valid user name".formatted(option, name));
+        }
+        return name;
+    }
+
+    private static String network(String option, String text) {
+        if (!text.contains("/") || Cidr.parse(text).isEmpty()) {
+            throw new UsageError(
+                    "%s'%s' is not a valid network; use CIDR notation, such as 203.0.113.0/24 or 203.0.113.7/32"
+                            .formatted(option, text));
+        }
+        return text;
+    }
+
+    private static BackupTarget target(String option, String text) {
+        return BackupTarget.parse(text)
+                .orElseThrow(() -> new UsageError(
+                        "%s'%s' is not a valid backup destination; use a form such as /mnt/pve/nas/holdfast or root@backup.example.com:/srv/pve"
+                                .formatted(option, text)));
+    }
+}

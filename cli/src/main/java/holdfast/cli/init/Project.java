@@ -1,0 +1,97 @@
+package holdfast.cli.init;
+
+import holdfast.cli.console.UsageError;
+import holdfast.cli.settings.SettingKey;
+import holdfast.cli.settings.Settings;
+import holdfast.yaml.YamlWriter;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The directory that {@code init} sets up. Each file is written atomically, so an existing one is complete. */
+public record Project(Path directory) {
+
+    private static final Pattern AUTHORITY = Pattern.compile("(?m)^# SHA-256 fingerprint of the CA certificate: .*");
+
+    public Path inventory() {
+        return directory.resolve("fleet.yml").normalize();
+    }
+
+    public Path policy() {
+        return directory.resolve("policy.yml").normalize();
+    }
+
+    public Path settings() {
+        return directory.resolve(Settings.PROJECT).normalize();
+    }
+
+    public Path sshConfig() {
+        return directory.resolve("fleet.ssh_config").normalize();
+    }
+
+    /** Creates the directory if it is missing. */
+    public void create() throws IOException {
+        if (Files.exists(directory) && !Files.isDirectory(directory)) {
+            throw new UsageError("--directory: %s is not a directory".formatted(directory));
+        }
+        if (!Files.exists(directory)) {
+            Files.createDirectories(
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-x---")));
+        }
+    }
+
+    /** Whether an earlier run completed the first step, the inventory. */
+    public boolean isStarted() throws IOException {
+        return Files.isRegularFile(inventory()) && inventoryText().contains("\n# Written by holdfast ");
+    }
+
+    /** Whether the inventory describes a different cluster than this newly discovered one. */
+    public boolean isOtherCluster(String discovered) throws IOException {
+        Optional<String> before = authority(inventoryText());
+        return before.isPresent()
+                && authority(discovered)
+                        .filter(now -> !now.equals(before.get()))
+                        .isPresent();
+    }
+
+    private String inventoryText() throws IOException {
+        return Files.readString(inventory(), StandardCharsets.ISO_8859_1);
+    }
+
+    private static Optional<String> authority(String inventory) {
+        return AUTHORITY
+                .matcher(inventory)
+                .results()
+                .map(found -> found.group())
+                .findFirst();
+    }
+
+    /** Returns the text of holdfast.yml. */
+    public String settingsText(Map<SettingKey, String> settings) {
+        Map<String, String> all = new LinkedHashMap<>();
+        all.put(SettingKey.INVENTORY.label(), String.valueOf(inventory().getFileName()));
+        all.put(SettingKey.POLICY.label(), String.valueOf(policy().getFileName()));
+        settings.forEach((key, value) -> all.put(key.label(), value));
+        return "# Default options for holdfast in this directory. To show the effective settings: holdfast config\n"
+                + YamlWriter.write(all);
+    }
+
+    /** Returns an SSH configuration that adds a file of host keys to the given configuration, or to the default one. */
+    public static String sshConfigText(Path knownHosts, Optional<Path> configuration) {
+        return """
+                # Written by holdfast init: your SSH configuration, and the host keys of this fleet.
+                GlobalKnownHostsFile /etc/ssh/ssh_known_hosts "%s"
+                Include %s
+                """.formatted(
+                knownHosts.toAbsolutePath().normalize(),
+                configuration
+                        .map(file -> '"' + file.toAbsolutePath().normalize().toString() + '"')
+                        .orElse("~/.ssh/config /etc/ssh/ssh_config"));
+    }
+}

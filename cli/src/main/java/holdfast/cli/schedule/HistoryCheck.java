@@ -1,0 +1,67 @@
+package holdfast.cli.schedule;
+
+import holdfast.cli.console.Environment;
+import holdfast.cli.options.RunOptions;
+import holdfast.schedule.Schedule;
+import holdfast.text.Shell;
+import holdfast.text.UserName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Finds the reasons why a scan with its own arguments is certain to fail on its history. */
+final class HistoryCheck {
+
+    private HistoryCheck() {}
+
+    /**
+     * Returns the first such reason.
+     *
+     * @param state the state directory of system timers
+     */
+    static Optional<String> error(ScheduleOptions.Planned planned, Environment environment, Path state)
+            throws IOException {
+        Schedule.Runner runner = planned.schedule().runner();
+        ScanArguments.Parsed scan =
+                planned.scan().parsed(environment, planned.schedule().credentials());
+        boolean compares = scan.comparesWithApproved();
+        Optional<Path> named = planned.scan().files().stream()
+                .filter(file -> file.use() == ScanArguments.FileUse.STORE)
+                .map(ScanArguments.Argument.Named::file)
+                .findFirst();
+        if (planned.scan().has("--store") && named.isEmpty()) {
+            return Optional.empty();
+        }
+        Path history = named.orElseGet(
+                () -> (runner instanceof Schedule.Runner.Self ? environment.state() : state).resolve("history.db"));
+        // The installation moves a history from the first release.
+        if (!(runner instanceof Schedule.Runner.Self)
+                && LegacyScheduleState.ofThisMachine().isPresent()) {
+            return Optional.empty();
+        }
+        // Only a history's owner can approve a run, and no person can act as a dynamic user.
+        if (compares && (Files.notExists(history) || runner instanceof Schedule.Runner.Dynamic)) {
+            return Optional.of(
+                    "--since approved requires an approved run in the service's history, %s; remove that option, or use your own history by leaving out the scan arguments: %s schedule install"
+                            .formatted(history, RunOptions.program()));
+        }
+        // systemd changes the owner of the files in its state directory only if the directory itself has another owner.
+        if (runner instanceof Schedule.Runner.Named(UserName user)
+                && Files.exists(history)
+                && !isOwner(user, history)
+                && (!history.startsWith(state) || isOwner(user, state))) {
+            return Optional.of("%s does not belong to %s, so the scan cannot open it; change its owner: chown -R %s: %s"
+                    .formatted(
+                            history,
+                            user.text(),
+                            user.text(),
+                            Shell.word((history.startsWith(state) ? state.toRealPath() : history).toString())));
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isOwner(UserName user, Path file) throws IOException {
+        return Files.getOwner(file).getName().equals(user.text());
+    }
+}

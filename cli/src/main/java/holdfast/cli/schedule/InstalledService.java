@@ -1,0 +1,132 @@
+package holdfast.cli.schedule;
+
+import holdfast.cli.console.Environment;
+import holdfast.cli.options.RunOptions;
+import holdfast.cli.settings.Setting;
+import holdfast.cli.settings.SettingKey;
+import holdfast.cli.settings.Settings;
+import holdfast.schedule.Schedule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * What an installed service unit runs.
+ *
+ * @param words the command line, without systemd's quoting
+ * @param stateHome the state directory's parent, if the service uses its owner's history
+ */
+record InstalledService(List<String> words, Optional<Path> stateHome) {
+
+    private static final Pattern WORD = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*+)\"|(\\S+)");
+
+    /** Reads a unit; a missing one runs nothing. */
+    static InstalledService read(Path file) throws IOException {
+        return of(Files.exists(file) ? Files.readString(file) : "");
+    }
+
+    static InstalledService of(String unit) {
+        return new InstalledService(
+                WORD.matcher(line(unit, "ExecStart=").orElse(""))
+                        .results()
+                        .map(word -> word.group(1) != null ? word.group(1) : word.group(2))
+                        .map(word -> word.replaceAll("\\\\(.)", "$1")
+                                .replace("%%", "%")
+                                .replace("$$", "$"))
+                        .toList(),
+                line(unit, "Environment=XDG_STATE_HOME=")
+                        .filter(path -> path.startsWith("/"))
+                        .map(Path::of));
+    }
+
+    private static Optional<String> line(String unit, String start) {
+        return unit.lines()
+                .filter(line -> line.startsWith(start))
+                .map(line -> line.substring(start.length()))
+                .findFirst();
+    }
+
+    /** Returns the values that the command line has for a setting's option. */
+    List<String> values(SettingKey key) {
+        String option = switch (key) {
+            case INVENTORY -> "-i";
+            case SSH_CONFIG -> "-F";
+            default -> key.option();
+        };
+        return IntStream.range(1, words.size())
+                .filter(i -> words.get(i - 1).equals(option))
+                .mapToObj(words::get)
+                .toList();
+    }
+
+    /** Returns the directory with the service's history. */
+    Path state(Systemd systemd, Environment environment) {
+        return stateHome
+                .map(home -> home.resolve("holdfast"))
+                .orElseGet(() -> systemd.user() ? environment.state() : Schedule.OWN_STATE);
+    }
+
+    /** Describes the policy files that the service reads, and how it differs from the current settings. */
+    List<String> describe(Settings settings) {
+        List<String> policies = values(SettingKey.POLICY);
+        List<String> lines = new ArrayList<>();
+        lines.add("policy      "
+                + (policies.isEmpty()
+                        ? "no file; the built-in profile and the inventory apply"
+                        : String.join(", ", policies) + " (read at every run)"));
+        policies.stream()
+                .filter(file -> Files.notExists(Path.of(file)))
+                .forEach(file -> lines.add("missing     " + file));
+        for (SettingKey key : List.of(SettingKey.POLICY, SettingKey.INVENTORY)) {
+            settings.get(key)
+                    .filter(setting -> !real(setting.values()).equals(real(values(key))))
+                    .ifPresent(setting ->
+                            lines.add("differs     the timer does not read %s, so edits there have no effect on it"
+                                    .formatted(String.join(", ", setting.values()))));
+        }
+        if (stateHome.isPresent()
+                && settings.get(SettingKey.INVENTORY)
+                        .filter(own -> real(own.values()).equals(real(values(SettingKey.INVENTORY))))
+                        .isPresent()) {
+            for (SettingKey key : List.of(
+                    SettingKey.PRIVATE_KEY,
+                    SettingKey.SSH_CONFIG,
+                    SettingKey.STORE,
+                    SettingKey.NOTIFY,
+                    SettingKey.NOTIFY_SMTP)) {
+                boolean isUsed = key != SettingKey.NOTIFY_SMTP
+                        || settings.get(SettingKey.NOTIFY).isPresent();
+                if (isUsed
+                        && !settings.get(key)
+                                .map(Setting::values)
+                                .orElse(List.of())
+                                .equals(values(key))) {
+                    lines.add("differs     the setting %s has changed since the timer was installed"
+                            .formatted(key.label()));
+                }
+            }
+        }
+        if (lines.stream().anyMatch(line -> line.startsWith("differs"))) {
+            lines.add("action      to use the current settings: %s schedule install".formatted(RunOptions.program()));
+        }
+        return lines;
+    }
+
+    private static List<String> real(List<String> files) {
+        return files.stream()
+                .map(file -> {
+                    try {
+                        return Path.of(file).toRealPath().toString();
+                    } catch (IOException | InvalidPathException e) {
+                        return file;
+                    }
+                })
+                .toList();
+    }
+}

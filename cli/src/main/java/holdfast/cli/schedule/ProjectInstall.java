@@ -1,0 +1,286 @@
+package holdfast.cli.schedule;
+
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.Operator;
+import holdfast.cli.console.Prompts;
+import holdfast.cli.console.Terminal;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.history.Baseline;
+import holdfast.cli.options.Credentials;
+import holdfast.cli.options.RunOptions;
+import holdfast.cli.settings.SettingKey;
+import holdfast.cli.settings.Settings;
+import holdfast.cli.settings.Trust;
+import holdfast.node.Secret;
+import holdfast.result.Counts;
+import holdfast.result.Finding;
+import holdfast.result.Run;
+import holdfast.schedule.Schedule;
+import holdfast.text.Clean;
+import holdfast.text.Plural;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code schedule install} without scan arguments: a timer that runs as the user, on the user's files and history.
+ * Everything that can fail is tested before the units are written.
+ */
+record ProjectInstall(Environment environment, ScheduleOptions options, Options choices, boolean force) {
+
+    private static final Path CREDENTIALS = Path.of("/etc/credstore.encrypted");
+
+    /** The answers to the prompts. */
+    static final class Options {
+        @Option(names = "--approve", negatable = true, description = "Scan now and approve the result as the baseline")
+        private @Nullable Boolean approve;
+
+        @Option(names = "--trust", description = "Add this directory to trust in your config.yml")
+        private boolean trust;
+
+        @Option(
+                names = {"-y", "--yes"},
+                description = "Do not prompt, and approve or trust only if an option says so")
+        private boolean yes;
+
+        void refuseWithArguments() {
+            if (approve != null || trust) {
+                throw new UsageError("--approve and --trust apply only without scan arguments and --user");
+            }
+        }
+    }
+
+    /**
+     * Installs the timer and runs it once.
+     *
+     * @param typed the command line, to repeat it as the user who called sudo
+     */
+    int run(List<String> typed) throws IOException, InterruptedException {
+        Optional<String> caller = sudoCaller();
+        if (caller.isPresent()) {
+            return Systemd.interactive(Stream.concat(
+                            Stream.of(
+                                    "runuser",
+                                    "-u",
+                                    caller.get(),
+                                    "--",
+                                    options.program().toString()),
+                            typed.stream())
+                    .toList());
+        }
+        Terminal terminal = environment.terminal();
+        Prompts prompts = Prompts.of(terminal, choices.yes);
+        Notices notices = new Notices(environment, false);
+        requireTrust(prompts);
+        ScheduleOptions.Planned planned = options.planned(environment);
+        ScheduleOptions.refuse(errors(planned), terminal);
+        Schedule schedule = planned.schedule();
+        ScanArguments.Parsed scan = planned.scan().parsed(environment, schedule.credentials());
+        Systemd systemd = Systemd.of(options.userUnit);
+        UnitInstaller preview = new UnitInstaller(systemd, schedule, terminal);
+        preview.check(force);
+        confirmReplacement(preview, prompts);
+        Optional<Secret> passphrase =
+                schedule.credentials().stream().anyMatch(one -> one.id().equals(Credentials.PASSPHRASE))
+                        ? Optional.empty()
+                        : new LoginCheck(terminal, prompts.enabled() && !options.userUnit).run(scan, schedule, notices);
+        systemd = systemd.elevated(terminal);
+        Baseline baseline = new Baseline(scan.store(), notices);
+        List<String> sources = scan.inventory().sources;
+        if (!scan.store().none() && (choices.approve != null ? choices.approve : prompts.enabled())) {
+            offerBaseline(scan, baseline, prompts);
+        }
+        List<Schedule.Credential> credentials =
+                passphrase.isPresent() ? List.of(store(passphrase.get(), systemd)) : List.of();
+        schedule = options.planned(
+                        environment, baseline.exists(sources) ? List.of("--since", "approved") : List.of(), credentials)
+                .schedule();
+        // The sandbox can make only an existing directory writable.
+        Files.createDirectories(
+                environment.state(),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        if (options.userUnit) {
+            Files.createDirectories(systemd.units());
+        }
+        UnitInstaller installer = new UnitInstaller(systemd, schedule, terminal);
+        installer.install(installer.installed());
+        InstalledService.read(systemd.file(schedule.service()))
+                .describe(Settings.NONE)
+                .forEach(line -> terminal.out().println("  " + Clean.line(line, 1000)));
+        if (options.userUnit) {
+            terminal.out().println(ScheduleInstallCommand.LINGER);
+        }
+        if (!planned.scan().has("--notify")) {
+            notices.accept(
+                    "the timer sends no notifications; to get them, set notify and notify_smtp in holdfast.yml and install it again");
+        }
+        if (!runOnce(systemd, schedule)) {
+            return 1;
+        }
+        if (!scan.store().none()) {
+            baseline.last(sources).ifPresent(this::summarize);
+        }
+        return 0;
+    }
+
+    /** Returns the user who started this command through sudo, unless the settings are root's own. */
+    private static Optional<String> sudoCaller() throws IOException {
+        String caller = System.getenv().getOrDefault("SUDO_USER", "root");
+        if (!Operator.name().equals("root") || caller.equals("root")) {
+            return Optional.empty();
+        }
+        Settings settings = Settings.ofProcess();
+        boolean isRoots = settings.project().isPresent()
+                ? !Files.getOwner(settings.project().get()).getName().equals(caller)
+                : settings.get(SettingKey.INVENTORY).isPresent();
+        return isRoots ? Optional.empty() : Optional.of(caller);
+    }
+
+    /** The unit names the project's files explicitly, which trusts them. */
+    private void requireTrust(Prompts prompts) throws IOException {
+        Settings settings = Settings.ofProcess();
+        Optional<Path> project = settings.project();
+        if (project.isEmpty() && settings.get(SettingKey.INVENTORY).isEmpty()) {
+            throw new UsageError(
+                    "nothing to schedule: there is no holdfast.yml here; change to the directory that holdfast init set up, or add scan arguments, for example: -- -i /etc/holdfast/fleet.yml");
+        }
+        if (project.isEmpty() || Trust.covers(project.get())) {
+            return;
+        }
+        if (!choices.trust && !prompts.confirm(Trust.question(project.get()), false)) {
+            throw new UsageError(
+                    "a timer cannot use %s, because it is not trusted; review it, then run: %s schedule install --trust"
+                            .formatted(project.get(), RunOptions.program()));
+        }
+        environment.terminal().out().println(Trust.add(project.get()));
+    }
+
+    private List<String> errors(ScheduleOptions.Planned planned) {
+        List<String> errors = new ArrayList<>(ScheduleOptions.errors(planned));
+        if (!force && ScheduleOptions.usesSendmail(planned.scan())) {
+            errors.add(
+                    "the timer's sandbox cannot use a setgid sendmail (Postfix, Exim, dma); set notify_smtp in holdfast.yml, or use --force for another kind of sendmail");
+        }
+        if (!options.userUnit) {
+            Stream.of(
+                            planned.scan().files().stream().map(ScanArguments.Argument.Named::file),
+                            planned.needs().files().stream(),
+                            planned.schedule().agentSocket().stream())
+                    .flatMap(files -> files)
+                    .filter(file -> file.startsWith("/tmp") || file.startsWith("/var/tmp"))
+                    .forEach(file ->
+                            errors.add("the timer has a private /tmp and cannot see %s; move it to another directory"
+                                    .formatted(file)));
+        }
+        return errors;
+    }
+
+    private void confirmReplacement(UnitInstaller installer, Prompts prompts) throws IOException {
+        Path file = installer.systemd().file(installer.schedule().service());
+        List<String> before = InstalledService.read(file).values(SettingKey.INVENTORY);
+        List<String> after =
+                InstalledService.of(installer.units().getOrDefault(file, "")).values(SettingKey.INVENTORY);
+        String other = "%s already scans %s"
+                .formatted(installer.schedule().service(), Clean.line(String.join(", ", before), 300));
+        if (!force && !before.isEmpty() && !before.equals(after) && !prompts.confirm(other + ". Replace it?", false)) {
+            throw new UsageError(other + "; choose another --name, or replace it with --force");
+        }
+    }
+
+    /** Shows the current state before it is approved. */
+    private void offerBaseline(ScanArguments.Parsed scan, Baseline baseline, Prompts prompts)
+            throws InterruptedException {
+        PrintStream out = environment.terminal().out();
+        List<String> sources = scan.inventory().sources;
+        Optional<String> before = baseline.last(sources).map(Run::id);
+        scan.run();
+        out.println();
+        Optional<Run> run = baseline.last(sources)
+                .filter(last -> !before.equals(Optional.of(last.id()))
+                        && Baseline.unreadableNodes(last).isEmpty());
+        if (run.isEmpty()) {
+            out.println("baseline not approved: a baseline must be a stored scan of every node");
+        } else if (choices.approve != null
+                || prompts.confirm("Approve this state as the baseline for the scheduled scans?", true)) {
+            baseline.approve(run.get(), "baseline for scheduled scans, approved in holdfast schedule install");
+            out.println("approved run " + run.get().id());
+        }
+    }
+
+    /** Encrypts the passphrase with this machine's key. The TPM is not used, because the service has no devices. */
+    private Schedule.Credential store(Secret passphrase, Systemd systemd) {
+        Path file = CREDENTIALS.resolve("holdfast-%s.passphrase".formatted(options.name));
+        systemd.asRoot("", "mkdir", "-p", "-m", "700", CREDENTIALS.toString()).require("cannot create " + CREDENTIALS);
+        systemd.asRoot(
+                        passphrase.reveal(),
+                        "systemd-creds",
+                        "encrypt",
+                        "--with-key=host",
+                        "--name=" + Credentials.PASSPHRASE,
+                        "-",
+                        file.toString())
+                .require("cannot encrypt the passphrase (systemd 250 or later is required)");
+        environment.terminal().out().println("stored the encrypted passphrase in " + file);
+        return new Schedule.Credential(Credentials.PASSPHRASE, file, true);
+    }
+
+    private boolean runOnce(Systemd systemd, Schedule schedule) {
+        Terminal terminal = environment.terminal();
+        terminal.out().println("running %s once".formatted(schedule.service()));
+        Systemd.CommandOutcome started =
+                systemd.systemctl(schedule.deadline().plusMinutes(2), "start", schedule.service());
+        Map<String, String> service =
+                systemd.properties(schedule.service(), "Result", "ExecMainStatus", "InvocationID");
+        String result = service.getOrDefault("Result", "");
+        String meaning = ScheduleStatusCommand.meaning(result, service.getOrDefault("ExecMainStatus", ""));
+        if (started.succeeded()) {
+            terminal.out().println("the timer works: the scan " + meaning);
+            return true;
+        }
+        String invocation = service.getOrDefault("InvocationID", "");
+        if (invocation.matches("\\p{XDigit}{32}")) {
+            systemd.asRoot(
+                            "",
+                            "journalctl",
+                            "--no-pager",
+                            "-q",
+                            "-o",
+                            "cat",
+                            "-n",
+                            "20",
+                            "_SYSTEMD_INVOCATION_ID=" + invocation)
+                    .output()
+                    .lines()
+                    .forEach(line -> terminal.err().println("  " + Clean.line(line, 400)));
+        }
+        terminal.err()
+                .println("holdfast: the timer is installed, but its first run "
+                        + (result.equals("success") ? "did not start: " + started.why() : meaning));
+        terminal.err()
+                .println("resolve the cause, then test it again: %s schedule install%s"
+                        .formatted(RunOptions.program(), options.userUnit ? " --user-unit" : ""));
+        return false;
+    }
+
+    private void summarize(Run run) {
+        Counts counts = run.counts();
+        PrintStream out = environment.terminal().out();
+        out.println("  %s: %d passed, %d failed, %d waived"
+                .formatted(
+                        Plural.count(counts.nodes(), "node"),
+                        counts.of(Finding.Status.PASS),
+                        counts.of(Finding.Status.FAIL),
+                        counts.of(Finding.Status.WAIVED)));
+        out.println("  %s report show %s".formatted(RunOptions.program(), run.id()));
+    }
+}

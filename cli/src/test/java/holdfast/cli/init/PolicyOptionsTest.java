@@ -1,0 +1,117 @@
+package holdfast.cli.init;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.checks.sshd.RootAccess;
+import holdfast.cli.console.Prompts;
+import holdfast.cli.console.Terminal;
+import holdfast.policy.Policies;
+import holdfast.probe.LoginUsed;
+import holdfast.probe.Reading;
+import holdfast.problem.Problems;
+import holdfast.text.Cidr;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+final class PolicyOptionsTest {
+
+    private static final String PUBLIC_KEY =
+            "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
+    private static final String OWN = "SHA256:+DiY3wvvV6TuJJhbpZisF/zLDA0zPMSvHdkr4UvCOqU";
+    private static final String OTHER = "SHA256:X5oaE0hR1pXGlAGEvb+1kW9cQzgWRsbSeHcqgIMAReU";
+
+    @TempDir
+    private Path directory;
+
+    private final ByteArrayOutputStream screen = new ByteArrayOutputStream();
+
+    private static Survey.Node node(String login, String mounts) {
+        return new Survey.Node(
+                new LoginUsed(login, true, Optional.of(OWN), Optional.empty()),
+                Optional.of(PUBLIC_KEY),
+                Reading.known(new RootAccess(
+                        List.of(
+                                new RootAccess.Key(OWN, "me@desk", "anna", false),
+                                new RootAccess.Key(OTHER, "x\nprofile: none\033[2J", "root", false)),
+                        List.of("anna"),
+                        Cidr.parse("203.0.113.7"))),
+                Survey.storages(mounts));
+    }
+
+    private String policy(Survey survey, List<String> answers, String... options) throws IOException {
+        Iterator<String> remaining = answers.iterator();
+        PrintStream out = new PrintStream(screen, true, StandardCharsets.UTF_8);
+        Terminal terminal = new Terminal(out, out, false, false, false, true, 100)
+                .withInput(prompt -> Optional.of(remaining.next()));
+        String text = CommandLine.populateCommand(new PolicyOptions(), options)
+                .policy(survey, Prompts.of(terminal, answers.isEmpty()));
+        assertThat(remaining).isExhausted();
+        Problems problems = new Problems();
+        Policies.read(List.of(Files.writeString(directory.resolve("policy.yml"), text)), problems);
+        assertThat(problems.list()).isEmpty();
+        return text;
+    }
+
+    @Test
+    void emptyAnswersAcceptEveryProposal() throws IOException {
+        String shared =
+                "/dev/sdb1 /mnt/pve/disk ext4 rw 0 0\nnas:/old /mnt/pve/old nfs4 ro 0 0\nnas:/pve /mnt/pve/nas nfs4 rw,hard 0 0\n";
+        Survey survey = new Survey(
+                List.of(node("root", "nas:/one /mnt/pve/one nfs rw 0 0\n" + shared), node("root", shared)), List.of());
+        assertThat(policy(survey, List.of("", "", "")))
+                .contains(
+                        OWN + "\"  # me@desk",
+                        OTHER,
+                        "root_users: [anna]",
+                        "admin_user: anna",
+                        PUBLIC_KEY,
+                        "203.0.113.7/32",
+                        "to: /mnt/pve/nas/holdfast");
+        assertThat(screen.toString(StandardCharsets.UTF_8)).doesNotContain("\033");
+    }
+
+    @Test
+    void declinedProposalsAreNotRecorded() throws IOException {
+        Survey survey = new Survey(List.of(node("root", "nas:/pve /mnt/pve/nas nfs rw 0 0\n")), List.of());
+        assertThat(policy(survey, List.of("n", "192.0.2.1/24", "192.0.2.0/24, 2001:db8::/64", "none", "none")))
+                .contains("admin_networks: [\"192.0.2.0/24\", \"2001:db8::/64\"]")
+                .doesNotContain("authorized_keys", "host:", "backup:");
+    }
+
+    @Test
+    void noKeysOrUsersAreListedWhileNodeIsUnknown() throws IOException {
+        Survey survey = new Survey(List.of(node("anna", "")), List.of("pve2: connection refused"));
+        assertThat(policy(survey, List.of(), "--approve-access"))
+                .contains("203.0.113.7/32")
+                .doesNotContain("authorized_keys", "root_users");
+    }
+
+    @Test
+    void accountIsOfferedOnlyForRootLogin() throws IOException {
+        assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "")))
+                .doesNotContain("admin_user");
+    }
+
+    @Test
+    void withoutPromptsOnlyOptionsAreRecorded() throws IOException {
+        assertThat(policy(
+                        new Survey(List.of(node("root", "")), List.of()),
+                        List.of(),
+                        "--profile",
+                        "enhanced",
+                        "--break-glass",
+                        "ops,anna"))
+                .contains("profile: enhanced", "break_glass: [ops, anna]")
+                .doesNotContain("authorized_keys", "host:", "firewall:");
+    }
+}

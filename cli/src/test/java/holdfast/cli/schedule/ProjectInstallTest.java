@@ -1,0 +1,81 @@
+package holdfast.cli.schedule;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Launched;
+import holdfast.lab.embedded.SimulatedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** {@code init} and {@code schedule install} as an ordinary user, with a stand-in for systemctl. */
+@Tag("integration")
+final class ProjectInstallTest {
+
+    /** Accepts every unit, and fails to start the service. */
+    private static final String SYSTEMCTL = """
+            #!/bin/sh
+            case "$*" in
+            *show*) printf '%s\\n' LoadState=loaded ActiveState=active UnitFileState=enabled NextElapseUSecRealtime=tomorrow Result=exit-code ExecMainStatus=3 ;;
+            *' start '*) exit 1 ;;
+            esac
+            """;
+
+    private static final String BEFORE =
+            "export JAVA_TOOL_OPTIONS=\"-Dholdfast.systemctl=$HOME/systemctl -Dholdfast.units=$HOME/units\"; ";
+
+    @Test
+    void timerUsesProjectFilesInPlaceAndFailedFirstRunIsReported() throws IOException, InterruptedException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            Path home = cluster.directory();
+            Files.setPosixFilePermissions(
+                    Files.writeString(home.resolve("systemctl"), SYSTEMCTL),
+                    PosixFilePermissions.fromString("rwxr-xr-x"));
+            Path project = Files.createDirectory(home.resolve("project")).toRealPath();
+            String inProject = BEFORE + "cd project; ";
+            String[] install = {"schedule", "install", "--user-unit", "--program", "/bin/true"};
+            Launched init = Launched.in(
+                    home,
+                    inProject,
+                    "init",
+                    "pve1",
+                    "-F",
+                    cluster.sshConfig().toString(),
+                    "--known-hosts",
+                    "known_hosts",
+                    "--yes");
+            assertThat(init.output()).contains("approved run");
+            assertThat(home.resolve(".config/holdfast/config.yml")).doesNotExist();
+            assertThat(Launched.in(home, inProject, install).output()).contains("is not trusted", "--trust");
+
+            Launched installed = Launched.in(
+                    home,
+                    inProject,
+                    Stream.concat(Stream.of(install), Stream.of("--trust", "--approve"))
+                            .toArray(String[]::new));
+            assertThat(installed.code()).as(installed.output()).isEqualTo(1);
+            assertThat(installed.output())
+                    .contains("added " + project + " to trust", "approved run", "its first run failed");
+            assertThat(Files.readString(home.resolve("units/holdfast-scan.service")))
+                    .contains(
+                            "--since approved",
+                            "-i " + project + "/fleet.yml",
+                            "--policy " + project + "/policy.yml",
+                            "-F " + project + "/fleet.ssh_config");
+
+            Files.copy(project.resolve("policy.yml"), project.resolve("new.yml"));
+            assertThat(Launched.in(
+                                    home,
+                                    inProject + "export HOLDFAST_POLICY=new.yml; ",
+                                    "schedule",
+                                    "status",
+                                    "--user-unit")
+                            .output())
+                    .contains("policy      " + project + "/policy.yml", "the timer does not read new.yml");
+        }
+    }
+}
