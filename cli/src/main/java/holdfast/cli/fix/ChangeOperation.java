@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -322,8 +323,11 @@ final class ChangeOperation implements AutoCloseable {
         // After an interrupt, show only what was done and exit.
         if (command.equals("fix") && (interrupted == null || !interrupted.interrupted())) {
             screen.out().println();
-            view().showBriefly(run);
-            view().next(run, true);
+            view().afterFix(
+                            run,
+                            done.plan().changing().stream()
+                                    .flatMap(target -> PlanSteps.checks(target).stream())
+                                    .collect(Collectors.toSet()));
         }
     }
 

@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** Prints a finished run: the problems or all results first, and the next step last. */
 public final class ConsoleView {
@@ -72,7 +74,7 @@ public final class ConsoleView {
      * @param omitted sentences about the cluster members that were not scanned
      */
     void show(Run run, Optional<Drift> drift, List<String> omitted) {
-        found(run, drift, Overview.IN_FULL);
+        found(run, drift, check -> true);
         omitted.stream()
                 .limit(DIFFERENCES)
                 .forEach(sentence ->
@@ -86,16 +88,22 @@ public final class ConsoleView {
             showBriefly(run);
             out.println();
         } else {
-            new Overview(terminal, typed, 0).showUnplanned(run);
+            new Overview(terminal, typed, check -> false).showUnplanned(run);
         }
     }
 
     /** Prints one entry for each failed check, without advice or next steps. */
     public void showBriefly(Run run) {
-        found(run, Optional.empty(), 0);
+        found(run, Optional.empty(), check -> false);
     }
 
-    private void found(Run run, Optional<Drift> drift, int inFull) {
+    /** Prints what still fails: in full for the checks that the fix was meant to resolve, and briefly for the others. */
+    public void afterFix(Run run, Set<String> attempted) {
+        found(run, Optional.empty(), attempted::contains);
+        next(run, true);
+    }
+
+    private void found(Run run, Optional<Drift> drift, Predicate<String> inFull) {
         if (all) {
             matrix(run);
             out.println();

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
 final class Overview {
 
     /** How many failing checks are shown in full. The others get one line each. */
-    static final int IN_FULL = 10;
+    private static final int IN_FULL = 10;
 
     /** How many distinct messages are shown per check. */
     private static final int MAX_MESSAGES = 3;
@@ -52,14 +53,14 @@ final class Overview {
     private final PrintStream out;
     private final StatusSymbols symbols;
     private final StepPrinter steps;
-    private final int inFull;
+    private final Predicate<String> inFull;
 
     /**
      * Creates the view.
      *
-     * @param inFull how many failing checks are shown with fix steps
+     * @param inFull which failing checks can be shown with fix steps
      */
-    Overview(Terminal terminal, TypedCommand typed, int inFull) {
+    Overview(Terminal terminal, TypedCommand typed, Predicate<String> inFull) {
         this.terminal = terminal;
         this.out = terminal.out();
         this.symbols = new StatusSymbols(terminal);
@@ -110,10 +111,16 @@ final class Overview {
         Consequences consequences = new Consequences(run);
         List<FindingGroup> reasons = consequences.independent();
         List<CheckGroup> failing = failing(reasons);
-        failing.stream().limit(inFull).forEach(group -> failure(group, consequences.of(group.check())));
-        failing.stream().skip(inFull).forEach(group -> brief(group, consequences.of(group.check())));
-        if (failing.size() > inFull) {
-            if (inFull > 0) {
+        List<CheckGroup> full = failing.stream()
+                .filter(group -> inFull.test(group.check()))
+                .limit(IN_FULL)
+                .toList();
+        full.forEach(group -> failure(group, consequences.of(group.check())));
+        failing.stream()
+                .filter(group -> !full.contains(group))
+                .forEach(group -> brief(group, consequences.of(group.check())));
+        if (failing.size() > full.size()) {
+            if (full.size() == IN_FULL) {
                 wrapped("use --all to see how to fix these");
             }
             out.println();
