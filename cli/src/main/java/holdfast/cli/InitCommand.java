@@ -133,6 +133,10 @@ final class InitCommand implements Callable<Integer> {
         ssh.validate();
         policy.validate();
         mail.validate(prompts);
+        if (!store.none()) {
+            // An invalid address may contain a password, which must not be written to the settings.
+            store.address();
+        }
         String seedHost = member != null
                 ? member.strip()
                 : prompts.enabled()
@@ -161,7 +165,7 @@ final class InitCommand implements Callable<Integer> {
             kept(project.inventory());
         }
         // Settings that were already there may come from another person.
-        boolean ownSettings = force || !Files.exists(project.settings());
+        boolean ownSettings = !project.hasForeignSettings() && (force || !Files.exists(project.settings()));
         writeFiles(project, prompts);
         if (!Trust.covers(project.settings())
                 && (trust != null ? trust : prompts.confirm(Trust.question(project.settings()), ownSettings))) {
@@ -201,7 +205,9 @@ final class InitCommand implements Callable<Integer> {
                     : new Survey(List.of(), List.of());
             write(project.policy(), policy.policy(survey, prompts));
         }
-        if (isMissing(project.settings())) {
+        if (project.hasForeignSettings()) {
+            println("kept %s, which init did not write; set inventory and policy there".formatted(project.settings()));
+        } else if (isMissing(project.settings())) {
             Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
             ssh.key().ifPresent(file -> settings.put(SettingKey.PRIVATE_KEY, absolute(file)));
             ssh.configuration().ifPresent(file -> settings.put(SettingKey.SSH_CONFIG, absolute(file)));

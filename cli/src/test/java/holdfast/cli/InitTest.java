@@ -135,6 +135,10 @@ class InitTest extends OwnState {
             assertThat(refused.err()).contains("policy.yml already exists");
             assertThat(Files.readString(policy)).isEqualTo("profile: enhanced\n");
             assertThat(cluster.node(1).commands()).isEmpty();
+
+            Path settings = Files.writeString(policy.resolveSibling("holdfast.yml"), "forks: 5\n");
+            assertThat(init(cluster, "--yes", "--force").out()).contains("wrote " + policy, "kept " + settings);
+            assertThat(settings).hasContent("forks: 5");
         }
     }
 

@@ -19,6 +19,9 @@ public record Project(Path directory) {
 
     private static final Pattern AUTHORITY = Pattern.compile("(?m)^# SHA-256 fingerprint of the CA certificate: .*");
 
+    private static final String SETTINGS_HEADER =
+            "# Default options for holdfast in this directory. To show the effective settings: holdfast config\n";
+
     public Path inventory() {
         return directory.resolve("fleet.yml").normalize();
     }
@@ -72,14 +75,19 @@ public record Project(Path directory) {
                 .findFirst();
     }
 
+    /** Whether holdfast.yml was written by hand. Not even {@code --force} replaces such a file. */
+    public boolean hasForeignSettings() throws IOException {
+        return Files.isRegularFile(settings())
+                && !Files.readString(settings(), StandardCharsets.ISO_8859_1).startsWith(SETTINGS_HEADER);
+    }
+
     /** Returns the text of holdfast.yml. */
     public String settingsText(Map<SettingKey, String> settings) {
         Map<String, String> all = new LinkedHashMap<>();
         all.put(SettingKey.INVENTORY.label(), String.valueOf(inventory().getFileName()));
         all.put(SettingKey.POLICY.label(), String.valueOf(policy().getFileName()));
         settings.forEach((key, value) -> all.put(key.label(), value));
-        return "# Default options for holdfast in this directory. To show the effective settings: holdfast config\n"
-                + YamlWriter.write(all);
+        return SETTINGS_HEADER + YamlWriter.write(all);
     }
 
     /** Returns an SSH configuration that adds a file of host keys to the given configuration, or to the default one. */
