@@ -56,6 +56,7 @@ import holdfast.checks.cluster.Votes;
 import holdfast.checks.firewall.Enabled;
 import holdfast.checks.firewall.Exposure;
 import holdfast.checks.ha.Fencing;
+import holdfast.checks.host.AdminAccount;
 import holdfast.checks.host.Boots;
 import holdfast.checks.host.BruteForce;
 import holdfast.checks.host.PrivilegedUsers;
@@ -63,6 +64,7 @@ import holdfast.checks.logging.AuthFailures;
 import holdfast.checks.network.GuestSeparation;
 import holdfast.checks.pveproxy.Listening;
 import holdfast.checks.pveproxy.Tls;
+import holdfast.checks.sshd.AdminLogin;
 import holdfast.checks.sshd.AuthorizedKeys;
 import holdfast.checks.sshd.BreakGlass;
 import holdfast.checks.sshd.Crypto;
@@ -134,6 +136,7 @@ public final class Catalogue {
             new Enabled(),
             new Exposure(),
             new Fencing(),
+            new AdminAccount(AdminLogin::probe),
             new Boots(),
             new BruteForce(),
             new PrivilegedUsers(),

@@ -51,7 +51,7 @@ public record Accounts(
     }
 
     public static Probe<Accounts> probe(Policy policy) {
-        List<String> users = policy.sshd().breakGlass();
+        List<String> users = policy.loginUsers();
         return Probe.both(
                 Probe.command(
                         "accounts",

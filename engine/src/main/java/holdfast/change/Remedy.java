@@ -208,6 +208,10 @@ public sealed interface Remedy {
 
     /** A precondition of a remedy, checked by the engine. */
     enum Need {
+        /** This machine has one of the keys in {@code host.admin_keys}, so that the account can be verified. */
+        ADMIN_KEY,
+        /** The inventory is switched from root to {@code host.admin_user} before the change. */
+        ADMIN_LOGIN,
         /**
          * A non-root user whose key is not on the cluster file system can log in and become root. Applies to every user
          * in {@code sshd.break_glass}, or to this run's user if the policy lists none.

@@ -73,7 +73,7 @@ final class Attempt {
 
     /** Returns the name of the state directory on the node. */
     String state() {
-        return NodeScript.state(run, plan.cluster().isPresent());
+        return NodeScript.state(run, plan.stage());
     }
 
     NodeScript script() {

@@ -109,7 +109,10 @@ final class Drafts {
         List<Draft> drafts = new ArrayList<>();
         ofNodes.forEach((name, proposals) -> {
             Scan.Seen seen = proposals.get(0).seen();
-            drafts.add(new Draft(name, Optional.empty(), seen, List.of(seen), proposals));
+            proposals.stream()
+                    .collect(Collectors.groupingBy(Drafts::targetName, LinkedHashMap::new, Collectors.toList()))
+                    .forEach(
+                            (target, own) -> drafts.add(new Draft(target, Optional.empty(), seen, List.of(seen), own)));
         });
         // A node has one cluster state directory per run, so its cluster changes must be merged into one.
         ofMembers.forEach((cluster, proposals) -> proposals.removeIf(proposal -> {
@@ -153,6 +156,19 @@ final class Drafts {
                                         proposal.finding().check()),
                         true),
                 new Proposal(proposal.seen(), proposal.finding(), steps.part(shared, steps.needs())));
+    }
+
+    /** The administrator account is a target of its own, unless the run already logs in with it. */
+    private static String targetName(Proposal proposal) {
+        return proposal.seen()
+                .assignment()
+                .policy()
+                .host()
+                .adminUser()
+                .filter(admin -> proposal.finding().check().equals(AdminHandover.CHECK))
+                .filter(admin -> !Preconditions.login(proposal.seen()).user().equals(admin))
+                .map(admin -> Stage.account(admin, proposal.node()))
+                .orElse(proposal.node());
     }
 
     private static Draft draft(

@@ -60,11 +60,14 @@ final class NodeScript {
     }
 
     /**
-     * Returns the name of a target's state directory. A run can change a node twice: for the node itself, and as the
-     * member that applies its cluster's changes.
+     * Returns the name of a target's state directory. A run can change a node once in each stage.
      */
-    static String state(String run, boolean ofCluster) {
-        return ofCluster ? run + "-cluster" : run;
+    static String state(String run, Stage stage) {
+        return switch (stage) {
+            case ACCOUNT -> run + "-account";
+            case CLUSTER -> run + "-cluster";
+            case INVENTORY, NODE -> run;
+        };
     }
 
     /** Appends a call with quoted arguments. */

@@ -1,5 +1,6 @@
 package holdfast.fix;
 
+import holdfast.inventory.Assignment;
 import holdfast.run.Alias;
 import java.util.List;
 
@@ -21,5 +22,21 @@ public record Plan(List<TargetPlan> targets, List<Refusal> refusals, List<Alias>
     /** Returns the targets that have changes. */
     public List<TargetPlan> changing() {
         return targets.stream().filter(TargetPlan::changes).toList();
+    }
+
+    /** Whether the plan switches the inventory from root to the administrator account. */
+    boolean leavesRoot() {
+        return targets.stream().anyMatch(target -> target.stage() == Stage.INVENTORY && LoginSwitch.leavesRoot(target));
+    }
+
+    /** Returns a node with the login that the inventory has for it after this plan. */
+    public Assignment switched(Assignment node) {
+        return targets.stream()
+                .filter(target -> target.stage() == Stage.INVENTORY)
+                .map(target -> target.executor().target())
+                .filter(target -> target.name().equals(node.target().name()))
+                .findFirst()
+                .map(target -> new Assignment(target, node.policy()))
+                .orElse(node);
     }
 }

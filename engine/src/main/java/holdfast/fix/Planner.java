@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Creates one plan per node and one per cluster by merging the remedies of the failed checks and applying their edits
@@ -41,7 +42,7 @@ public final class Planner {
     private final Sessions sessions;
     private final List<Check<?>> checks;
     private final Templates templates;
-    private final Preconditions preconditions;
+
     private final int forks;
 
     /**
@@ -54,7 +55,7 @@ public final class Planner {
         this.sessions = sessions;
         this.checks = List.copyOf(checks);
         this.templates = templates;
-        this.preconditions = new Preconditions(sessions);
+
         this.forks = forks;
     }
 
@@ -63,20 +64,43 @@ public final class Planner {
      *
      * @throws InterruptedException if the thread is interrupted; nothing was changed
      */
-    public Plan plan(Scan.Result scanned) throws InterruptedException {
+    public Plan plan(Scan.Result scanned, InventoryLogins inventory) throws InterruptedException {
         List<Refusal> refusals = new ArrayList<>();
         List<Draft> drafts = Drafts.of(AliasMerger.of(scanned), checks, refusals);
+        Predicate<Draft> isAccount = draft -> Stage.user(draft.target()).isPresent();
+        List<TargetPlan> accounts = make(drafts.stream().filter(isAccount).toList(), Map.of(), refusals);
+        boolean needsAccount = checks.stream().anyMatch(check -> check.id().equals(AdminHandover.CHECK))
+                || drafts.stream()
+                        .flatMap(draft -> draft.proposals().stream())
+                        .anyMatch(proposal -> proposal.steps().needs().contains(Remedy.Need.BREAK_GLASS));
+        Map<String, AdminHandover> handovers = !needsAccount
+                ? Map.of()
+                : AdminHandover.byNode(scanned, accounts, new Logins(sessions), inventory, forks);
         List<TargetPlan> targets = new ArrayList<>();
-        for (PlanResult result : Parallel.map(forks, drafts, this::make)) {
-            result.plan().ifPresent(targets::add);
-            refusals.addAll(result.refusals());
+        accounts.forEach(account -> targets.add(account.with(AdminHandover::verifyingAccount)));
+        handovers.values().forEach(handover -> handover.inventory().ifPresent(targets::add));
+        for (TargetPlan target : make(drafts.stream().filter(isAccount.negate()).toList(), handovers, refusals)) {
+            targets.add(target.with(node -> handovers
+                    .getOrDefault(node.target().name(), AdminHandover.NONE)
+                    .applyTo(node)));
         }
         return new Plan(targets, refusals, scanned.aliases());
     }
 
+    private List<TargetPlan> make(List<Draft> drafts, Map<String, AdminHandover> handovers, List<Refusal> refusals)
+            throws InterruptedException {
+        Preconditions preconditions = new Preconditions(sessions, handovers);
+        List<TargetPlan> targets = new ArrayList<>();
+        for (PlanResult result : Parallel.map(forks, drafts, draft -> make(draft, preconditions))) {
+            result.plan().ifPresent(targets::add);
+            refusals.addAll(result.refusals());
+        }
+        return targets;
+    }
+
     private record PlanResult(Optional<TargetPlan> plan, List<Refusal> refusals) {}
 
-    private PlanResult make(Draft draft) {
+    private PlanResult make(Draft draft, Preconditions preconditions) {
         List<Refusal> refusals = new ArrayList<>();
         Assignment executor = draft.executor().assignment();
         try (RootSession session = sessions.open(executor.target())) {

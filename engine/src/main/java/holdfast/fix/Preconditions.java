@@ -5,8 +5,10 @@ import holdfast.change.Remedy;
 import holdfast.fix.Drafts.Draft;
 import holdfast.fix.Drafts.Proposal;
 import holdfast.fix.PlanException.RefusalReason;
+import holdfast.node.NodeException;
 import holdfast.node.Target;
 import holdfast.policy.Policy;
+import holdfast.probe.LoginTest;
 import holdfast.probe.LoginUsed;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
@@ -14,6 +16,7 @@ import holdfast.proxmox.Membership;
 import holdfast.run.Scan;
 import holdfast.session.Sessions;
 import holdfast.text.Clean;
+import holdfast.text.PublicKeyLine;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,13 +25,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Checks what a remedy needs before it may be planned: a break-glass login, and a connection to every member. */
 final class Preconditions {
 
     private final Logins logins;
 
-    Preconditions(Sessions sessions) {
+    private final Sessions sessions;
+    private final Map<String, AdminHandover> handovers;
+
+    /**
+     * Creates an instance.
+     *
+     * @param handovers the state of the administrator account, by node
+     */
+    Preconditions(Sessions sessions, Map<String, AdminHandover> handovers) {
+        this.sessions = sessions;
+        this.handovers = handovers;
         this.logins = new Logins(sessions);
     }
 
@@ -74,6 +88,8 @@ final class Preconditions {
 
     private Optional<RefusalReason> missing(Remedy.Need need, Draft draft) {
         return switch (need) {
+            case ADMIN_KEY -> adminKey(draft.executor());
+            case ADMIN_LOGIN -> handover(draft.executor()).obstacle();
             case BREAK_GLASS ->
                 draft.verifiedOn().stream()
                         .map(this::breakGlass)
@@ -81,6 +97,34 @@ final class Preconditions {
                         .findFirst();
             case EVERY_MEMBER -> everyMember(draft);
         };
+    }
+
+    private AdminHandover handover(Scan.Seen seen) {
+        return handovers.getOrDefault(seen.assignment().target().name(), AdminHandover.NONE);
+    }
+
+    /** A run that logs in with the account needs no other key to verify it. */
+    private Optional<RefusalReason> adminKey(Scan.Seen seen) {
+        Policy.Host host = seen.assignment().policy().host();
+        Target target = seen.assignment().target();
+        String user = host.adminUser().orElseThrow();
+        Set<String> keys =
+                host.adminKeys().stream().map(PublicKeyLine::fingerprint).collect(Collectors.toSet());
+        String why = "none of this machine's SSH keys is in host.admin_keys";
+        try {
+            if (target.local()
+                    || login(seen).user().equals(user)
+                    || sessions.connector()
+                            .keyLogin(target.as(user), new LoginTest(user, keys, Set.of(), Set.of(), true))
+                            .isPresent()) {
+                return Optional.empty();
+            }
+        } catch (NodeException e) {
+            why = Clean.line(e.why(), 400);
+        }
+        return Optional.of(new RefusalReason(
+                "a login as %s could not be verified: %s".formatted(user, why),
+                List.of("add the public key that this machine logs in with to host.admin_keys, then try again")));
     }
 
     /** Returns the users that must still be able to log in: those in the policy, or else this run's user. */
@@ -98,7 +142,11 @@ final class Preconditions {
         }
         Policy policy = seen.assignment().policy();
         List<String> users = breakGlassUsers(policy, self);
-        if (users.stream().allMatch("root"::equals)) {
+        Optional<String> verified = policy.host()
+                .adminUser()
+                .filter(admin -> handover(seen).isReady()
+                        || (admin.equals(self) && login(seen).byKey()));
+        if (verified.isEmpty() && users.stream().allMatch("root"::equals)) {
             return Optional.of(new RefusalReason(
                     "no break-glass login was verified on %s: only root can log in, and root's authorized_keys is on /etc/pve, which is unavailable if pve-cluster stops or hangs"
                             .formatted(target.name()),
@@ -107,7 +155,7 @@ final class Preconditions {
                             "add the user to the policy: sshd: { break_glass: [ops] }")));
         }
         for (String user : users) {
-            if (user.equals("root")) {
+            if (user.equals("root") || verified.equals(Optional.of(user))) {
                 continue;
             }
             Optional<String> problem;
@@ -129,7 +177,7 @@ final class Preconditions {
         return Optional.empty();
     }
 
-    private static LoginUsed login(Scan.Seen seen) {
+    static LoginUsed login(Scan.Seen seen) {
         return seen.source() instanceof Reading.Known<Source>(var source)
                 ? source.login()
                 : new LoginUsed("root", false);

@@ -14,12 +14,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 
 /**
  * Applies a plan to a fleet: first one canary node, then batch by batch. Never changes two members of a cluster at the
@@ -28,11 +31,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Rollout {
 
     private final Applier applier;
+    private final Logins logins;
+    private final InventoryLogins inventory;
     private final Settings settings;
     private final Recorder journal;
     private final Clock time;
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final AtomicInteger failures = new AtomicInteger();
+
+    /** The nodes whose account or inventory entry was not changed. The later stages depend on that change. */
+    private final Set<String> withoutLogin = ConcurrentHashMap.newKeySet();
 
     /**
      * The settings of a rollout.
@@ -67,7 +75,14 @@ public final class Rollout {
      *
      * @param journal records every action before it is performed
      */
-    public Rollout(Sessions sessions, Settings settings, Recorder journal, RolloutListener watcher) {
+    public Rollout(
+            Sessions sessions,
+            Settings settings,
+            Recorder journal,
+            RolloutListener watcher,
+            InventoryLogins inventory) {
+        this.logins = new Logins(sessions);
+        this.inventory = inventory;
         this.settings = settings;
         this.journal = journal;
         this.time = sessions.time();
@@ -95,29 +110,34 @@ public final class Rollout {
         }
         record(plan);
         Map<String, Outcome> outcomes = new LinkedHashMap<>();
-        List<TargetPlan> nodes = plan.changing().stream()
-                .filter(target -> target.cluster().isEmpty())
-                .toList();
-        int allowed = settings.maxFail().of(Math.max(1, plan.changing().size()));
-        List<TargetPlan> clusters = plan.changing().stream()
-                .filter(target -> target.cluster().isPresent())
-                .toList();
-        if (settings.clustersFirst()) {
-            collect(outcomes, lanes(clusters, allowed));
-        }
-        // The canary goes alone; then the batches.
-        if (!nodes.isEmpty()) {
-            collect(outcomes, lanes(nodes.subList(0, 1), allowed));
-            for (List<TargetPlan> batch : settings.serial().batches(nodes)) {
+        Map<Stage, List<TargetPlan>> stages =
+                plan.changing().stream().collect(Collectors.groupingBy(TargetPlan::stage));
+        // A node is counted once, however many stages change it.
+        int allowed = settings.maxFail().of(Math.max(1, (int) plan.changing().stream()
+                .map(target -> target.cluster().isPresent()
+                        ? target.target()
+                        : target.executor().target().name())
+                .distinct()
+                .count()));
+        List<Stage> order = List.of(Stage.values());
+        boolean isReversed = settings.clustersFirst() && !plan.leavesRoot();
+        for (Stage stage : isReversed ? order.reversed() : order) {
+            List<TargetPlan> targets = stages.getOrDefault(stage, List.of());
+            if (targets.isEmpty()) {
+                continue;
+            }
+            // The canary goes alone; then the batches.
+            if (stage != Stage.CLUSTER || !isReversed) {
+                collect(outcomes, lanes(targets.subList(0, 1), allowed));
+            }
+            for (List<TargetPlan> batch : stage == Stage.CLUSTER
+                    ? List.of(targets)
+                    : settings.serial().batches(targets)) {
                 List<TargetPlan> rest = batch.stream()
                         .filter(target -> !outcomes.containsKey(target.target()))
                         .toList();
                 collect(outcomes, lanes(rest, allowed));
             }
-        }
-        if (!settings.clustersFirst() && !clusters.isEmpty()) {
-            collect(outcomes, lanes(clusters.subList(0, 1), allowed));
-            collect(outcomes, lanes(clusters.subList(1, clusters.size()), allowed));
         }
         return plan.changing().stream()
                 .map(target ->
@@ -184,13 +204,23 @@ public final class Rollout {
         Outcome outcome;
         if (stopped.get() || lost) {
             outcome = Applier.notTouched(target);
+        } else if (target.verifiedOn().stream()
+                .anyMatch(node -> withoutLogin.contains(node.target().name()))) {
+            outcome = new Outcome(
+                    target, State.NOT_TOUCHED, "skipped because an account or inventory change that it needs failed");
         } else {
             current.put(Thread.currentThread(), target.target());
             try {
-                outcome = applier.apply(target, stopped::get);
+                outcome = target.stage() == Stage.INVENTORY
+                        ? LoginSwitch.apply(target, logins, inventory)
+                        : applier.apply(target, stopped::get);
             } finally {
                 current.remove(Thread.currentThread());
             }
+        }
+        if (outcome.state() != State.APPLIED
+                && (target.stage() == Stage.ACCOUNT || target.stage() == Stage.INVENTORY)) {
+            withoutLogin.add(target.executor().target().name());
         }
         if (outcome.failed() && failures.incrementAndGet() > allowed) {
             stopped.set(true);
@@ -205,7 +235,7 @@ public final class Rollout {
         return outcome;
     }
 
-    private final Map<Thread, String> current = new java.util.concurrent.ConcurrentHashMap<>();
+    private final Map<Thread, String> current = new ConcurrentHashMap<>();
 
     /** Starts no more targets and interrupts those in progress, which then roll back. */
     public void stop() {

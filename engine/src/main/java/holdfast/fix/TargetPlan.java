@@ -4,6 +4,7 @@ import holdfast.change.Change;
 import holdfast.inventory.Assignment;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * All planned changes to one node or one cluster.
@@ -54,6 +55,31 @@ public record TargetPlan(
         notes = List.copyOf(notes);
     }
 
+    public Stage stage() {
+        return Stage.of(target, cluster.isPresent());
+    }
+
+    /** Returns a copy in which each node's login and policy are replaced. */
+    TargetPlan with(UnaryOperator<Assignment> change) {
+        return new TargetPlan(
+                target,
+                cluster,
+                inCluster,
+                change.apply(executor),
+                verifiedOn.stream().map(change).toList(),
+                peers,
+                guarded,
+                checks,
+                files,
+                commands,
+                validations,
+                reloads,
+                rescues,
+                notes,
+                leftBy,
+                isUndo);
+    }
+
     /** Returns the key under which changes are serialized: the cluster, or the node if it is standalone. */
     String lane() {
         return cluster.or(() -> inCluster).map(name -> "cluster " + name).orElse("node " + target);
@@ -82,7 +108,7 @@ public record TargetPlan(
                 && commands.stream().allMatch(command -> command.command().contains("fail2ban"))
                 && rescues.isEmpty()
                 && files.stream().noneMatch(file -> file.path().startsWith("/etc/pve/"));
-        return reloads ? QuorumGuard.QuorumImpact.SERVICE : QuorumGuard.QuorumImpact.MEMBER;
+        return reloads || stage() == Stage.ACCOUNT ? QuorumGuard.QuorumImpact.SERVICE : QuorumGuard.QuorumImpact.MEMBER;
     }
 
     /** Whether there is anything to do. */

@@ -40,7 +40,10 @@ public final class Undoer {
 
     private final Sessions sessions;
 
-    public Undoer(Sessions sessions) {
+    private final InventoryLogins inventory;
+
+    public Undoer(Sessions sessions, InventoryLogins inventory) {
+        this.inventory = inventory;
         this.sessions = sessions;
     }
 
@@ -107,7 +110,11 @@ public final class Undoer {
                 refusals.add(refused(entry, "internal error in holdfast: " + e, "please report this bug"));
             }
         }
-        return new Plan(targets, refusals, List.of());
+        return new Plan(HandoverUndo.withLogins(targets, refusals), refusals, List.of());
+    }
+
+    private static Stage stage(Entry.Planned entry) {
+        return Stage.of(entry.target(), !entry.members().isEmpty());
     }
 
     /** Whether the change consists only of commands that cannot be undone. */
@@ -125,6 +132,9 @@ public final class Undoer {
             RecordedRun run, Entry.Planned entry, Map<String, Assignment> nodes, boolean incomplete)
             throws NodeException, PlanException {
         Assignment executor = named(nodes, entry.node());
+        if (stage(entry) == Stage.INVENTORY) {
+            return HandoverUndo.inventory(entry, executor, inventory);
+        }
         List<Assignment> verified = new ArrayList<>();
         if (entry.members().isEmpty()) {
             verified.add(executor);
@@ -134,7 +144,7 @@ public final class Undoer {
         }
         try (RootSession session = sessions.open(executor.target())) {
             boolean left = false;
-            String kept = NodeScript.state(run.id(), !entry.members().isEmpty());
+            String kept = NodeScript.state(run.id(), stage(entry));
             if (incomplete) {
                 RootSession.ScriptResult status =
                         session.run(new NodeScript(kept).call("status").text(), LIMIT, OUTPUT_LIMIT);
@@ -338,10 +348,7 @@ public final class Undoer {
             Entry.FileChange file = entry.files().get(i);
             if (file.keptOnNode()) {
                 String kept = "%s/%s/files/%s"
-                        .formatted(
-                                NodeScript.BASE,
-                                NodeScript.state(run.id(), !entry.members().isEmpty()),
-                                NodeScript.number(i));
+                        .formatted(NodeScript.BASE, NodeScript.state(run.id(), stage(entry)), NodeScript.number(i));
                 commands.add(new PlannedCommand(
                         "COPY=" + Shell.quote(kept) + " FILE=" + Shell.quote(file.path()) + "\n" + RESTORE_SCRIPT,
                         "restore %s from the backup on the node".formatted(file.path()),

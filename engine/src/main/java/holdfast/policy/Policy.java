@@ -8,6 +8,7 @@ import holdfast.text.PublicKeyLine;
 import holdfast.text.Recipient;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The desired state of one node: a profile with the policy files and the inventory's {@code holdfast:} maps merged over
@@ -29,6 +30,37 @@ public record Policy(
 
     public Policy {
         waivers = List.copyOf(waivers);
+    }
+
+    /** Returns the users whose logins are examined: the break-glass users and the administrator account. */
+    public List<String> loginUsers() {
+        return Stream.concat(sshd.breakGlass().stream(), host.adminUser().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns a copy with these break-glass users. */
+    public Policy withBreakGlass(List<String> users) {
+        Sshd other = new Sshd(
+                sshd.rootLogin(),
+                sshd.rootLoginFromPeers(),
+                sshd.passwordAuthentication(),
+                sshd.maxAuthTries(),
+                users,
+                sshd.authorizedKeys());
+        return new Policy(
+                profile,
+                other,
+                time,
+                pveproxy,
+                firewall,
+                certificates,
+                host,
+                logging,
+                cluster,
+                access,
+                backup,
+                waivers);
     }
 
     /** Returns a copy that also allows this run to remove tokens that an access list marks as in use. */

@@ -485,7 +485,7 @@ public final class PolicyKeys {
                     "host.admin_keys",
                     new Type.ListOf(Item.PUBLIC_KEY),
                     p -> p.host().adminKeys().stream().map(PublicKeyLine::text).toList(),
-                    "The SSH public keys of host.admin_user, each as the line in its .pub file. They count as approved for that account."),
+                    "The SSH public keys of host.admin_user, each as the line in its .pub file. They count as approved keys."),
             new Key(
                     "logging.max_failed_logins",
                     new Type.IntegerRange(1, 1_000_000),

@@ -65,7 +65,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
     public Verdict evaluate(Facts facts, Policy policy) {
         Accounts accounts = facts.accounts();
         Set<String> named = new HashSet<>(policy.host().rootUsers());
-        named.addAll(policy.sshd().breakGlass());
+        named.addAll(policy.loginUsers());
         named.add("root");
         named.add(facts.login().user());
         Set<String> privileged = accounts.privileged();

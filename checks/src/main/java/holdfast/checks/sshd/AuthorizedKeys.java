@@ -23,6 +23,7 @@ import holdfast.probe.Reading;
 import holdfast.proxmox.Membership;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
+import holdfast.text.PublicKeyLine;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -140,6 +141,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                                     membership,
                                     own,
                                     listed,
+                                    policy.host().adminKeys(),
                                     facts.sshd().login()));
                     file.keys().forEach(key -> known.add(describe(key)));
                 }
@@ -187,8 +189,9 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .findFirst();
         return users(facts.accounts()).stream()
                 .flatMap(user -> keys.of(user).stream()
-                        .flatMap(file ->
-                                failingKeys(user, file, membership, own, List.of(), new LoginUsed(user, false))
+                        .flatMap(
+                                file -> failingKeys(
+                                        user, file, membership, own, List.of(), List.of(), new LoginUsed(user, false))
                                         .stream()))
                 .filter(failing -> failing.kind().equals(WEAK) || failing.kind().equals("unlisted-key"))
                 .map(failing -> new RootAccess.Key(
@@ -213,6 +216,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
      *
      * @param own the key that this node's root uses to log in to other members
      * @param listed the fingerprints that the policy lists
+     * @param adminKeys also approved, but unlike {@code listed} they do not allow the removal of other keys
      */
     private static List<FailingKey> failingKeys(
             String user,
@@ -220,6 +224,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
             Membership membership,
             Optional<String> own,
             List<String> listed,
+            List<PublicKeyLine> adminKeys,
             LoginUsed login) {
         Set<String> members = new HashSet<>(membership.memberNames());
         members.add(membership.nodeName());
@@ -232,7 +237,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         for (LoginKey key : file.keys()) {
             Optional<String> member = file.isShared() ? member(key) : Optional.empty();
             long claimed = key.type().equals("RSA") ? claims.getOrDefault(member.orElse(""), 0L) : 0;
-            boolean isListed = listed.contains(key.fingerprint());
+            boolean isListed = listed.contains(key.fingerprint())
+                    || adminKeys.stream().anyMatch(admin -> admin.fingerprint().equals(key.fingerprint()));
             boolean isLoginKey = login.key().filter(key.fingerprint()::equals).isPresent();
             if (key.marks().contains("expired")
                     || (claimed == 1 && (own.isEmpty() || !member.equals(Optional.of(membership.nodeName()))))

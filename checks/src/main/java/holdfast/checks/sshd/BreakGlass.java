@@ -111,7 +111,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
     @Override
     public Probe<Facts> probe(Policy policy) {
         Probe<Configuration> configuration = Probe.both(Sshd.probe(policy), Accounts.probe(policy), Configuration::new);
-        return policy.sshd().breakGlass().isEmpty()
+        return policy.loginUsers().isEmpty()
                 ? Probe.both(configuration, new Probe.Login(), (known, login) -> new Facts(known, Map.of()))
                 : Probe.both(configuration, new Probe.Logins<>(configuration, Configuration::tests), Facts::new);
     }
@@ -120,7 +120,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
     public Verdict evaluate(Facts facts, Policy policy) {
         Verdict written = evaluateWritten(facts, policy);
         return written instanceof Verdict.NotApplicable
-                        || policy.sshd().breakGlass().stream()
+                        || users(facts, policy).stream()
                                 .anyMatch(user -> assess(user, facts, policy).isCertain())
                 ? written
                 : facts.configuration().sshd().ifLoaded(written);
@@ -128,7 +128,7 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
 
     @Override
     public Verdict evaluateWritten(Facts facts, Policy policy) {
-        List<String> users = policy.sshd().breakGlass();
+        List<String> users = users(facts, policy);
         if (users.isEmpty()) {
             return notApplicable("the policy lists no users in sshd.break_glass");
         }
@@ -190,6 +190,14 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                 unverified.isEmpty()
                         ? ", verified by a login"
                         : "; for %s this is inferred from the configuration".formatted(unverified));
+    }
+
+    /** The administrator account counts once it exists. Until then, host.admin-account reports it. */
+    private static List<String> users(Facts facts, Policy policy) {
+        return policy.loginUsers().stream()
+                .filter(user -> policy.sshd().breakGlass().contains(user)
+                        || !facts.configuration().accounts().named(user).equals(Reading.known(Optional.empty())))
+                .toList();
     }
 
     private static String names(Stream<Assessment> assessments) {

@@ -239,7 +239,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
         return files(owner).filter(file -> file.state() == State.READ).flatMap(file -> file.keys().stream());
     }
 
-    private Stream<LoginKey> usableKeys() {
+    Stream<LoginKey> usableKeys() {
         return listed(account.name())
                 .filter(key -> !key.marks().contains("authority") && fault(key).isEmpty());
     }

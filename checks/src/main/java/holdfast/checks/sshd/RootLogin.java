@@ -241,12 +241,15 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                             List.of("permitrootlogin"));
                     if (policy.sshd().rootLogin() == holdfast.policy.RootLogin.NO) {
                         steps = steps.noting(
-                                        "a node that joins the cluster later cannot log in here as root, which breaks migration, replication and shells: run this fix on all members after every join")
-                                .noting(
-                                        "an inventory that logs in as root will stop working: set 'ansible_user: %s' and 'ansible_become: true' in it",
-                                        facts.login().user().equals("root")
-                                                ? "USER"
-                                                : facts.login().user());
+                                "a node that joins the cluster later cannot log in here as root, which breaks migration, replication and shells: run this fix on all members after every join");
+                    }
+                    if (policy.sshd().rootLogin() == holdfast.policy.RootLogin.NO
+                            && policy.host().adminUser().isEmpty()) {
+                        steps = steps.noting(
+                                "an inventory that logs in as root will stop working: set 'ansible_user: %s' and 'ansible_become: true' in it",
+                                facts.login().user().equals("root")
+                                        ? "USER"
+                                        : facts.login().user());
                     }
                     return override
                             ? steps.noting(
@@ -254,6 +257,11 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                                     laterMatch.get().match(), laterMatch.get().place())
                             : steps;
                 });
+        if (fix instanceof Remedy.Steps steps
+                && closesOwnLogin(facts, policy)
+                && policy.host().adminUser().isPresent()) {
+            return steps.needing(Remedy.Need.ADMIN_LOGIN);
+        }
         return fix instanceof Remedy.Steps steps
                 ? ownLogin(facts, policy)
                         .<Remedy>map(refused -> refused.then(steps))
@@ -283,9 +291,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         if (!facts.login().user().equals("root")) {
             return Optional.empty();
         }
-        holdfast.policy.RootLogin left = facts.client()
-                .map(client -> wanted(facts, client, policy))
-                .orElse(policy.sshd().rootLogin());
+        holdfast.policy.RootLogin left = leftToController(facts, policy);
         if (left == holdfast.policy.RootLogin.NO) {
             return Optional.of(
                     Remedy.refused(
@@ -302,6 +308,16 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                         "holdfast logged in as root with a password, so this fix would lock it out",
                         "add this machine's SSH key to root's authorized_keys, and log in with that key"))
                 : Optional.empty();
+    }
+
+    private static boolean closesOwnLogin(Sshd facts, Policy policy) {
+        return facts.login().user().equals("root") && leftToController(facts, policy) == holdfast.policy.RootLogin.NO;
+    }
+
+    private static holdfast.policy.RootLogin leftToController(Sshd facts, Policy policy) {
+        return facts.client()
+                .map(client -> wanted(facts, client, policy))
+                .orElse(policy.sshd().rootLogin());
     }
 
     private static DropIn dropIn(Sshd facts, Policy policy, boolean override) {

@@ -194,7 +194,7 @@ record Sshd(
                 Perl.command(
                         SCRIPT,
                         admins,
-                        String.join(" ", policy.sshd().breakGlass()),
+                        String.join(" ", policy.loginUsers()),
                         String.join(" ", OUTSIDE),
                         String.join("|", KEYWORDS).toLowerCase(Locale.ROOT)),
                 Duration.ofSeconds(25),

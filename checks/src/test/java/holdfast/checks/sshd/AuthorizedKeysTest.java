@@ -56,6 +56,14 @@ final class AuthorizedKeysTest {
     }
 
     @Test
+    void adminKeysAreApprovedWithoutEnablingRemoval() {
+        String policy = "host: { admin_user: ops, admin_keys: ['%s'] }".formatted(AdminLoginTest.LINE);
+        String admin = key("ED25519", 256, AdminLoginTest.FINGERPRINT, "", "");
+        on(with(admin)).under(policy).passes();
+        on(with(admin, ANNA)).under(policy).refusesToFix("cannot determine");
+    }
+
+    @Test
     void unlistedKeyIsReported() {
         on(with(ANNA))
                 .failsAs(

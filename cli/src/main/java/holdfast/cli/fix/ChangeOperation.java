@@ -12,6 +12,7 @@ import holdfast.cli.history.Archive;
 import holdfast.cli.history.ReportData;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.scan.ConsoleView;
+import holdfast.fix.InventoryLogins;
 import holdfast.fix.Outcome;
 import holdfast.fix.Plan;
 import holdfast.fix.Rollout;
@@ -122,7 +123,7 @@ final class ChangeOperation implements AutoCloseable {
     }
 
     /** Shows the plan, prompts for confirmation if required, and applies it. */
-    Result execute(Plan plan, Sessions sessions, Scope scope) throws InterruptedException {
+    Result execute(Plan plan, Sessions sessions, InventoryLogins inventory, Scope scope) throws InterruptedException {
         boolean hasChanges = !plan.changing().isEmpty();
         boolean prompting = !fixing.check && !fixing.yes && hasChanges;
         boolean last = fixing.check && command.equals("fix");
@@ -132,7 +133,7 @@ final class ChangeOperation implements AutoCloseable {
         undoes = scope.undoes().orElse("");
         begin(scope);
         if (fixing.check) {
-            Rollout recording = rollout(sessions);
+            Rollout recording = rollout(sessions, inventory);
             recorded(() -> recording.record(plan));
             return new Result(plan, List.of(), false, hasChanges);
         }
@@ -140,7 +141,7 @@ final class ChangeOperation implements AutoCloseable {
             return new Result(plan, List.of(), false, false);
         }
         if (prompting && !confirm(plan)) {
-            Rollout recording = rollout(sessions);
+            Rollout recording = rollout(sessions, inventory);
             recorded(() -> recording.record(plan));
             for (TargetPlan target : plan.changing()) {
                 recorded(() -> {
@@ -154,7 +155,7 @@ final class ChangeOperation implements AutoCloseable {
             }
             return new Result(plan, List.of(), true, true);
         }
-        Rollout rollout = rollout(sessions);
+        Rollout rollout = rollout(sessions, inventory);
         interrupted = interrupted(rollout);
         List<Outcome> outcomes = withProgress(plan.changing().size(), () -> recorded(() -> rollout.run(plan)));
         return new Result(plan, outcomes, false, true);
@@ -171,7 +172,7 @@ final class ChangeOperation implements AutoCloseable {
                 .equals("yes");
     }
 
-    private Rollout rollout(Sessions sessions) {
+    private Rollout rollout(Sessions sessions, InventoryLogins inventory) {
         return new Rollout(
                 sessions,
                 new Rollout.Settings(
@@ -185,7 +186,8 @@ final class ChangeOperation implements AutoCloseable {
                         quorumOverrides,
                         command.equals("undo")),
                 this::record,
-                notices.progress());
+                notices.progress(),
+                inventory);
     }
 
     /** On Ctrl-C, starts no new changes, rolls back those in progress, and reports what was done. */

@@ -2,7 +2,9 @@ package holdfast.cli.fix;
 
 import holdfast.fix.Outcome;
 import holdfast.fix.Plan;
+import holdfast.fix.PlannedCommand;
 import holdfast.fix.PlannedFile;
+import holdfast.fix.Stage;
 import holdfast.fix.TargetPlan;
 import holdfast.journal.Entry.State;
 import holdfast.result.AppliedChange;
@@ -21,8 +23,8 @@ final class Changes {
     static List<NodeResult> onNodes(List<NodeResult> nodes, Plan plan, List<Outcome> outcomes) {
         return nodes.stream()
                 .map(node -> node.withChanges(plan.targets().stream()
-                        .filter(target ->
-                                target.cluster().isEmpty() && target.target().equals(node.name()))
+                        .filter(target -> target.cluster().isEmpty()
+                                && target.executor().target().name().equals(node.name()))
                         .flatMap(target -> of(target, outcomes).stream())
                         .toList()))
                 .toList();
@@ -48,6 +50,16 @@ final class Changes {
                 .collect(Collectors.joining(","));
         AppliedChange.State state = outcome.map(one -> state(one.state())).orElse(AppliedChange.State.PLANNED);
         String message = outcome.map(Outcome::message).orElse("");
+        if (target.stage() == Stage.INVENTORY) {
+            PlannedCommand edit = target.commands().getFirst();
+            return List.of(new AppliedChange(
+                    "host.admin-account",
+                    edit.touches().getFirst(),
+                    "edit",
+                    "-%s\n+%s".formatted(edit.undo(), edit.command()),
+                    state,
+                    message));
+        }
         List<AppliedChange> changes = new ArrayList<>();
         for (PlannedFile file : target.files()) {
             if (!file.keptOnNode()) {

@@ -16,11 +16,13 @@ import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.options.TemplatesOption;
 import holdfast.cli.scan.Waivers;
+import holdfast.fix.Outcome;
 import holdfast.fix.Plan;
 import holdfast.fix.Planner;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.journal.Entry.State;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
 import holdfast.result.NodeResult;
@@ -148,13 +150,15 @@ public final class FixCommand implements Callable<Integer> {
             Scan scan = new Scan(sessions, checks, options.forks.reads(), notices.progress(), templates)
                     .remembering(archive.past(/* deep= */ true))
                     .forFix();
+            InventoryEditor editor = new InventoryEditor(loaded, inventory::load);
             Scan.Result before = operation.withProgress(assignments.size(), () -> scan.run(assignments));
             Plan plan = operation.withProgress(
                     assignments.size(),
-                    () -> new Planner(sessions, checks, templates, options.forks.changes()).plan(before));
+                    () -> new Planner(sessions, checks, templates, options.forks.changes()).plan(before, editor));
             ChangeOperation.Result done = operation.execute(
                     plan,
                     sessions,
+                    editor,
                     new ChangeOperation.Scope(
                             RunOptions.absolute(inventory.sources),
                             inventory.limit == null ? "" : inventory.limit,
@@ -169,8 +173,17 @@ public final class FixCommand implements Callable<Integer> {
                                     .flatMap(List::stream)
                                     .toList(),
                             recordedOptions.directory()));
+            Plan applied = new Plan(
+                    done.outcomes().stream()
+                            .filter(outcome -> outcome.state() == State.APPLIED)
+                            .map(Outcome::plan)
+                            .toList(),
+                    List.of(),
+                    List.of());
+            List<Assignment> current =
+                    assignments.stream().map(applied::switched).toList();
             Scan.Result after =
-                    done.touched() ? operation.withProgress(assignments.size(), () -> scan.run(assignments)) : before;
+                    done.touched() ? operation.withProgress(current.size(), () -> scan.run(current)) : before;
             Run run = new Run(
                             id,
                             "fix",

@@ -2,6 +2,7 @@ package holdfast.cli.fix;
 
 import holdfast.checks.sshd.RootLogin;
 import holdfast.fix.Outcome;
+import holdfast.fix.Stage;
 import holdfast.journal.Entry.State;
 import holdfast.node.Target;
 import java.util.List;
@@ -26,6 +27,9 @@ final class InventoryNotice {
                         .anyMatch(file -> file.named().equals(RootLogin.DROP_IN)
                                 && RootLogin.disablesRoot(file.after().orElse(""))
                                 && !RootLogin.disablesRoot(file.before().orElse(""))))
+                // A run that switches the inventory leaves nothing to change.
+                .filter(plan ->
+                        outcomes.stream().noneMatch(outcome -> outcome.plan().stage() == Stage.INVENTORY))
                 .map(plan -> plan.executor().target())
                 .toList();
         return closed.stream()

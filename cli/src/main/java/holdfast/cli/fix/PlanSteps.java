@@ -3,6 +3,7 @@ package holdfast.cli.fix;
 import holdfast.fix.PlannedCheck;
 import holdfast.fix.PlannedCommand;
 import holdfast.fix.PlannedFile;
+import holdfast.fix.Stage;
 import holdfast.fix.TargetPlan;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -117,8 +118,13 @@ final class PlanSteps {
                 .toList();
     }
 
-    /** Describes a plan that has no steps of its own, and returns whether this is one. */
+    /** Describes a plan that runs no steps of its own on a node, and returns whether this is one. */
     private static boolean addIfStepless(TargetPlan target, List<PlanLine> lines) {
+        if (target.stage() == Stage.INVENTORY) {
+            PlannedCommand edit = target.commands().getFirst();
+            lines.add(new PlanLine("edit", "%s: %s".formatted(edit.touches().getFirst(), edit.purpose())));
+            return true;
+        }
         target.leftBy()
                 .ifPresent(run -> lines.add(new PlanLine(
                         "run",

@@ -70,15 +70,16 @@ final class PlanView {
             plan.aliases().forEach(this::alias);
             out.println();
         }
-        PlanGroups groups = new PlanGroups();
+        Map<String, PlanGroups> parts = new LinkedHashMap<>();
         for (TargetPlan target : plan.targets()) {
+            PlanGroups groups = parts.computeIfAbsent(part(target), unused -> new PlanGroups());
             if (exact) {
                 groups.add(heading(target), PlanSteps.exact(target, diffs, confirm));
             } else {
                 PlanSteps.brief(target).forEach(line -> groups.add(heading(target), List.of(line)));
             }
         }
-        groups.byTargets().forEach(this::group);
+        parts.forEach((part, groups) -> groups.byTargets().forEach(group -> group(group, part)));
         List<Refusal> refusals = plan.refusals().stream()
                 .filter(refusal -> !isFixedIndirectly(refusal, plan))
                 .toList();
@@ -92,7 +93,11 @@ final class PlanView {
     static String count(List<TargetPlan> targets) {
         long clusters =
                 targets.stream().filter(target -> target.cluster().isPresent()).count();
-        long nodes = targets.size() - clusters;
+        long nodes = targets.stream()
+                .filter(target -> target.cluster().isEmpty())
+                .map(PlanView::heading)
+                .distinct()
+                .count();
         return Stream.of(
                         nodes == 0 ? "" : Plural.count(nodes, "node"),
                         clusters == 0 ? "" : Plural.count(clusters, "cluster"))
@@ -105,9 +110,18 @@ final class PlanView {
         Text.wrap(Clean.line(sentence, 500), terminal.columns()).forEach(out::println);
     }
 
+    /** Distinguishes the stages that change a node in addition to its ordinary fixes. */
+    private static String part(TargetPlan target) {
+        return switch (target.stage()) {
+            case ACCOUNT -> " (administrator account)";
+            case INVENTORY -> " (inventory)";
+            case NODE, CLUSTER -> "";
+        };
+    }
+
     private static String heading(TargetPlan target) {
         return target.cluster().isEmpty()
-                ? target.target()
+                ? target.executor().target().name()
                 : "%s (once, on %s; verified on %s)"
                         .formatted(
                                 target.target(),
@@ -119,9 +133,9 @@ final class PlanView {
         return target.verifiedOn().stream().map(node -> node.target().name()).toList();
     }
 
-    private void group(PlanGroups.Group group) {
+    private void group(PlanGroups.Group group, String part) {
         String names = group.targets().stream().map(Clean::line).collect(Collectors.joining(", "));
-        Text.wrap(names, terminal.columns()).forEach(line -> out.println(terminal.bold(line)));
+        Text.wrap(names + part, terminal.columns()).forEach(line -> out.println(terminal.bold(line)));
         List<PlanLine> diff = new ArrayList<>();
         for (PlanLine line : exact ? group.lines() : joined(group.lines())) {
             if (line.label().equals(PlanLine.DIFF)) {

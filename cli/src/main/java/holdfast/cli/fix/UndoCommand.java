@@ -146,9 +146,10 @@ public final class UndoCommand implements Callable<Integer> {
                 ChangeOperation operation = new ChangeOperation(
                         screen, notices, options, fixing, spec, id, "undo", started, quorumOverrides);
                 Archive archive = Archive.open(store, false, notices)) {
+            InventoryEditor editor = new InventoryEditor(loaded, inventory::load);
             Plan plan = operation.withProgress(
                     selected.size(),
-                    () -> new Undoer(sessions)
+                    () -> new Undoer(sessions, editor)
                             .plan(
                                     recorded,
                                     superseded.keySet(),
@@ -157,6 +158,7 @@ public final class UndoCommand implements Callable<Integer> {
             ChangeOperation.Result done = operation.execute(
                     plan,
                     sessions,
+                    editor,
                     new ChangeOperation.Scope(
                             RunOptions.absolute(inventory.sources),
                             inventory.limit == null ? "" : inventory.limit,

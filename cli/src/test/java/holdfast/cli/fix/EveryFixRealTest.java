@@ -58,6 +58,14 @@ final class EveryFixRealTest {
                         + "host.privileged-users,host.boots,time.synchronized,pveproxy.tls,"
                         + "certificate.expiry,certificate.renewal",
                 EveryFixRealTest::hostFaults),
+        ADMIN_ACCOUNT(
+                Release.TRIXIE,
+                "pve1",
+                "host.admin-account",
+                cluster -> "host: { admin_user: chief, admin_keys: ['%s'] }"
+                        .formatted(cluster.node("pve1")
+                                .sh("head -n 1 ~ops/.ssh/authorized_keys")
+                                .strip())),
         API(Release.BOOKWORM, "all", "certificate.served,certificate.names", EveryFixRealTest::certificateFaults),
         MASKED_API(Release.BOOKWORM, "pve1", "pveproxy.listening", cluster -> {
             cluster.node("pve1").stopAndMaskProxy();

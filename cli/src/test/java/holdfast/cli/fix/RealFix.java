@@ -6,6 +6,7 @@ import holdfast.check.Check;
 import holdfast.checks.Catalogue;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
+import holdfast.fix.InventoryLogins;
 import holdfast.fix.Outcome;
 import holdfast.fix.Plan;
 import holdfast.fix.Planner;
@@ -178,7 +179,7 @@ final class RealFix {
                     .run(Arrays.stream(nodes)
                             .map(node -> new Assignment(target(node, user), wanted))
                             .toList());
-            return new Planner(sessions(connector), selected, templates, 4).plan(scanned);
+            return new Planner(sessions(connector), selected, templates, 4).plan(scanned, InventoryLogins.READ_ONLY);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
@@ -206,7 +207,7 @@ final class RealFix {
                 Optional.empty()));
         entries.addAll(run.journal);
         try (SshConnector connector = connector()) {
-            return new holdfast.fix.Undoer(sessions(connector))
+            return new holdfast.fix.Undoer(sessions(connector), InventoryLogins.READ_ONLY)
                     .plan(
                             new holdfast.journal.RecordedRun(run.id, entries, false),
                             Set.of(),
@@ -256,7 +257,8 @@ final class RealFix {
                                 new Rollout.Settings(
                                         id, "tester", "desk", Serial.ALL, Share.NONE, 4, window, List.of(), false),
                                 journal::add,
-                                new HookWatcher())
+                                new HookWatcher(),
+                                InventoryLogins.READ_ONLY)
                         .run(plan);
             } catch (JournalException e) {
                 throw new IllegalStateException(e);

@@ -158,6 +158,7 @@ final class UndoTest extends OwnState {
         }),
         SSH_DISABLED_AT_BOOT("host.boots", "", (c, node) -> node.file("/state/ssh.file", "disabled")),
         WEAK_ALGORITHM("sshd.crypto", "", (c, node) -> node.file("/state/weak-macs", "hmac-sha1")),
+        ADMIN_ACCOUNT("host.admin-account", "host: { admin_user: admin, admin_keys: [LOGIN_KEY] }", (c, node) -> {}),
         UNAPPROVED_SUDO_USER(
                 "host.privileged-users",
                 "host: { root_users: [anna] }",
@@ -288,11 +289,16 @@ final class UndoTest extends OwnState {
             one.fault.on(cluster, node);
             Map<String, String> before = state(node);
             Path policy = Files.writeString(
-                    directory.resolve(one + ".yml"), (one.policy.isEmpty() ? "{}" : one.policy) + "\n");
+                    directory.resolve(one + ".yml"),
+                    (one.policy.isEmpty()
+                                    ? "{}"
+                                    : one.policy.replace("LOGIN_KEY", AdminAccountFixTest.loginKey(cluster)))
+                            + "\n");
             Invocation fixed = run(cluster, "fix", "--yes", "--checks", one.check, "--policy", policy.toString());
-            if (fixed.code() != 0
-                    || !fixed.out()
-                            .contains("changed:     " + (isBetweenMembers ? "cluster practice on pve1" : "pve1"))) {
+            String target = isBetweenMembers
+                    ? "cluster practice on pve1"
+                    : one == Case.ADMIN_ACCOUNT ? "account admin on pve1" : "pve1";
+            if (fixed.code() != 0 || !fixed.out().contains("changed:     " + target)) {
                 return List.of("%s was not fixed: %s%s".formatted(one, fixed.out(), fixed.err()));
             }
             Invocation undone = run(cluster, "undo", journal(fixed).id(), "--yes");
@@ -328,6 +334,11 @@ final class UndoTest extends OwnState {
     @Tag("exhaustive")
     void everyCaseIsUndone() throws InterruptedException, ExecutionException {
         assertUndone(Case.values());
+    }
+
+    @Test
+    void adminAccountIsUndone() throws InterruptedException, ExecutionException {
+        assertUndone(Case.ADMIN_ACCOUNT);
     }
 
     /** {@link EveryFixRealTest} covers all other fixes, but containers have no boot loader. */

@@ -124,6 +124,7 @@ final class ScanTest {
                             "pve1 cluster.versions",
                             "pve1 cluster.votes",
                             "pve1 ha.fencing",
+                            "pve1 host.admin-account",
                             "pve1 sshd.break-glass",
                             "pve1 time.skew");
             assertThat(run.with("fail")).isEmpty();

@@ -27,6 +27,7 @@ final class NodeDirectory {
     /** Commands that would expose or modify the host. */
     private static final List<String> STAND_INS = List.of(
             "chage",
+            "chown",
             "chronyc",
             "chronyd",
             "corosync-cfgtool",
@@ -63,6 +64,9 @@ final class NodeDirectory {
             "timedatectl",
             "uname",
             "update-grub",
+            "useradd",
+            "userdel",
+            "visudo",
             "zpool");
 
     /** Stand-ins that use the host's perl. They are omitted if perl is not installed. */
@@ -167,7 +171,7 @@ final class NodeDirectory {
                 Files.writeString(modules.resolve(name), resource("perl5/" + name));
             }
         }
-        for (String name : List.of("state", "root", "etc", "var/lib")) {
+        for (String name : List.of("state", "root", "etc/sudoers.d", "var/lib")) {
             Files.createDirectories(root.resolve(name));
         }
     }

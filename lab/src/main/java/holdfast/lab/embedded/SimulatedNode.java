@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An embedded node: an SSH server on loopback that runs commands with the real {@code /bin/sh}, confined to a private
- * directory. It accepts one key for any user.
+ * directory. It accepts one key for any user, unless {@code /state/refuse-USER} exists.
  */
 public final class SimulatedNode implements AutoCloseable {
 
@@ -166,7 +166,9 @@ public final class SimulatedNode implements AutoCloseable {
                 session.close(true);
                 return false;
             }
-            return !node.has(Fault.RefuseLogins.class) && KeyUtils.compareKeys(key, login);
+            return !node.has(Fault.RefuseLogins.class)
+                    && !node.has("/state/refuse-" + user)
+                    && KeyUtils.compareKeys(key, login);
         });
         server.addSessionListener(new KeyExchangeOffer(node.tree));
         server.addSessionListener(new PreAuthFaults(node));

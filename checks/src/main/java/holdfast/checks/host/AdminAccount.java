@@ -1,0 +1,167 @@
+package holdfast.checks.host;
+
+import static holdfast.change.Remedy.refused;
+import static holdfast.check.Verdict.fail;
+import static holdfast.check.Verdict.notApplicable;
+import static holdfast.check.Verdict.pass;
+import static holdfast.check.Verdict.unknown;
+
+import holdfast.accounts.Account;
+import holdfast.accounts.Accounts;
+import holdfast.accounts.KeyAccess;
+import holdfast.accounts.SudoRules.Rule;
+import holdfast.change.Remedy;
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.text.Plural;
+import holdfast.text.PublicKeyLine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Checks that the policy's administrator account accepts its keys and can become root without a password. */
+@CheckInfo(
+        title = "The administrator account can log in with its keys and become root",
+        problem = "The administrator account is missing or incomplete",
+        severity = Severity.HIGH,
+        proxmoxOnly = false,
+        tags = {"access", "availability"},
+        references = {"useradd(8), sudoers(5), sshd(8) AUTHORIZED_KEYS FILE FORMAT"})
+public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Facts>> {
+
+    record Facts(Accounts accounts, KeyAccess access) {}
+
+    private static final String EXPECTED = "an account with the keys in host.admin_keys, and sudo without a password";
+    private static final String OTHER_NAME = "choose another name for host.admin_user in the policy";
+
+    private final Function<Policy, Probe<KeyAccess>> keyAccess;
+
+    /**
+     * Creates the check.
+     *
+     * @param keyAccess reads sshd's configuration, which belongs to another area
+     */
+    public AdminAccount(Function<Policy, Probe<KeyAccess>> keyAccess) {
+        this.keyAccess = keyAccess;
+    }
+
+    @Override
+    public Probe<Optional<Facts>> probe(Policy policy) {
+        return policy.host().adminUser().isEmpty()
+                ? Probe.both(new Probe.Login(), new Probe.Login(), (one, other) -> Optional.empty())
+                : Probe.both(
+                        Accounts.probe(policy),
+                        keyAccess.apply(policy),
+                        (accounts, access) -> Optional.of(new Facts(accounts, access)));
+    }
+
+    @Override
+    public Verdict evaluate(Optional<Facts> read, Policy policy) {
+        if (read.isEmpty()) {
+            return notApplicable("the policy sets no host.admin_user");
+        }
+        Facts facts = read.get();
+        String user = policy.host().adminUser().orElseThrow();
+        if (!(facts.accounts().named(user) instanceof Reading.Known<Optional<Account>>(var account))) {
+            return unknown("the lookup of user %s timed out", user);
+        }
+        if (account.isPresent()) {
+            return existing(account.get(), facts, policy);
+        }
+        return fail("the administrator account %s does not exist", user)
+                .comparedOn("no-account", user)
+                .expected(EXPECTED)
+                .actual("no such account")
+                .remedy(blocked(user, facts)
+                        .orElseGet(
+                                () -> AdminAccountFix.create(user, policy.host().adminKeys())));
+    }
+
+    private static Verdict existing(Account account, Facts facts, Policy policy) {
+        String user = account.name();
+        KeyAccess access = facts.access();
+        if (!access.uncertainties().isEmpty()) {
+            return unknown("the keys of %s are unknown: %s", user, String.join("; ", access.uncertainties()));
+        }
+        if (!facts.accounts().sudo().isKnown(account)) {
+            return unknown("the sudo rules of %s are unknown", user);
+        }
+        List<PublicKeyLine> missing = policy.host().adminKeys().stream()
+                .filter(key -> !access.accepted().contains(key.fingerprint()))
+                .toList();
+        // sudo applies the last matching rule.
+        boolean hasSudo = facts.accounts().sudo().of(user).stream()
+                .filter(rule -> rule.isRootShell() && rule.program().equals("ALL"))
+                .reduce((earlier, later) -> later)
+                .map(Rule::passwordOf)
+                .filter(Optional::isEmpty)
+                .isPresent();
+        List<String> faults = new ArrayList<>();
+        access.obstacle().ifPresent(obstacle -> faults.add("cannot log in (%s)".formatted(obstacle)));
+        if (!missing.isEmpty()) {
+            faults.add("does not accept %s of host.admin_keys".formatted(Plural.count(missing.size(), "key")));
+        }
+        if (!hasSudo) {
+            faults.add("cannot become root with sudo without a password");
+        }
+        if (faults.isEmpty()) {
+            return pass("%s accepts the keys in host.admin_keys and can become root with sudo", user);
+        }
+        List<String> fingerprints =
+                missing.stream().map(PublicKeyLine::fingerprint).toList();
+        return fail("the administrator account %s %s", user, String.join(" and ", faults))
+                .expected(EXPECTED)
+                .actual(String.join("; ", faults))
+                .comparedOn("incomplete-account", user)
+                .comparedOn("missing-key", fingerprints)
+                .comparedOn("can-log-in", String.valueOf(access.obstacle().isEmpty()))
+                .comparedOn("has-sudo", String.valueOf(hasSudo))
+                .evidence(fingerprints.stream()
+                        .map("key not accepted: %s"::formatted)
+                        .toList())
+                .remedy(harm(account, facts, policy, fingerprints)
+                        .or(() -> blocked(user, facts))
+                        .orElseGet(() -> AdminAccountFix.complete(user, missing, !hasSudo)));
+    }
+
+    /** Returns why an existing account must not be given keys or root access. */
+    private static Optional<Remedy> harm(Account account, Facts facts, Policy policy, List<String> missing) {
+        String user = account.name();
+        if (account.isSystem()) {
+            return Optional.of(refused("%s is a system account".formatted(user), OTHER_NAME));
+        }
+        if (account.password() == Account.Password.UNKNOWN) {
+            return Optional.of(refused("%s is not a local account".formatted(user), OTHER_NAME));
+        }
+        if (missing.stream().anyMatch(facts.access().listed()::contains)) {
+            return Optional.of(refused(
+                    "a key from host.admin_keys is listed for %s, but key options, file permissions or sshd's settings restrict it"
+                            .formatted(user),
+                    "lift the restriction, or remove the key from host.admin_keys"));
+        }
+        boolean isAdministrator = facts.accounts().sudo().of(user).stream().anyMatch(Rule::isRootShell)
+                || missing.size() < policy.host().adminKeys().size();
+        return isAdministrator
+                ? Optional.empty()
+                : Optional.of(refused(
+                        "%s already exists without root access or a key from host.admin_keys, so it may belong to another person"
+                                .formatted(user),
+                        OTHER_NAME,
+                        "or, if the account is yours, add one of the keys to ~%s/.ssh/authorized_keys"
+                                .formatted(user)));
+    }
+
+    private static Optional<Remedy> blocked(String user, Facts facts) {
+        return facts.access()
+                .obstacle()
+                .map(obstacle -> refused(
+                        "%s could not log in: %s".formatted(user, obstacle),
+                        "allow %s to log in with a key, then run the fix again".formatted(user)));
+    }
+}

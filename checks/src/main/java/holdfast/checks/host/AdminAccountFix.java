@@ -1,0 +1,183 @@
+package holdfast.checks.host;
+
+import holdfast.change.Change;
+import holdfast.change.Remedy;
+import holdfast.text.PublicKeyLine;
+import holdfast.text.Shell;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The fix that creates or completes the administrator account. A rollback also runs the undo of a command that failed,
+ * so each undo first makes sure that holdfast created what it removes.
+ */
+final class AdminAccountFix {
+
+    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration INSTALL = Duration.ofMinutes(3);
+
+    /** The mark exists only if holdfast installed sudo. It records the rules, so that an undo can detect later ones. */
+    private static final String SUDO_STATE = """
+            export LC_ALL=C DEBIAN_FRONTEND=noninteractive
+            mark=/var/lib/holdfast/.sudo-for-$user
+            rules() { cat /etc/sudoers /etc/sudoers.d/* 2>/dev/null | sha256sum; getent group sudo; }
+            """;
+
+    /** A failed update does not stop the fix: the enterprise repository causes that without a subscription. */
+    private static final String INSTALL_SUDO = SUDO_STATE + """
+            if command -v sudo >/dev/null; then rm -f "$mark"; exit 0; fi
+            apt='apt-get -qq -o DPkg::Lock::Timeout=60 -o Dpkg::Options::=--force-confold --no-install-recommends --no-remove'
+            if [ -e /etc/sudoers ]; then removal=--remove; else removal=--purge; fi
+            echo "$removal" >"$mark" || exit 1
+            # The package lists of a new node are missing or outdated.
+            $apt -y install sudo 2>/dev/null || { apt-get -qq update; $apt -y install sudo; } || exit 1
+            rules >>"$mark"
+            """;
+
+    /** Without SUDO_FORCE_REMOVE, the package refuses its removal if root has no password. */
+    private static final String REMOVE_SUDO = SUDO_STATE + """
+            [ -e "$mark" ] || exit 0
+            installed=$(sed 1d "$mark")
+            if [ -n "$installed" ] && [ "$installed" != "$(rules)" ] || ! dpkg --no-act --remove sudo >/dev/null 2>&1; then
+                echo '@note sudo stays installed, because other rules or packages now use it'
+            else
+                SUDO_FORCE_REMOVE=yes dpkg "$(sed 1q "$mark")" sudo || exit 1
+            fi
+            rm -f "$mark"
+            """;
+
+    /** The comment identifies the account as holdfast's. Unlike "!", the password "*" allows keys with UsePAM no. */
+    private static final String CREATE_ACCOUNT = """
+            if getent passwd "$user" | grep -q ':holdfast administrator:'; then exit 0; fi
+            if [ -e "/home/$user" ]; then echo "/home/$user already exists: move it, or choose another host.admin_user"; exit 1; fi
+            useradd -m -U -d "/home/$user" -s /bin/bash -p '*' -c 'holdfast administrator' "$user"
+            """;
+
+    /** userdel exits with 8 while the user has processes. Files that the user added are kept. */
+    private static final String REMOVE_ACCOUNT = """
+            getent passwd "$user" | grep -q ':holdfast administrator:' || exit 0
+            if command -v loginctl >/dev/null; then loginctl terminate-user "$user" 2>/dev/null; fi
+            tries=0
+            until userdel "$user"; do
+                [ $? = 8 ] && [ $((tries += 1)) -lt 15 ] || exit 1
+                sleep 1
+            done
+            home=/home/$user
+            for file in /etc/skel/.[!.]* /etc/skel/*; do
+                if cmp -s "$file" "$home/${file##*/}"; then rm -f "$home/${file##*/}"; fi
+            done
+            [ -d "$home" ] && ! rmdir "$home" 2>/dev/null || exit 0
+            kept=$home.removed-$(date +%s)
+            chown root:root "$home" && chmod 700 "$home" && mv -T "$home" "$kept" && echo "@note the remaining files of $user are in $kept"
+            """;
+
+    private static final String KEY_FILE = """
+            home=$(getent passwd "$user" | cut -d : -f 6)
+            file=$home/.ssh/authorized_keys
+            """;
+
+    private static final String ADD_KEYS = KEY_FILE + """
+            set -e
+            umask 077
+            if [ ! -d "$home" ] || [ -L "$home/.ssh" ] || [ -L "$file" ]; then echo "$file is a link, or the home directory is missing"; exit 1; fi
+            if [ ! -d "$home/.ssh" ]; then mkdir "$home/.ssh"; chown "$user:" "$home/.ssh"; fi
+            if [ ! -e "$file" ]; then true >"$file"; chown "$user:" "$file"; fi
+            if [ -n "$(tail -c 1 "$file")" ]; then echo >>"$file"; fi
+            printf '%s\\n' "$keys" | while IFS= read -r key; do
+                grep -qxF -e "$key" "$file" || printf '%s\\n' "$key" >>"$file"
+            done
+            """;
+
+    private static final String REMOVE_KEYS = KEY_FILE + """
+            [ -n "$home" ] && [ ! -L "$home/.ssh" ] && [ ! -L "$file" ] && grep -qsxF -e "$keys" "$file" || exit 0
+            rm -f "$file.holdfast" && cp -p "$file" "$file.holdfast" || exit 1
+            grep -vxF -e "$keys" "$file" >"$file.holdfast"
+            case $? in
+            0) mv -T "$file.holdfast" "$file" ;;
+            1) rm -f "$file.holdfast" "$file" && { rmdir "$home/.ssh" 2>/dev/null; true; } ;;
+            *) rm -f "$file.holdfast"; exit 1 ;;
+            esac
+            """;
+
+    private static final String RULE_FILE = """
+            file=/etc/sudoers.d/holdfast-$user
+            rule() { printf '%s\\n' '# Written by holdfast for the check host.admin-account.' "$user ALL=(ALL:ALL) NOPASSWD: ALL"; }
+            """;
+
+    /** sudo ignores a file whose name contains a dot, so the rule has no effect until it is validated. */
+    private static final String ADD_RULE = RULE_FILE + """
+            if rule | cmp -s - "$file"; then exit 0; fi
+            if [ -e "$file" ]; then echo "$file already exists with other content"; exit 1; fi
+            rule >"$file.new" && chmod 0440 "$file.new" && visudo -cqf "$file.new" && mv -T "$file.new" "$file" || { rm -f "$file.new"; exit 1; }
+            """;
+
+    private static final String REMOVE_RULE = RULE_FILE + """
+            rm -f "$file.new"
+            if rule | cmp -s - "$file"; then rm -f "$file"; elif [ -e "$file" ]; then echo "@note $file was modified and is not removed"; fi
+            """;
+
+    private AdminAccountFix() {}
+
+    static Remedy create(String user, List<PublicKeyLine> keys) {
+        Change account = run(
+                        user,
+                        "",
+                        CREATE_ACCOUNT,
+                        REMOVE_ACCOUNT,
+                        "create the account %s without a password".formatted(user),
+                        LIMIT)
+                .manual("useradd -m -s /bin/bash -p '*' " + user);
+        return steps(List.of(sudo(user), account, keys(user, keys), rule(user)))
+                .noting("an undo ends the sessions of %s and removes the account", user);
+    }
+
+    /** Adds what an existing account lacks. */
+    static Remedy complete(String user, List<PublicKeyLine> keys, boolean needsRule) {
+        List<Change> changes = new ArrayList<>();
+        if (!keys.isEmpty()) {
+            changes.add(keys(user, keys));
+        }
+        if (needsRule) {
+            changes.add(sudo(user));
+            changes.add(rule(user));
+        }
+        return steps(changes);
+    }
+
+    private static Remedy.Steps steps(List<Change> changes) {
+        return Remedy.steps(changes.toArray(Change[]::new)).guarded().needing(Remedy.Need.ADMIN_KEY);
+    }
+
+    private static Change sudo(String user) {
+        return run(user, "", INSTALL_SUDO, REMOVE_SUDO, "install sudo if it is missing", INSTALL)
+                .manual("apt install sudo");
+    }
+
+    private static Change keys(String user, List<PublicKeyLine> keys) {
+        String lines = String.join("\n", keys.stream().map(PublicKeyLine::text).toList());
+        String words = String.join(
+                " ", keys.stream().map(key -> Shell.quote(key.text())).toList());
+        return run(
+                        user,
+                        "keys=" + Shell.quote(lines) + "\n",
+                        ADD_KEYS,
+                        REMOVE_KEYS,
+                        "authorize host.admin_keys for " + user,
+                        LIMIT)
+                .manual("printf '%%s\\n' %s | su %s -c 'umask 077; mkdir -p ~/.ssh; cat >>~/.ssh/authorized_keys'"
+                        .formatted(words, user));
+    }
+
+    private static Change rule(String user) {
+        return run(user, "", ADD_RULE, REMOVE_RULE, "allow %s to use sudo without a password".formatted(user), LIMIT)
+                .manual("echo '%1$s ALL=(ALL:ALL) NOPASSWD: ALL' | EDITOR=tee visudo -f /etc/sudoers.d/holdfast-%1$s"
+                        .formatted(user));
+    }
+
+    private static Change.Run run(
+            String user, String variables, String command, String undo, String purpose, Duration limit) {
+        String start = "user=" + Shell.quote(user) + "\n" + variables;
+        return new Change.Run(start + command, purpose, start + undo, List.of(), limit);
+    }
+}

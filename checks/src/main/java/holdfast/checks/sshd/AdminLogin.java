@@ -1,0 +1,97 @@
+package holdfast.checks.sshd;
+
+import holdfast.accounts.Account;
+import holdfast.accounts.Accounts;
+import holdfast.accounts.KeyAccess;
+import holdfast.checks.sshd.LoginKeys.KeyFile;
+import holdfast.checks.sshd.LoginKeys.LoginKey;
+import holdfast.checks.sshd.LoginKeys.State;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads from sshd's configuration whether the policy's administrator account can log in from the controller. */
+public final class AdminLogin {
+
+    private static final Comparator<Sshd.Caller> CONTROLLER_FIRST =
+            Comparator.comparing(caller -> caller.kind() != Sshd.Kind.CLIENT);
+
+    /** The faults that the account's fix removes. */
+    private static final Set<String> FIXED = Set.of("no-key", "no-principal", "no-sudo", "sudo-password-locked");
+
+    private AdminLogin() {}
+
+    public static Probe<KeyAccess> probe(Policy policy) {
+        String user = policy.host().adminUser().orElse("");
+        return Probe.both(
+                Sshd.probe(policy),
+                Accounts.probe(policy),
+                (sshd, accounts) -> accounts.all().stream()
+                        .filter(account -> account.name().equals(user))
+                        .findFirst()
+                        .map(account -> existing(account, sshd, accounts))
+                        .orElseGet(() -> predicted(user, sshd)));
+    }
+
+    private static KeyAccess existing(Account account, Sshd sshd, Accounts accounts) {
+        Optional<EmergencyLogin> found = sshd.keys().logins().stream()
+                .filter(caller -> caller.user().equals(account.name()))
+                .min(CONTROLLER_FIRST)
+                .map(caller -> new EmergencyLogin(account, caller, sshd.keys(), accounts));
+        if (found.isEmpty()) {
+            return new KeyAccess(
+                    Set.of(), Set.of(), Optional.empty(), List.of("sshd's settings for this user were not queried"));
+        }
+        EmergencyLogin login = found.get();
+        List<KeyFile> files = sshd.keys().of(account.name());
+        return new KeyAccess(
+                fingerprints(files.stream().flatMap(file -> file.keys().stream())),
+                fingerprints(login.usableKeys()),
+                Stream.concat(login.accountFaults().stream(), login.sshdFault().stream())
+                        .filter(fault -> !FIXED.contains(fault.id().key()))
+                        .map(fault -> fault.text())
+                        .findFirst(),
+                Stream.concat(
+                                sshd.keys().error().stream(),
+                                files.stream()
+                                        .filter(file -> file.state() == State.HANGS)
+                                        .map(file -> file.path() + " cannot be read"))
+                        .toList());
+    }
+
+    /** The user "nobody" represents every user that no Match block names. */
+    private static KeyAccess predicted(String user, Sshd sshd) {
+        Optional<String> obstacle = Stream.of(user, "nobody")
+                .flatMap(name ->
+                        sshd.callers().stream()
+                                .filter(caller -> caller.user().equals(name))
+                                .min(CONTROLLER_FIRST)
+                                .stream())
+                .findFirst()
+                .flatMap(caller -> obstacle(user, caller));
+        return new KeyAccess(Set.of(), Set.of(), obstacle, List.of());
+    }
+
+    private static Optional<String> obstacle(String user, Sshd.Caller caller) {
+        String methods = caller.settings().getOrDefault("authenticationmethods", "any");
+        if (!AllowLists.allows(caller.settings(), user, caller.address(), List.of(user))) {
+            return Optional.of(
+                    "AllowUsers, DenyUsers, AllowGroups or DenyGroups blocks the login from " + caller.from());
+        }
+        if (!caller.setting("pubkeyauthentication").equals("yes")) {
+            return Optional.of("sshd does not accept public keys from " + caller.from());
+        }
+        return Stream.of(methods.split(" ")).anyMatch(list -> list.matches("any|publickey"))
+                ? Optional.empty()
+                : Optional.of("AuthenticationMethods %s requires more than a key".formatted(methods));
+    }
+
+    private static Set<String> fingerprints(Stream<LoginKey> keys) {
+        return keys.map(LoginKey::fingerprint).collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,59 @@
+package holdfast.checks.host;
+
+import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.section;
+
+import holdfast.accounts.Accounts;
+import holdfast.accounts.KeyAccess;
+import holdfast.probe.Probe;
+import holdfast.testkit.CheckBench;
+import holdfast.testkit.FakeSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The account and its sudo rules. AdminLoginTest adds sshd's configuration. */
+final class AdminAccountTest {
+
+    private static final String KEY =
+            "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAANvLI4TGykabf83gXlLfG839noGc+YXDl9TEUkrvvw";
+    private static final Set<String> ACCEPTED = Set.of("SHA256:wG7HloOVqo9z4xPbysLDnojU4Z7+PT47Od5MPZf1SA4");
+    private static final String ALL = "rescue\troot\t-\tshell\tALL";
+
+    private static CheckBench node(int isSystem, String rules) {
+        KeyAccess access = new KeyAccess(ACCEPTED, ACCEPTED, Optional.empty(), List.of());
+        String account = "rescue\t1000\t/bin/bash\tnone\t0\t0\t%d\t\t\trescue\t-1".formatted(isSystem);
+        FakeSource source = new FakeSource()
+                .outputs(
+                        "accounts",
+                        section("silent", "")
+                                + section("accounts", account)
+                                + section("pam", "")
+                                + section("nologin", "")
+                                + section("finished", ""))
+                .outputs(
+                        "accounts.sudo",
+                        section("answered", "rescue") + section("rules", rules) + section("finished", ""));
+        return bench(
+                        new AdminAccount(policy ->
+                                Probe.both(Accounts.probe(policy), new Probe.Login(), (accounts, login) -> access)),
+                        source)
+                .under("host: { admin_user: rescue, admin_keys: ['%s'] }".formatted(KEY));
+    }
+
+    @Test
+    void accountWithPasswordlessSudoPasses() {
+        node(0, ALL).passes().detectsMutations();
+    }
+
+    @Test
+    void laterRuleThatAsksForAPasswordFails() {
+        node(0, ALL + "\nrescue\troot\trescue\tshell\tALL").fails("without a password");
+    }
+
+    @Test
+    void systemAccountIsNotGivenRootAccess() {
+        node(1, "").refusesToFix("system account");
+    }
+}

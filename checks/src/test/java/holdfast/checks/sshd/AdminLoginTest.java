@@ -1,0 +1,92 @@
+package holdfast.checks.sshd;
+
+import static holdfast.testkit.CheckBench.bench;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.change.Change;
+import holdfast.change.Remedy;
+import holdfast.check.Check;
+import holdfast.checks.host.AdminAccount;
+import holdfast.checks.host.PrivilegedUsers;
+import holdfast.testkit.CheckBench;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The check host.admin-account, and what the other checks make of the account. */
+final class AdminLoginTest {
+
+    static final String LINE = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAANvLI4TGykabf83gXlLfG839noGc+YXDl9TEUkrvvw";
+    static final String FINGERPRINT = "SHA256:wG7HloOVqo9z4xPbysLDnojU4Z7+PT47Od5MPZf1SA4";
+    private static final AdminAccount CHECK = new AdminAccount(AdminLogin::probe);
+
+    private static CheckBench under(Check<?> check, SshdNode node) {
+        return bench(check, node.source()).under("host: { admin_user: ops, admin_keys: ['%s'] }".formatted(LINE));
+    }
+
+    private static SshdNode ops(String sudo, String fingerprint, String marks) {
+        return new SshdNode()
+                .user("ops", 1, "none", "0\t0", sudo)
+                .keys(
+                        "ops",
+                        "/home/ops/.ssh/authorized_keys",
+                        "read\t-",
+                        SshdNode.key("ED25519", 256, fingerprint, marks, ""));
+    }
+
+    private static List<String> purposes(Remedy.Steps steps) {
+        return steps.changes().stream()
+                .map(change -> ((Change.Run) change).purpose())
+                .toList();
+    }
+
+    @Test
+    void isSkippedWithoutAnAccountInThePolicy() {
+        bench(CHECK, new SshdNode().source()).skips("no host.admin_user");
+    }
+
+    @Test
+    void completeAccountPassesAndIsApproved() {
+        SshdNode node = ops("free", FINGERPRINT, "");
+        under(CHECK, node).passes();
+        under(new PrivilegedUsers(), node).passes();
+
+        under(new BreakGlass(), node).passes("ops can log in");
+    }
+
+    @Test
+    void missingAccountIsCreatedAndIsNoBreakGlassUserYet() {
+        under(CHECK, new SshdNode())
+                .fails("does not exist")
+                .fixedBy(steps -> assertThat(purposes(steps)).hasSize(4));
+        under(new BreakGlass(), new SshdNode()).skips("no users");
+    }
+
+    @Test
+    void existingAccountGetsOnlyWhatItLacks() {
+        under(CHECK, ops("free", "SHA256:other", ""))
+                .fails("does not accept 1 key")
+                .fixedBy(steps -> assertThat(purposes(steps)).containsExactly("authorize host.admin_keys for ops"));
+        under(CHECK, ops("asked", FINGERPRINT, ""))
+                .fails("cannot become root")
+                .fixedBy(steps -> assertThat(purposes(steps)).hasSize(2).allMatch(purpose -> purpose.contains("sudo")));
+    }
+
+    @Test
+    void harmfulFixesAreRefused() {
+        under(CHECK, new SshdNode().setting("allowusers", "root")).refusesToFix("AllowUsers");
+        under(CHECK, new SshdNode().setting("allowgroups", "sudo")).refusesToFix("AllowGroups");
+        under(CHECK, new SshdNode().setting("authenticationmethods", "publickey,password"))
+                .refusesToFix("more than a key");
+        under(CHECK, ops("none", "SHA256:other", "")).refusesToFix("another person");
+        under(CHECK, ops("free", FINGERPRINT, "command")).refusesToFix("restrict");
+        under(CHECK, new SshdNode().user("ops", 0, "none", "0\t0", "free")).refusesToFix("no usable login shell");
+        under(CHECK, new SshdNode().user("ops", 1, "unknown", "0\t0", "free")).refusesToFix("not a local account");
+    }
+
+    @Test
+    void unreadFactsAreUnknown() {
+        under(CHECK, new SshdNode().lookupTimesOut("ops")).isUnknown("timed out");
+        under(CHECK, ops("unknown", FINGERPRINT, "")).isUnknown("sudo rules");
+        under(CHECK, ops("free", FINGERPRINT, "").keygenFails("broken")).isUnknown("keys of ops");
+    }
+}

@@ -1,0 +1,147 @@
+package holdfast.cli.fix;
+
+import holdfast.change.EditException;
+import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.UsageError;
+import holdfast.fix.InventoryLogins;
+import holdfast.inventory.Host;
+import holdfast.inventory.HostEntryText;
+import holdfast.inventory.Inventory;
+import holdfast.problem.Problems;
+import holdfast.problem.ProblemsException;
+import holdfast.text.Reasons;
+import holdfast.yaml.Value;
+import holdfast.yaml.Yaml;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Sets login variables on a host's own entry, so that hosts without the account keep the login of their group. */
+final class InventoryEditor implements InventoryLogins {
+
+    private static final String USER = "ansible_user";
+    private static final String BECOME = "ansible_become";
+
+    private final Inventory loaded;
+    private final Supplier<Inventory> reload;
+
+    /**
+     * Creates an editor.
+     *
+     * @param reload loads the inventory again, with the same options
+     */
+    InventoryEditor(Inventory loaded, Supplier<Inventory> reload) {
+        this.loaded = loaded;
+        this.reload = reload;
+    }
+
+    private record Located(Path file, String text, HostEntryText entry, Variables variables) {}
+
+    @Override
+    public HostEntry read(String host) throws EditException {
+        Located located = locate(loaded, host);
+        return new HostEntry(located.file().toString(), located.variables());
+    }
+
+    @Override
+    public synchronized void write(String host, Variables variables) throws EditException {
+        try {
+            Located located = locate(reload.get(), host);
+            located.entry().set(BECOME, variables.become());
+            located.entry().set(USER, variables.user());
+            String text = located.entry().text();
+            if (isYaml(located.text()) && !isYaml(text)) {
+                throw unsupported(located.file(), host);
+            }
+            OutputFile file = new OutputFile("inventory", located.file());
+            file.write(text, true);
+            if (!isEffective(host, variables)) {
+                file.write(located.text(), true);
+                throw new EditException(
+                        "another setting overrides the login variables of %s in %s; set ansible_user to %s there",
+                        host, located.file(), variables.login());
+            }
+        } catch (UsageError e) {
+            throw new EditException("%s", e.why());
+        } catch (ProblemsException e) {
+            throw new EditException(
+                    "the inventory was modified during the run and now has errors; to show them: holdfast inventory list");
+        }
+    }
+
+    private static boolean isYaml(String text) {
+        Problems problems = new Problems();
+        return Yaml.read("inventory", text, problems)
+                        .filter(Value.Mapping.class::isInstance)
+                        .isPresent()
+                && problems.isEmpty();
+    }
+
+    private boolean isEffective(String name, Variables variables) {
+        try {
+            return reload.get()
+                    .host(name)
+                    .filter(host ->
+                            host.errors().isEmpty() && host.connectionErrors().isEmpty())
+                    .map(Host::access)
+                    .filter(access -> access.user().orElse("root").equals(variables.login()))
+                    .filter(access ->
+                            variables.login().equals("root") || access.become().orElse(false))
+                    .isPresent();
+        } catch (ProblemsException e) {
+            return false;
+        }
+    }
+
+    private static Located locate(Inventory inventory, String name) throws EditException {
+        Host host = inventory.host(name).orElseThrow(() -> new EditException("%s is not in the inventory", name));
+        Path file = Path.of(host.where().file()).toAbsolutePath().normalize();
+        if (host.where().line() == 0 || !Files.isRegularFile(file) || Files.isExecutable(file)) {
+            throw new EditException("%s comes from a host list or an executable file", name);
+        }
+        requireNoOverride(host);
+        try {
+            Path real = file.toRealPath();
+            // An atomic replacement would change the owner.
+            if (!Files.isWritable(real)
+                    || !Files.isWritable(real.resolveSibling("."))
+                    || !Files.getOwner(real).getName().equals(System.getProperty("user.name"))) {
+                throw new EditException("%s is read-only or belongs to another user", file);
+            }
+            String text = Files.readString(real);
+            if (text.startsWith("$ANSIBLE_VAULT")) {
+                throw new EditException("%s is encrypted", file);
+            }
+            HostEntryText entry =
+                    HostEntryText.find(text, name, host.where().line()).orElseThrow(() -> unsupported(file, name));
+            Optional<String> user = entry.get(USER);
+            Optional<String> become = entry.get(BECOME);
+            if (user.isEmpty() || become.isEmpty()) {
+                throw unsupported(file, name);
+            }
+            return new Located(file, text, entry, new Variables(user.get(), become.get()));
+        } catch (IOException e) {
+            throw new EditException("%s cannot be read: %s", file, Reasons.of(e));
+        }
+    }
+
+    /** Extra variables and host_vars take precedence over the host's entry. Group variables do not. */
+    private static void requireNoOverride(Host host) throws EditException {
+        for (String name : List.of(USER, BECOME, "ansible_ssh_user")) {
+            Value value = host.vars().get(name);
+            if (value != null
+                    && (name.equals("ansible_ssh_user")
+                            || !(value.where().file().equals(host.where().file())
+                                    || value.where().file().contains("group_vars/")))) {
+                throw new EditException("%s is set in %s", name, value.where());
+            }
+        }
+    }
+
+    private static EditException unsupported(Path file, String host) {
+        return new EditException("the entry of %s in %s has a layout that holdfast does not edit", host, file);
+    }
+}

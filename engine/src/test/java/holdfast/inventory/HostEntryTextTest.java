@@ -1,0 +1,57 @@
+package holdfast.inventory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class HostEntryTextTest {
+
+    /** A slash stands for a line break. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "`  pve1: # a/  pve2:/` | `  pve1: # a/    ansible_user: ops/    ansible_become: true/  pve2:/`",
+                "`  pve1:/# b/     ansible_user: 'root' # c` | `  pve1:/     ansible_become: true/# b/     ansible_user: ops # c`",
+                "`  pve1:/   x:/    ansible_user: y` | `  pve1:/   ansible_user: ops/   ansible_become: true/   x:/    ansible_user: y`",
+                "`  pve1: { a: 'b' } # c` | `  pve1: { a: 'b', ansible_become: true, ansible_user: ops } # c`",
+                "`  pve1: {ansible_user: root}` | `  pve1: {ansible_user: ops, ansible_become: true}`",
+                "`  pve1: {}` | `  pve1: {ansible_become: true, ansible_user: ops}`",
+                "`pve1` | `pve1 ansible_become=true ansible_user=ops`",
+                "`pve1:22 ansible_user=root  # c` | `pve1:22 ansible_user=ops ansible_become=true  # c`"
+            })
+    void editKeepsTheLayoutAndCanBeReversed(String before, String after) {
+        for (String newline : new String[] {"\n", "\r\n"}) {
+            String text = ("# top/" + before).replace("/", newline);
+            HostEntryText entry = HostEntryText.find(text, "pve1", 2).orElseThrow();
+            String user = entry.get("ansible_user").orElseThrow();
+            entry.set("ansible_become", "true");
+            entry.set("ansible_user", "ops");
+            assertThat(entry.text()).isEqualTo(("# top/" + after).replace("/", newline));
+
+            entry.set("ansible_become", "");
+            entry.set("ansible_user", user);
+            assertThat(entry.text()).isEqualTo(text);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "  pve[1:3]:",
+                "  pve1: &a",
+                "  pve1: {",
+                "  pve1: { a: {b: c} }",
+                "  hosts: { pve1: {} }",
+                "pve10",
+                "pve1 a='b ansible_user=c'",
+                "  pve1:\n    ansible_user: '{{ u }}'"
+            })
+    void otherLayoutsAreNotEdited(String text) {
+        assertThat(HostEntryText.find(text, "pve1", 1).flatMap(entry -> entry.get("ansible_user")))
+                .isEmpty();
+    }
+}
