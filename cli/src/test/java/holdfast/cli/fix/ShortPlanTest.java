@@ -30,7 +30,10 @@ final class ShortPlanTest {
                         .without("/var/lib/holdfast-backup/last")
                         .without("/etc/systemd/system/timers.target.wants/holdfast-backup.timer")
                         .file("/etc/pve/firewall/cluster.fw", "[OPTIONS]\nenable: 0\n"));
-        Files.writeString(policy(cluster), "backup: { to: 'root@backup.example.com:/srv/pve' }\n");
+        Files.writeString(
+                policy(cluster),
+                "backup: { to: 'root@backup.example.com:/srv/pve' }\nhost: { admin_user: admin, admin_keys: ['%s'] }\n"
+                        .formatted(AdminAccountFixTest.loginKey(cluster)));
         return cluster;
     }
 
@@ -45,9 +48,6 @@ final class ShortPlanTest {
                 cluster.inventory().toString(),
                 "-F",
                 cluster.sshConfig().toString(),
-                "-u",
-                "ops",
-                "-b",
                 "--policy",
                 policy(cluster).toString()));
         return Program.of(cluster).runWithColumns(columns, words.toArray(String[]::new));
@@ -75,6 +75,8 @@ final class ShortPlanTest {
                             "sshd.root-login",
                             "firewall.enabled",
                             "backup.cluster-config",
+                            "host.admin-account",
+                            "ansible_user: admin",
                             "pve1, pve2, pve3\n  fixes",
                             "are not encrypted")
                     .doesNotContain("checks passed");
