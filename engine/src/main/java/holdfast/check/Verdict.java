@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.FormatMethod;
 import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,32 @@ public sealed interface Verdict {
     /** Starts the message of a check that is skipped because it has too little history. */
     String COLLECTING = "collecting data";
 
+    /** Introduces the exemption in the message of a pass or skip. Stored findings are recognized by it. */
+    String EXEMPTED = "exempted by policy";
+
     String because();
+
+    /**
+     * Returns a pass or skip whose message says that it depends on an exemption. Other results are returned unchanged.
+     *
+     * @param key the policy key
+     * @param values its values that apply here; the result is unchanged if there are none
+     */
+    default Verdict exempting(String key, Collection<?> values) {
+        if (values.isEmpty()) {
+            return this;
+        }
+        String note = "; %s (%s: %s)"
+                .formatted(
+                        EXEMPTED,
+                        key,
+                        Plural.list(values.stream().map(Object::toString).toList(), 10));
+        return switch (this) {
+            case Pass pass -> pass.and(note);
+            case NotApplicable(var because) -> new NotApplicable(because + note);
+            default -> this;
+        };
+    }
 
     /** The node complies with the policy. */
     record Pass(String because) implements Verdict {

@@ -49,7 +49,7 @@ public record Difference(
         /** The check no longer fails. */
         FIXED("newly fixed", false),
         /** The failure has been waived since the earlier run. */
-        ACCEPTED("waived", false),
+        ACCEPTED("accepted", false),
         /** The node is reachable again. */
         BACK("reachable again", false),
         /** The check was unknown and now has a result other than a failure. */

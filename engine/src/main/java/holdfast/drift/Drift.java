@@ -306,7 +306,9 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
                     former.status() != Finding.Status.UNKNOWN ? Optional.of(Difference.Kind.UNTOLD) : Optional.empty();
                 case PASS, SKIP ->
                     switch (former.undetermined() ? Finding.Status.UNKNOWN : former.status()) {
-                        case FAIL, WAIVED -> Optional.of(Difference.Kind.FIXED);
+                        case FAIL, WAIVED ->
+                            Optional.of(
+                                    finding.exemption().isPresent() ? Difference.Kind.ACCEPTED : Difference.Kind.FIXED);
                         case UNKNOWN -> wasReadable ? Optional.of(Difference.Kind.TOLD) : Optional.empty();
                         case PASS, SKIP ->
                             former.status() == finding.status()

@@ -354,9 +354,14 @@ public final class Inventory {
 
     /** Returns the digest of these hosts' policies for reports: SHA-256 in hex. */
     public static String policyDigest(List<Host> hosts) {
+        return Policies.digest(policies(hosts));
+    }
+
+    /** Returns each host's policy by host name. */
+    public static Map<String, Policy> policies(List<Host> hosts) {
         Map<String, Policy> policies = new LinkedHashMap<>();
         hosts.forEach(host -> policies.put(host.name(), host.policy()));
-        return Policies.digest(policies);
+        return policies;
     }
 
     /** Returns the output that Ansible expects from a dynamic inventory's {@code --list}, without secrets. */

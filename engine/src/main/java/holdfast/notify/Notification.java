@@ -1,6 +1,7 @@
 package holdfast.notify;
 
 import holdfast.check.Severity;
+import holdfast.check.Verdict;
 import holdfast.result.Finding;
 import holdfast.result.Fingerprint;
 import holdfast.result.NodeResult;
@@ -99,7 +100,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                         case BEGAN -> "newly failing";
                         case CHANGED -> "changed";
                         case ENDED -> "no longer failing";
-                        case ACCEPTED -> "waived";
+                        case ACCEPTED -> message.startsWith(Verdict.EXEMPTED) ? "accepted" : "waived";
                     };
                 case UNTOLD -> change == Change.ENDED ? "no longer unknown" : "now unknown";
                 case LOST -> change == Change.ENDED ? "reachable again" : "unreachable";
@@ -306,11 +307,13 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             case FAILING ->
                 Condition.findings(run, key.subject())
                         .filter(finding -> finding.check().equals(key.check()))
-                        .filter(finding -> finding.status() == Finding.Status.WAIVED)
                         .findFirst()
-                        .flatMap(Finding::waiver)
-                        .map(waiver ->
-                                "by %s until %s: %s".formatted(waiver.owner(), waiver.expires(), waiver.reason()));
+                        .flatMap(finding -> finding.status() == Finding.Status.WAIVED
+                                ? finding.waiver()
+                                        .map(waiver -> "by %s until %s: %s"
+                                                .formatted(waiver.owner(), waiver.expires(), waiver.reason()))
+                                : finding.exemption()
+                                        .map(exemption -> "%s (%s)".formatted(Verdict.EXEMPTED, exemption)));
             case WAIVER_EXPIRED ->
                 run.waivers().stream()
                         .filter(review -> review.state() != WaiverReview.State.EXPIRED)

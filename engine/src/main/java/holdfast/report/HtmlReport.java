@@ -81,6 +81,7 @@ public final class HtmlReport {
         new FindingList(page, cases, reported.checks(), hostOptions()).write();
         map.write();
         waivers();
+        exemptions();
         new FrameworkTables(page, cases, reported.checks()).write();
         TrendChart.write(page, reported.trend(), run.id());
         fleet();
@@ -167,6 +168,7 @@ public final class HtmlReport {
                     .raw(
                             " an expired waiver.</strong> When a waiver expires, the finding counts as a failure again. <a href=\"#waivers\">View waivers</a></p>\n");
         }
+        new HtmlSummary(page, reported).write();
         numbers();
         page.raw("<dl class=\"facts\">");
         fact("Started", () -> timestamp(run.startedAt()));
@@ -191,6 +193,10 @@ public final class HtmlReport {
         fact("Run ID", () -> code(run.id()));
         fact("Policy", () -> {
             String digest = run.context().policyDigest();
+            run.context()
+                    .policy()
+                    .profiles()
+                    .forEach(profile -> page.text(profile).raw(" profile, "));
             page.raw("<code title=\"")
                     .text(digest, 200)
                     .raw("\">")
@@ -248,6 +254,9 @@ public final class HtmlReport {
         link("findings", "Findings");
         link("map", "Heat map");
         link("waivers", "Waivers");
+        if (hasExemptions()) {
+            link("exemptions", "Exemptions");
+        }
         link("frameworks", "Frameworks");
         if (reported.trend().size() > 1) {
             link("trend", "Trend");
@@ -642,5 +651,19 @@ public final class HtmlReport {
 
     static String count(long number, String thing) {
         return Html.format("%,d %s", number, Plural.of(number, thing, thing + "s"));
+    }
+
+    private boolean hasExemptions() {
+        return !run.context().policy().exemptions().isEmpty();
+    }
+
+    private void exemptions() {
+        if (!hasExemptions()) {
+            return;
+        }
+        page.section("exemptions", "Exemptions");
+        page.raw("<p>Unlike waivers, exemptions in the policy do not expire.</p>\n<ul>");
+        ExemptedCheck.notes(run).forEach(note -> page.raw("<li>").text(note).raw("</li>"));
+        page.raw("</ul>\n</section>\n");
     }
 }

@@ -79,8 +79,9 @@ final class JunitReport {
                 "time",
                 seconds(Duration.between(run.startedAt(), run.finishedAt()).toMillis()));
         attribute("timestamp", Rfc3339.of(run.startedAt()));
+        String policyNotes = String.join("; ", ExemptedCheck.notes(run));
         for (Suite suite : suites) {
-            suite(suite, run);
+            suite(suite, run, policyNotes);
         }
         line(0);
         xml.writeEndElement();
@@ -88,7 +89,7 @@ final class JunitReport {
         xml.writeEndDocument();
     }
 
-    private void suite(Suite suite, Run run) throws XMLStreamException {
+    private void suite(Suite suite, Run run, String policyNotes) throws XMLStreamException {
         line(1);
         xml.writeStartElement("testsuite");
         attribute("name", suite.name());
@@ -101,6 +102,9 @@ final class JunitReport {
         property("run", run.id());
         property("version", run.context().version());
         property("policyDigest", run.context().policyDigest());
+        if (!policyNotes.isEmpty()) {
+            property("policy", policyNotes);
+        }
         line(2);
         xml.writeEndElement();
         for (Case one : suite.cases()) {

@@ -28,6 +28,7 @@ final class MarkdownReport {
     /** The space reserved for later sections so that they are not crowded out. */
     private static final int RESERVE = 2_000;
 
+    private static final int MAX_POLICY_NOTES = 30;
     private static final int CELL = 300;
 
     private final StringBuilder out = new StringBuilder();
@@ -45,6 +46,7 @@ final class MarkdownReport {
         report.unread(subjects);
         reported.run().discovery().ifPresent(report::discovery);
         report.waivers();
+        report.policy();
         report.failing(subjects);
         report.unknown(subjects);
         report.waived(subjects);
@@ -91,6 +93,20 @@ final class MarkdownReport {
         row("pass", Integer.toString(counts.of(Finding.Status.PASS)));
         row("not applicable", Integer.toString(counts.of(Finding.Status.SKIP)));
         out.append('\n');
+    }
+
+    private void policy() {
+        List<String> notes = ExemptedCheck.notes(run);
+        if (!notes.isEmpty()) {
+            out.append("### Policy\n\n");
+            notes.stream()
+                    .limit(MAX_POLICY_NOTES)
+                    .forEach(note -> out.append("- ").append(code(note)).append('\n'));
+            out.append(
+                    notes.size() > MAX_POLICY_NOTES
+                            ? "- and %d more\n\n".formatted(notes.size() - MAX_POLICY_NOTES)
+                            : "\n");
+        }
     }
 
     private long unreadCount() {

@@ -153,6 +153,7 @@ final class OscalReport {
         ArrayNode props = result.putArray("props");
         property(props, "policy-digest", run.context().policyDigest());
         property(props, "series", run.context().series());
+        ExemptedCheck.notes(run).forEach(note -> property(props, "policy", note));
         for (Finding.Status status : Finding.Status.values()) {
             property(props, "findings-" + status.label(), Integer.toString(counts.of(status)));
         }

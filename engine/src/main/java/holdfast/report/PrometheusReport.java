@@ -52,6 +52,16 @@ final class PrometheusReport {
         metric("holdfast_info", "Version of holdfast that generated this report; always 1.")
                 .add(Map.of("version", run.context().version()), 1)
                 .write();
+        Metric profiles = metric("holdfast_policy_info", "Policy profile of the selected nodes; always 1.");
+        run.context().policy().profiles().forEach(profile -> profiles.add(Map.of("profile", profile), 1));
+        profiles.write();
+        Metric exempted = metric(
+                "holdfast_check_exempted",
+                "Nodes and clusters on which the check depends on an exemption in the policy.");
+        ExemptedCheck.of(run)
+                .forEach(one -> exempted.add(
+                        Map.of("check", one.check()), one.subjects().size()));
+        exempted.write();
         metric("holdfast_run_started_timestamp_seconds", "Start of the last run, as a Unix timestamp.")
                 .add(Map.of(), seconds(run.startedAt()))
                 .write();

@@ -228,6 +228,14 @@ final class SarifReport {
         invocation.put("exitCodeDescription", "exit code with the default setting, --fail-on low");
         invocation.put("machine", plain(run.context().controller()));
         invocation.put("account", plain(run.context().operator()));
+        List<String> policy = ExemptedCheck.notes(run);
+        if (!policy.isEmpty()) {
+            ArrayNode notes = invocation.putArray("toolConfigurationNotifications");
+            policy.forEach(note -> notes.addObject()
+                    .put("level", "note")
+                    .putObject("message")
+                    .put("text", text(note, MAX_TEXT_LENGTH)));
+        }
         ArrayNode notifications = invocation.putArray("toolExecutionNotifications");
         for (Scope subject : Scope.of(run)) {
             subject.error().ifPresent(error -> {

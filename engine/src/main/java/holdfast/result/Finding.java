@@ -2,6 +2,7 @@ package holdfast.result;
 
 import holdfast.change.Remedy;
 import holdfast.check.Severity;
+import holdfast.check.Verdict;
 import holdfast.policy.Waiver;
 import java.util.List;
 import java.util.Locale;
@@ -46,6 +47,8 @@ public record Finding(
         Optional<Triage> triage) {
 
     private static final Pattern MEASUREMENT = Pattern.compile(" \\(as of [^)]*\\)|[-+]?\\b\\d[\\d.]*");
+
+    private static final Pattern EXEMPTION = Pattern.compile(Verdict.EXEMPTED + " \\(([^)]*)");
 
     public Finding {
         evidence = List.copyOf(evidence);
@@ -132,6 +135,13 @@ public record Finding(
     /** Whether the status is fail or waived. */
     public boolean failing() {
         return status == Status.FAIL || status == Status.WAIVED;
+    }
+
+    /** Returns the policy key and values that this pass or skip depends on, if it is exempted. */
+    public Optional<String> exemption() {
+        return (status == Status.PASS || status == Status.SKIP) && message.contains(Verdict.EXEMPTED)
+                ? EXEMPTION.matcher(message).results().findFirst().map(match -> match.group(1))
+                : Optional.empty();
     }
 
     /** Starts the message of a waived finding whose result was unknown. */

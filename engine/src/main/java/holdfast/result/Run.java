@@ -2,6 +2,7 @@ package holdfast.result;
 
 import holdfast.check.Severity;
 import holdfast.discovery.Comparison;
+import holdfast.policy.PolicySummary;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -89,7 +90,25 @@ public record Run(
             String policyDigest,
             String limit,
             String series,
-            Optional<Shard> shard) {
+            Optional<Shard> shard,
+            PolicySummary policy) {
+
+        public Context(
+                String version,
+                String operator,
+                String controller,
+                List<String> inventory,
+                String policyDigest,
+                String limit,
+                String series,
+                Optional<Shard> shard) {
+            this(version, operator, controller, inventory, policyDigest, limit, series, shard, PolicySummary.NONE);
+        }
+
+        /** Returns a copy that names the profiles and exemptions. */
+        public Context with(PolicySummary summary) {
+            return new Context(version, operator, controller, inventory, policyDigest, limit, series, shard, summary);
+        }
 
         /** Creates the context of a complete run. */
         public Context(
@@ -110,7 +129,7 @@ public record Run(
         /** Returns a copy for one shard. */
         public Context of(Shard part) {
             return new Context(
-                    version, operator, controller, inventory, policyDigest, limit, series, Optional.of(part));
+                    version, operator, controller, inventory, policyDigest, limit, series, Optional.of(part), policy);
         }
     }
 

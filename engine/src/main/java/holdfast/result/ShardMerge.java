@@ -2,6 +2,7 @@ package holdfast.result;
 
 import holdfast.check.Severity;
 import holdfast.discovery.Comparison;
+import holdfast.policy.PolicySummary;
 import holdfast.policy.Waiver;
 import holdfast.proxmox.NodeFacts;
 import holdfast.text.Clean;
@@ -183,13 +184,16 @@ public record ShardMerge(Run run, List<String> split) {
                 started,
                 parts.getLast().finishedAt(),
                 new Run.Context(
-                        all(parts, Run.Context::version),
-                        all(parts, Run.Context::operator),
-                        all(parts, Run.Context::controller),
-                        context.inventory(),
-                        policies(parts),
-                        context.limit(),
-                        context.series()),
+                                all(parts, Run.Context::version),
+                                all(parts, Run.Context::operator),
+                                all(parts, Run.Context::controller),
+                                context.inventory(),
+                                policies(parts),
+                                context.limit(),
+                                context.series())
+                        .with(PolicySummary.merged(parts.stream()
+                                .map(part -> part.context().policy())
+                                .toList())),
                 parts.getLast().checks(),
                 nodes,
                 clusters);

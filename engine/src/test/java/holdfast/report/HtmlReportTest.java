@@ -164,7 +164,7 @@ class HtmlReportTest {
                         "▲ New: 1",
                         "▲ Removed: 1",
                         "▼ Newly fixed: 1",
-                        "▼ Waived: 1");
+                        "▼ Accepted: 1");
         assertThat(page(ReportSamples.clean()).select("#changes").text()).contains("no changes");
         assertThat(page(ReportSamples.first()).select("#changes").text()).contains("no earlier run to compare");
     }

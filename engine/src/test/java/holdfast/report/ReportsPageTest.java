@@ -42,6 +42,8 @@ final class ReportsPageTest {
                 sample.trend(),
                 sample.checks());
         Set<String> metrics = names(PrometheusReport.render(all), "# TYPE (holdfast_[a-z_]+)");
+        // The sample has no profile or exemption. ExemptionTest covers these two.
+        metrics.addAll(List.of("holdfast_policy_info", "holdfast_check_exempted"));
         assertThat(names(section("## Prometheus", "## OSCAL"), "`(holdfast_[a-z_]+)`"))
                 .isEqualTo(metrics);
         for (Path page : pages()) {

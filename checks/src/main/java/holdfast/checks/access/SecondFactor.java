@@ -55,7 +55,8 @@ public final class SecondFactor implements AccessCheck {
     private static Verdict evaluate(Access access, Policy policy) {
         SecondFactorRule rule = policy.access().secondFactor();
         if (rule == SecondFactorRule.NOBODY) {
-            return notApplicable("the policy does not require two-factor authentication (access.second_factor)");
+            return notApplicable("the policy does not require two-factor authentication")
+                    .exempting("access.second_factor", List.of("nobody"));
         }
         return switch (access.files().factors()) {
             case Reading.Unknown<SecondFactors>(var why) ->
@@ -70,13 +71,19 @@ public final class SecondFactor implements AccessCheck {
         List<String> unsure = new ArrayList<>();
         List<String> openIdUsers = new ArrayList<>();
         List<String> lockedOut = new ArrayList<>();
+        List<String> exempted = new ArrayList<>();
         int secured = 0;
         for (User user : access.config().users().values()) {
             boolean administrator = access.isAdministrative(Principal.user(user.id()))
                     || elevation.canGainAll(Principal.user(user.id()));
             if (!user.isActive(access.now())
-                    || policy.access().withoutSecondFactor().contains(user.id())
                     || (policy.access().secondFactor() == SecondFactorRule.ADMINISTRATORS && !administrator)) {
+                continue;
+            }
+            if (policy.access().withoutSecondFactor().contains(user.id())) {
+                if (!factors.of(user.id()).active()) {
+                    exempted.add(user.id());
+                }
                 continue;
             }
             Optional<Realm> realm = access.files().realm(user.realm());
@@ -120,11 +127,15 @@ public final class SecondFactor implements AccessCheck {
             return unknown("cannot determine whether %s can log in with a password", names(unsure));
         }
         return pass(
-                "%s%s",
-                secured == 0
-                        ? "no user who requires TFA can log in without it"
-                        : count(secured, "user requires TFA and has it set up", "users require TFA and have it set up"),
-                remark);
+                        "%s%s",
+                        secured == 0
+                                ? "no user who requires TFA can log in without it"
+                                : count(
+                                        secured,
+                                        "user requires TFA and has it set up",
+                                        "users require TFA and have it set up"),
+                        remark)
+                .exempting("access.without_second_factor", exempted);
     }
 
     /** In the pve realm, only users with a password can log in. Without the list of passwords, that is unknown. */

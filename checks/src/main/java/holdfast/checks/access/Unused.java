@@ -47,7 +47,8 @@ final class Unused {
         return switch (access.uses()) {
             case Reading.Unknown<ApiUsageHistory>(var why) -> access.unknown(why);
             case Reading.Known<ApiUsageHistory>(var known) ->
-                evaluate(access.today(), known, policy.access().unusedDays(), all, accounts);
+                evaluate(access.today(), known, policy.access().unusedDays(), all, accounts)
+                        .exempting("access.unused_days", policy.access().unusedDays() == 0 ? List.of(0) : List.of());
         };
     }
 

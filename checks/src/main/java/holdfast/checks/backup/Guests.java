@@ -117,10 +117,14 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                 != read.getFirst().guests().isEmpty()) {
             return unknown("the list of guests changed during the scan");
         }
+        List<String> exempted = read.getFirst().guests().stream()
+                .map(guest -> Integer.toString(guest.id()))
+                .filter(exempt::contains)
+                .toList();
         if (guests.isEmpty()) {
             return read.getFirst().guests().isEmpty()
                     ? notApplicable("there are no guests")
-                    : notApplicable("the policy exempts all guests from backups");
+                    : notApplicable("no guest requires a backup").exempting("backup.guests_without", exempted);
         }
         for (Facts facts : read) {
             new TreeMap<>(facts.stored().unreachable())
@@ -150,17 +154,21 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
         }
         int covered = guests.size() - lacking.size();
         if (covered == 0) {
-            return notApplicable("no guest is older than %s", Plural.count(days, "day"));
+            return notApplicable("no guest is older than %s", Plural.count(days, "day"))
+                    .exempting("backup.guests_without", exempted);
         }
         List<String> excluded = all.stream()
                 .flatMap(one -> one.excluded().stream().map(disk -> one.guest().serviceId() + " " + disk.disk()))
                 .toList();
         return pass(
-                "%s from the last %s on another machine%s%s",
-                covered == 1 ? "the guest has a backup" : "all %d guests have a backup".formatted(covered),
-                Plural.count(days, "day"),
-                lacking.isEmpty() ? "" : "; new guests that do not need one yet: %d".formatted(lacking.size()),
-                excluded.isEmpty() ? "" : "; data disks excluded by backup=0: " + Plural.list(excluded, MAX_LISTED));
+                        "%s from the last %s on another machine%s%s",
+                        covered == 1 ? "the guest has a backup" : "all %d guests have a backup".formatted(covered),
+                        Plural.count(days, "day"),
+                        lacking.isEmpty() ? "" : "; new guests that do not need one yet: %d".formatted(lacking.size()),
+                        excluded.isEmpty()
+                                ? ""
+                                : "; data disks excluded by backup=0: " + Plural.list(excluded, MAX_LISTED))
+                .exempting("backup.guests_without", exempted);
     }
 
     /** Whether the guest was created after {@code oldest}, or after the backups were listed. */

@@ -42,7 +42,8 @@ public final class Quorum implements Check.OfCluster<MemberState> {
     @Override
     public Verdict evaluate(List<Member<MemberState>> members, Policy policy) {
         if (!policy.cluster().requireQuorum()) {
-            return notApplicable("the policy does not require quorum");
+            return notApplicable("the policy does not require quorum")
+                    .exempting("cluster.require_quorum", List.of(false));
         }
         ClusterState cluster = Views.of(members);
         List<String> evidence = evidence(cluster);

@@ -231,7 +231,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         if (!policy.firewall().enabled()) {
-            return pass("the policy does not require the firewall");
+            return pass("the policy does not require the firewall").exempting("firewall.enabled", List.of(false));
         }
         List<String> evidence = evidence(facts);
         return disabled(facts, evidence)

@@ -65,7 +65,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         if (!policy.firewall().enabled()) {
-            return pass("the policy does not require the firewall");
+            return pass("the policy does not require the firewall").exempting("firewall.enabled", List.of(false));
         }
         return switch (facts.filter()) {
             case Reading.Unknown<PacketFilter>(var why) ->
@@ -155,13 +155,12 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
         if (!filter.unrecognized().isEmpty()) {
             return Verdict.unrecognized(filter.unrecognized());
         }
-        List<Integer> exempt = policy.firewall().publicPorts();
         return pass(
-                "TCP and unauthenticated UDP services are %s%s",
-                hasAdminNetworks
-                        ? "reachable only by administrators, cluster members and storage servers"
-                        : "not open to the internet",
-                exempt.isEmpty() ? "" : ", except firewall.public_ports " + exempt);
+                        "TCP and unauthenticated UDP services are %s",
+                        hasAdminNetworks
+                                ? "reachable only by administrators, cluster members and storage servers"
+                                : "not open to the internet")
+                .exempting("firewall.public_ports", policy.firewall().publicPorts());
     }
 
     /** Builds one clause for each group of addresses, the widest first. */

@@ -114,12 +114,13 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
             return unknown("the list of accounts is incomplete");
         }
         return pass(
-                "accounts with root access: %s",
-                active.stream()
-                        .map(Account::name)
-                        .filter(privileged::contains)
-                        .map(PrivilegedUsers::name)
-                        .collect(Collectors.joining(", ")));
+                        "accounts with root access: %s",
+                        active.stream()
+                                .map(Account::name)
+                                .filter(privileged::contains)
+                                .map(PrivilegedUsers::name)
+                                .collect(Collectors.joining(", ")))
+                .exempting("host.accepted_sudo_commands", policy.host().acceptedSudoCommands());
     }
 
     private static String name(String user) {

@@ -73,7 +73,9 @@ final class GuestsTest {
         on(pbs(1).backup("pbs", 101, 1))
                 .under("backup: { guests_without: [100] }")
                 .passes("the guest has a backup");
-        on(pbs(1)).under("backup: { guests_without: [100, 101] }").skips("the policy exempts all guests from backups");
+        on(pbs(1))
+                .under("backup: { guests_without: [100, 101] }")
+                .skips("no guest requires a backup; exempted by policy (backup.guests_without: 100, 101)");
         on(new BackupNode(1).withoutGuests()).skips("there are no guests");
     }
 

@@ -8,6 +8,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.policy.PolicySummary;
 import holdfast.problem.Problems;
 import holdfast.report.ReportFormat;
 import holdfast.report.ReportModel;
@@ -192,13 +193,14 @@ public final class RunOptions {
      */
     public Run.Context context(InventoryOptions inventory, List<Host> hosts, String selection) {
         return new Run.Context(
-                Version.number(),
-                Operator.name(),
-                Operator.machine(),
-                inventory.sources,
-                Inventory.policyDigest(hosts),
-                inventory.limit == null ? "" : inventory.limit,
-                series(inventory, selection));
+                        Version.number(),
+                        Operator.name(),
+                        Operator.machine(),
+                        inventory.sources,
+                        Inventory.policyDigest(hosts),
+                        inventory.limit == null ? "" : inventory.limit,
+                        series(inventory, selection))
+                .with(PolicySummary.of(Inventory.policies(hosts)));
     }
 
     /** Identifies the inventory, hosts and checks. Only runs that share them form a trend. */

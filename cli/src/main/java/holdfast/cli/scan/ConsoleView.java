@@ -6,6 +6,7 @@ import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
 import holdfast.discovery.Comparison;
 import holdfast.drift.Drift;
+import holdfast.report.ExemptedCheck;
 import holdfast.result.ClusterResult;
 import holdfast.result.Counts;
 import holdfast.result.Finding;
@@ -120,8 +121,11 @@ public final class ConsoleView {
 
     // ------------------------------------------------------------------ waivers
 
-    /** Prints the active waivers and those that need attention. */
+    /** Prints the exemptions, the active waivers and those that need attention. */
     private void waivers(Run run) {
+        ExemptedCheck.of(run)
+                .forEach(exempted -> out.println(
+                        "  %s %s".formatted(symbols.of(Finding.Status.WAIVED), Clean.line(exempted.sentence(), 400))));
         for (WaiverReview review : run.waivers()) {
             if (review.state() == WaiverReview.State.USED) {
                 out.println("  %s %s  waived until %s"

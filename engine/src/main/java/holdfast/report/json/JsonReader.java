@@ -3,6 +3,7 @@ package holdfast.report.json;
 import holdfast.check.Severity;
 import holdfast.discovery.Comparison;
 import holdfast.node.Phase;
+import holdfast.policy.PolicySummary;
 import holdfast.policy.Waiver;
 import holdfast.proxmox.NodeFacts;
 import holdfast.result.AppliedChange;
@@ -231,7 +232,10 @@ public final class JsonReader {
                                         .map(shard -> shard.withRound(run.at("selection")
                                                 .optional("round")
                                                 .map(Value::text)
-                                                .orElse("")))),
+                                                .orElse(""))),
+                                run.optional("profiles").isPresent()
+                                        ? new PolicySummary(run.texts("profiles"), run.texts("exemptions"))
+                                        : PolicySummary.NONE),
                         run.at("selection").texts("checks"),
                         root.list("nodes", JsonReader::node),
                         root.list("clusters", JsonReader::cluster))

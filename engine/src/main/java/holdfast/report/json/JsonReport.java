@@ -124,6 +124,10 @@ public final class JsonReport {
         json.put("controller", run.context().controller());
         strings(json.putArray("inventory"), run.context().inventory());
         json.put("policyDigest", run.context().policyDigest());
+        if (!run.context().policy().profiles().isEmpty()) {
+            strings(json.putArray("profiles"), run.context().policy().profiles());
+            strings(json.putArray("exemptions"), run.context().policy().exemptions());
+        }
         json.put("series", run.context().series());
         JsonObject selection = json.putObject("selection");
         selection.put("limit", run.context().limit());

@@ -1,0 +1,84 @@
+package holdfast.cli.scan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.replay.Replay;
+import holdfast.report.ReportFormat;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ExemptionTest {
+
+    @Test
+    void exemptionIsNamedInEveryFormatAndIsNotNewlyFixed(@TempDir Path directory) throws IOException {
+        Replay cluster = Replay.of(Replay.PVE9, directory).section("access.files", "factors", "");
+        Path policy = Files.writeString(directory.resolve("policy.yml"), "profile: baseline\n");
+        Path notices = directory.resolve("notices");
+        String[] scan = {
+            "scan",
+            "--checks",
+            "access.second-factor",
+            "--policy",
+            policy.toString(),
+            "--since",
+            "last",
+            "--notify",
+            "command=cat >" + notices
+        };
+        assertThat(cluster.run(scan).code()).isEqualTo(1);
+
+        Files.writeString(policy, "access: { without_second_factor: [root@pam] }\n");
+        Invocation exempted = cluster.run(scan);
+        assertThat(exempted.code()).isZero();
+        assertThat(exempted.out())
+                .contains(
+                        "access.second-factor on cluster recorded: exempted by policy (access.without_second_factor: root@pam)",
+                        "1 accepted")
+                .doesNotContain("newly fixed");
+        assertThat(notices).content().contains("exempted by policy (access.without_second_factor: root@pam)");
+
+        for (String format : ReportFormat.labels()) {
+            String report = cluster.program()
+                    .run("report", "show", "last", "--since", "last", "--format", format)
+                    .out();
+            assertThat(report)
+                    .as(format)
+                    .doesNotContainIgnoringCase("newly fixed")
+                    .contains(
+                            format.equals("prometheus")
+                                    ? "holdfast_check_exempted{"
+                                    : "access.without_second_factor: root@pam");
+            assertThat(format.equals("csv") || report.contains("baseline"))
+                    .as("%s names the profile", format)
+                    .isTrue();
+        }
+        assertThat(cluster.program().run("history", "verify").code()).isZero();
+    }
+
+    @Test
+    void htmlReportOpensWithStateTrendAndThreeActions(@TempDir Path directory) {
+        Replay cluster = Replay.of(Replay.PVE9, directory);
+        cluster.run("scan");
+        cluster.fault("pve1", "sshd.")
+                .fault("pve2", "time.")
+                .fault("pve2", "firewall.")
+                .fault("pve2", "proxmox.services");
+        String page = cluster.run("scan", "--format", "html").out();
+        String summary =
+                page.substring(page.indexOf("<div class=\"summary\">"), page.indexOf("<ul class=\"numbers\">"));
+        assertThat(summary)
+                .contains(
+                        "1 of 3 nodes has no failed or unknown checks",
+                        "5 open failures, up from 0 in the previous scan")
+                .contains(
+                        "The firewall is disabled",
+                        "holdfast can fix this",
+                        "SSH password authentication is enabled (high severity, on pve1)")
+                .doesNotContain("reachable from untrusted networks", "clock");
+        assertThat(summary.split("<li>", -1)).hasSize(4);
+    }
+}
