@@ -7,7 +7,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>holdfast-lab</artifactId>
-  <name>holdfast practice nodes</name>
+  <name>holdfast lab</name>
 
   <dependencies>
     <dependency>
