@@ -1,5 +1,6 @@
 package holdfast.report;
 
+import holdfast.result.Causes;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
 import holdfast.result.Resolution;
@@ -114,15 +115,7 @@ final class HtmlSummary {
         if (!unread.isEmpty()) {
             actions.add("Restore access to %s, which could not be checked.".formatted(Plural.list(unread, 3)));
         }
-        List<String> causes = new ArrayList<>();
-        for (Action action : failures()) {
-            List<String> own = action.worst().causes();
-            // A consequence of a listed failure needs no action of its own.
-            if (own.isEmpty() || !causes.containsAll(own)) {
-                causes.addAll(own);
-                actions.add(sentence(action));
-            }
-        }
+        failures().forEach(action -> actions.add(sentence(action)));
         int unknown = run.counts().of(Finding.Status.UNKNOWN);
         if (unread.isEmpty() && unknown > 0) {
             actions.add("Investigate %s.".formatted(Plural.count(unknown, "unknown result")));
@@ -134,7 +127,9 @@ final class HtmlSummary {
         Map<String, Action> byCheck = new LinkedHashMap<>();
         for (Scope subject : Scope.of(run)) {
             for (Finding finding : subject.findings()) {
-                if (finding.status() == Finding.Status.FAIL) {
+                // A consequence of another failure needs no action of its own.
+                if (finding.status() == Finding.Status.FAIL
+                        && Causes.causeOf(finding, subject.findings()).isEmpty()) {
                     Action known =
                             byCheck.computeIfAbsent(finding.check(), check -> new Action(finding, new ArrayList<>()));
                     known.subjects().add(subject.cluster() ? "cluster " + subject.label() : subject.label());
