@@ -38,7 +38,7 @@ final class LaunchedTest extends OwnState {
     }
 
     private static String toUndo(String program, String output) {
-        Matcher command = Pattern.compile("to undo: +" + Pattern.quote(program) + " undo (\\S+)")
+        Matcher command = Pattern.compile("to (?:undo|redo): +" + Pattern.quote(program) + " undo (\\S+)")
                 .matcher(output);
         assertThat(command.find()).as(output).isTrue();
         return command.group(1);

@@ -371,7 +371,7 @@ public final class PolicyKeys {
                     "sshd.root_login_from_peers",
                     ROOT_LOGIN,
                     p -> p.sshd().rootLoginFromPeers().label(),
-                    "The root login allowed from other cluster members. Proxmox VE requires at least prohibit-password for migration, replication and shells."),
+                    "How root may log in from other cluster members. Migration, replication and node shells need key-based login (prohibit-password)."),
             new Key(
                     "sshd.password_authentication",
                     FLAG,

@@ -40,10 +40,7 @@ import java.util.TreeSet;
         problem = "Users, tokens, roles or permissions differ from the access list",
         severity = Severity.MEDIUM,
         tags = {"accounts", "acl", "tokens"},
-        references = {
-            "policy access.lists, as written by holdfast access export",
-            "Proxmox VE Administration Guide, User Management"
-        })
+        references = {"policy access.lists", "Proxmox VE Administration Guide, User Management"})
 public final class ApprovedList implements AccessCheck {
 
     @Override

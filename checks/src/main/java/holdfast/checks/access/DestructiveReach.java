@@ -51,7 +51,7 @@ import java.util.stream.Stream;
         references = {
             "qemu-server src/PVE/API2/Qemu.pm, pve-container src/PVE/API2/LXC.pm: destroy_vm, vm_stop",
             "pve-storage src/PVE/API2/Storage/Content.pm: delete",
-            "policy access.administrators, and scope of a token in access.lists"
+            "policy access.administrators, access.lists"
         })
 public final class DestructiveReach implements AccessCheck {
 

@@ -31,10 +31,7 @@ import java.util.Optional;
         problem = "An API token has no owner or no purpose",
         severity = Severity.LOW,
         tags = {"tokens"},
-        references = {
-            "Proxmox VE Administration Guide, User Management, API Tokens",
-            "policy access.lists, and owner= and purpose= in a token's comment"
-        })
+        references = {"Proxmox VE Administration Guide, User Management, API Tokens", "policy access.lists"})
 public final class TokenOwnership implements AccessCheck {
 
     @Override

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
         tags = {"tokens"},
         references = {
             "Proxmox VE Administration Guide, User Management, API Tokens",
-            "policy access.token_rotation_days, access.lists, and created= and rotated= in a token's comment"
+            "policy access.token_rotation_days, access.lists"
         })
 public final class TokenRotation implements AccessCheck {
 

@@ -42,7 +42,7 @@ import java.util.stream.Collectors;
         tags = {"tokens"},
         references = {
             "pve-http-server src/PVE/APIServer/AnyEvent.pm: /var/log/pveproxy/access.log",
-            "policy access.lists, tokens, from"
+            "policy access.lists"
         })
 public final class TokenSources implements AccessCheck {
 
