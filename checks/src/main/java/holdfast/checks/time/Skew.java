@@ -91,8 +91,7 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
                                             slow.clock().uncertaintyMillis()
                                                     + fast.clock().uncertaintyMillis()),
                             limit)
-                    .comparedOn("slowest", slow.node())
-                    .comparedOn("fastest", fast.node())
+                    .comparedOn("outlier", outliers(measured, limit))
                     .comparedOn("max-skew-ms", limit)
                     .expected("at most %d ms".formatted(limit))
                     .actual("%.0f ms".formatted(apart))
@@ -128,5 +127,19 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
         return pass(
                 "the clocks of %d members agree to within %s",
                 measured.size(), "%.0f ms (±%.0f ms)".formatted(skew, uncertainty));
+    }
+
+    /** Returns the members more than half the limit from the median. Unlike the extremes, noise rarely changes them. */
+    private static List<String> outliers(List<Measured> measured, int limit) {
+        double[] sorted = measured.stream()
+                .mapToDouble(one -> one.clock().millis())
+                .sorted()
+                .toArray();
+        double median = (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+        return measured.stream()
+                .filter(one -> Math.abs(one.clock().millis() - median) > limit / 2.0)
+                .map(Measured::node)
+                .sorted()
+                .toList();
     }
 }

@@ -120,7 +120,6 @@ public final class Synchronized implements Check.OfNode<TimeState> {
         if (!status.isSynchronized()) {
             return fail("the clock is not synchronized: %s", status.detail())
                     .comparedOn(status.state(), daemon)
-                    .comparedOn("source", status.source())
                     .expected(wanted)
                     .actual(status.detail())
                     .evidence(evidence)
@@ -134,7 +133,6 @@ public final class Synchronized implements Check.OfNode<TimeState> {
                             status.source(),
                             policy.time().maxOffsetMs())
                     .comparedOn("offset-too-large", daemon)
-                    .comparedOn("source", status.source())
                     .comparedOn("max-offset-ms", policy.time().maxOffsetMs())
                     .expected(wanted)
                     .actual("%.1f ms".formatted(status.offsetMillis().getAsDouble()))

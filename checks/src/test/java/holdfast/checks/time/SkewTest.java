@@ -33,6 +33,12 @@ final class SkewTest {
     }
 
     @Test
+    void measurementNoiseIsNotAChange() {
+        bench(new Skew(), at(0, 1), at(900, 1), at(3, 1)).fails("apart").isTheSameAfter(at(3, 1), at(900, 1), at(0, 1));
+        bench(new Skew(), at(0, 1), at(900, 1)).fails("apart").isTheSameAfter(at(900, 1), at(0, 1));
+    }
+
+    @Test
     void policySetsLimit() {
         bench(new Skew(), at(0, 1), at(60, 1)).passes();
         bench(new Skew(), at(0, 1), at(60, 1))

@@ -399,6 +399,13 @@ final class SynchronizedTest {
     }
 
     @Test
+    void anotherSelectedSourceIsNotAChange() {
+        String text = chrony(TRACKING.replace("0.000000607", "-0.5"), SOURCES);
+        on(text).fails("off from 172.17.0.2")
+                .isTheSameAfter(new FakeSource().outputs("time.state", text.replace("172.17.0.2", "172.17.0.3")));
+    }
+
+    @Test
     void offsetIsLeftToSlew() {
         on(chrony(TRACKING.replace("0.000000607", "-0.5"), SOURCES))
                 .under(TWO_SERVERS)
