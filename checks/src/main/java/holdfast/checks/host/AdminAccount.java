@@ -125,13 +125,14 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
                 .evidence(fingerprints.stream()
                         .map("key not accepted: %s"::formatted)
                         .toList())
-                .remedy(harm(account, facts, policy, fingerprints)
+                .remedy(harm(account, facts, policy, fingerprints, hasSudo)
                         .or(() -> blocked(user, facts))
                         .orElseGet(() -> AdminAccountFix.complete(user, missing, !hasSudo)));
     }
 
     /** Returns why an existing account must not be given keys or root access. */
-    private static Optional<Remedy> harm(Account account, Facts facts, Policy policy, List<String> missing) {
+    private static Optional<Remedy> harm(
+            Account account, Facts facts, Policy policy, List<String> missing, boolean hasSudo) {
         String user = account.name();
         if (account.isSystem()) {
             return Optional.of(refused("%s is a system account".formatted(user), OTHER_NAME));
@@ -145,16 +146,30 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
                             .formatted(user),
                     "lift the restriction, or remove the key from host.admin_keys"));
         }
-        boolean isAdministrator = facts.accounts().sudo().of(user).stream().anyMatch(Rule::isRootShell)
-                || missing.size() < policy.host().adminKeys().size();
-        return isAdministrator
+        if (missing.size() == policy.host().adminKeys().size()) {
+            // Without a login shell, the account accepts no key; that is the cause to report.
+            return blocked(user, facts)
+                    .or(() -> Optional.of(refused(
+                            "%s already exists and accepts no key from host.admin_keys, so it may belong to another person"
+                                    .formatted(user),
+                            OTHER_NAME,
+                            "or, if the account is yours or an interrupted fix created it, add one of the keys to ~%s/.ssh/authorized_keys, then run the fix again"
+                                    .formatted(user))));
+        }
+        // A key with restrictions counts too: it may give a shell from another address.
+        List<String> unapproved = facts.access().listed().stream()
+                .filter(key -> !policy.sshd().authorizedKeys().contains(key))
+                .filter(key -> policy.host().adminKeys().stream()
+                        .noneMatch(own -> own.fingerprint().equals(key)))
+                .sorted()
+                .toList();
+        return hasSudo || unapproved.isEmpty()
                 ? Optional.empty()
                 : Optional.of(refused(
-                        "%s already exists without root access or a key from host.admin_keys, so it may belong to another person"
-                                .formatted(user),
+                        "%s may be shared: sudo without a password would give root access to keys that the policy does not approve (%s)"
+                                .formatted(user, String.join(", ", unapproved)),
                         OTHER_NAME,
-                        "or, if the account is yours, add one of the keys to ~%s/.ssh/authorized_keys"
-                                .formatted(user)));
+                        "or remove those keys from the account, or add them to host.admin_keys"));
     }
 
     private static Optional<Remedy> blocked(String user, Facts facts) {

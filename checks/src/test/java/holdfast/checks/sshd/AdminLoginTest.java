@@ -17,6 +17,9 @@ final class AdminLoginTest {
 
     static final String LINE = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAANvLI4TGykabf83gXlLfG839noGc+YXDl9TEUkrvvw";
     static final String FINGERPRINT = "SHA256:wG7HloOVqo9z4xPbysLDnojU4Z7+PT47Od5MPZf1SA4";
+    private static final String SECOND_LINE =
+            "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
+    private static final String SECOND = "SHA256:+DiY3wvvV6TuJJhbpZisF/zLDA0zPMSvHdkr4UvCOqU";
     private static final AdminAccount CHECK = new AdminAccount(AdminLogin::probe);
 
     private static CheckBench under(Check<?> check, SshdNode node) {
@@ -63,12 +66,43 @@ final class AdminLoginTest {
 
     @Test
     void existingAccountGetsOnlyWhatItLacks() {
-        under(CHECK, ops("free", "SHA256:other", ""))
+        bench(CHECK, ops("free", FINGERPRINT, "").source())
+                .under("host: { admin_user: ops, admin_keys: ['%s', '%s'] }".formatted(LINE, SECOND_LINE))
                 .fails("does not accept 1 key")
                 .fixedBy(steps -> assertThat(purposes(steps)).containsExactly("authorize host.admin_keys for ops"));
         under(CHECK, ops("asked", FINGERPRINT, ""))
                 .fails("cannot become root")
                 .fixedBy(steps -> assertThat(purposes(steps)).hasSize(2).allMatch(purpose -> purpose.contains("sudo")));
+    }
+
+    @Test
+    void accountOfAnotherAdministratorIsRefused() {
+        under(CHECK, ops("free", SECOND, "")).refusesToFix("another person");
+        under(CHECK, ops("asked", SECOND, "")).refusesToFix("another person");
+    }
+
+    @Test
+    void accountFromAnInterruptedFixGetsAdvice() {
+        under(CHECK, new SshdNode().user("ops", 1, "none", "0\t0", "none"))
+                .refusesToFix("accepts no key")
+                .advising("an interrupted fix created it");
+    }
+
+    @Test
+    void sharedAccountGetsSudoOnlyIfEveryKeyIsApproved() {
+        SshdNode node = new SshdNode()
+                .user("ops", 1, "none", "0\t0", "asked")
+                .keys(
+                        "ops",
+                        "/home/ops/.ssh/authorized_keys",
+                        "read\t-",
+                        SshdNode.key("ED25519", 256, FINGERPRINT, "", ""),
+                        SshdNode.key("ED25519", 256, SECOND, "", ""));
+        under(CHECK, node).refusesToFix(SECOND);
+        bench(CHECK, node.source())
+                .under("{ host: { admin_user: ops, admin_keys: ['%s'] }, sshd: { authorized_keys: ['%s'] } }"
+                        .formatted(LINE, SECOND))
+                .fixedBy(steps -> assertThat(purposes(steps)).hasSize(2));
     }
 
     @Test
