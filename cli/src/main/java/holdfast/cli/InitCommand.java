@@ -150,6 +150,12 @@ final class InitCommand implements Callable<Integer> {
         boolean approved = continues
                 && Files.exists(project.policy())
                 && baseline.exists(List.of(project.inventory().toString()));
+        String seedName = DiscoverCommand.hostOf(seedHost);
+        if (approved && !project.hasHost(seedName)) {
+            throw new UsageError(
+                    "%s already exists and does not list %s; for another cluster, choose another directory with -d; for this cluster, use a name or address from that file"
+                            .formatted(project.inventory(), seedName));
+        }
         // A script can rely on the error to detect a directory that is already set up.
         boolean replace = force
                 || (continues
@@ -239,13 +245,19 @@ final class InitCommand implements Callable<Integer> {
         println("wrote " + file);
     }
 
-    private int discover(String seedHost, Project project) {
+    private int discover(String seedHost, Project project) throws IOException {
         List<String> words = discovery(seedHost);
         words.addAll(List.of("-o", project.inventory().toString()));
         if (force) {
             words.add("--force");
         }
-        return run(environment, words);
+        String before = project.inventoryText();
+        int found = run(environment, words);
+        // A failed discovery writes nothing, and may leave the inventory of another cluster.
+        if (!project.inventoryText().equals(before)) {
+            project.recordSeed(DiscoverCommand.hostOf(seedHost));
+        }
+        return found;
     }
 
     /** Adds the host keys of members that were unreachable before, and leaves the inventory as it is. */

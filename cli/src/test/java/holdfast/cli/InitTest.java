@@ -121,6 +121,11 @@ class InitTest extends OwnState {
             Invocation repeated = program().answering(List.of(""), words);
             assertThat(repeated.code()).isZero();
             assertThat(repeated.out()).doesNotContain("wrote", "approved run", "to trust in");
+            words[1] = "root@127.0.0.99";
+            Invocation other = program().answering(List.of(""), words);
+            assertThat(other.code()).isEqualTo(2);
+            assertThat(other.err()).contains("does not list 127.0.0.99");
+            assertThat(directory.resolve("fleet/fleet.yml")).content().endsWith("started from pve1\n");
             assertThat(cluster.node(1).commands()).hasSize(commands);
         }
     }

@@ -43,7 +43,7 @@ public final class PolicyOptions {
             names = "--approve-access",
             negatable = true,
             description =
-                    "Approve the SSH keys and sudo users found on the nodes, and this machine's address as an admin network")
+                    "Approve the SSH keys and sudo users found on the nodes; without prompts, also this machine's address as an admin network")
     private @Nullable Boolean approveAccess;
 
     @Option(
@@ -83,25 +83,20 @@ public final class PolicyOptions {
 
     /** Prompts for the values that no option sets, and returns the policy file. */
     public String policy(Survey found, Prompts prompts) {
-        List<String> proposed = networks.isEmpty() ? found.clients() : networks;
-        boolean any = !found.keys().isEmpty()
-                || !found.users().isEmpty()
-                || !found.clients().isEmpty();
-        if (any || !found.errors().isEmpty()) {
+        // In a terminal, the networks have their own prompt and are not part of the approval.
+        List<String> proposed = networks.isEmpty() && !prompts.enabled() ? found.clients() : networks;
+        boolean any = !found.keys().isEmpty() || !found.users().isEmpty();
+        if (any
+                || (!prompts.enabled() && !found.clients().isEmpty())
+                || !found.errors().isEmpty()) {
             show(found, proposed, prompts.terminal().out());
         }
         boolean approved = approveAccess != null
                 ? approveAccess
                 : any && prompts.confirm("Approve this access in the policy?", true);
-        List<String> admin = !networks.isEmpty() || (approved && !proposed.isEmpty())
-                ? proposed
-                : prompts.optional(
-                                "Admin networks, such as 203.0.113.0/24",
-                                Optional.empty(),
-                                answer -> Stream.of(answer.split("[\\s,]+"))
-                                        .map(word -> network("", word))
-                                        .toList())
-                        .orElse(List.of());
+        List<String> admin = networks.isEmpty() && prompts.enabled()
+                ? promptForNetworks(found, prompts)
+                : approved ? proposed : networks;
         Optional<String> administrator = administrator(found, approved, prompts);
         Optional<BackupTarget> backup = backupTo != null
                 ? Prompts.unlessNone(backupTo, BackupTarget::new)
@@ -119,6 +114,34 @@ public final class PolicyOptions {
                         found.publicKeys(),
                         backup)
                 .text();
+    }
+
+    private static List<String> promptForNetworks(Survey found, Prompts prompts) {
+        Optional<String> own = Optional.of(String.join(", ", found.clients())).filter(text -> !text.isEmpty());
+        PrintStream out = prompts.terminal().out();
+        own.ifPresent(address -> out.println("This machine connects from %s.".formatted(address)));
+        out.println("Include the networks of all other administrators too, separated by commas.");
+        return prompts.optional(
+                        "Admin networks, such as 203.0.113.0/24",
+                        own,
+                        answer -> Stream.of(answer.split("[\\s,]+"))
+                                .map(word -> network("", word))
+                                .toList())
+                .orElse(List.of());
+    }
+
+    /** The administrator account gets only the key of this login: the probes do not read the text of other keys. */
+    private static void warnOfOtherKeys(Survey found, PrintStream out) {
+        List<RootAccess.Key> others = found.keys().stream()
+                .filter(key -> key.user().equals("root") && !found.isLoginKey(key))
+                .toList();
+        if (others.isEmpty()) {
+            return;
+        }
+        out.println("warning: the account gets only your key. These keys lose access when root's login is disabled:");
+        others.forEach(key ->
+                out.println("  " + Clean.line(key.fingerprint() + " " + Clean.line(key.comment(), 60), 200)));
+        out.println("To keep them, add their public key lines to host.admin_keys in policy.yml before you run fix.");
     }
 
     private static void show(Survey found, List<String> networks, PrintStream out) {
@@ -152,6 +175,7 @@ public final class PolicyOptions {
                 throw new UsageError(
                         "--admin-user requires a login with an SSH key, not a password or certificate; install your key with ssh-copy-id, then run init again");
             }
+            given.ifPresent(name -> warnOfOtherKeys(found, prompts.terminal().out()));
             return given;
         }
         if (!prompts.enabled()
@@ -172,6 +196,7 @@ public final class PolicyOptions {
         prompts.terminal()
                 .out()
                 .println("holdfast fix disables root's SSH login. It first sets up an account with your key and sudo.");
+        warnOfOtherKeys(found, prompts.terminal().out());
         return prompts.optional("Administrator account", Optional.of(proposed), answer -> administrator("", answer));
     }
 

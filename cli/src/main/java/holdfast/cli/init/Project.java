@@ -3,13 +3,16 @@ package holdfast.cli.init;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
+import holdfast.inventory.Inventory;
 import holdfast.yaml.YamlWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -18,6 +21,8 @@ import java.util.regex.Pattern;
 public record Project(Path directory) {
 
     private static final Pattern AUTHORITY = Pattern.compile("(?m)^# SHA-256 fingerprint of the CA certificate: .*");
+
+    private static final String SEED = "# holdfast init started from ";
 
     private static final String SETTINGS_HEADER =
             "# Default options for holdfast in this directory. To show the effective settings: holdfast config\n";
@@ -63,8 +68,25 @@ public record Project(Path directory) {
                         .isPresent();
     }
 
-    private String inventoryText() throws IOException {
-        return Files.readString(inventory(), StandardCharsets.ISO_8859_1);
+    /** Records the host that init started from, because the inventory has no other trace of an alias or a DNS name. */
+    public void recordSeed(String host) throws IOException {
+        Files.writeString(inventory(), SEED + host + "\n", StandardOpenOption.APPEND);
+    }
+
+    /** Whether a host is a name or an address in the inventory, or the host that init started from. */
+    public boolean hasHost(String host) throws IOException {
+        return inventoryText().lines().anyMatch((SEED + host)::equalsIgnoreCase)
+                || Inventory.load(List.of(inventory().toString())).hosts().stream()
+                        .anyMatch(one -> one.name().equalsIgnoreCase(host)
+                                || one.access()
+                                        .host()
+                                        .filter(host::equalsIgnoreCase)
+                                        .isPresent());
+    }
+
+    /** Returns the text of the inventory; empty if there is none. */
+    public String inventoryText() throws IOException {
+        return Files.isRegularFile(inventory()) ? Files.readString(inventory(), StandardCharsets.ISO_8859_1) : "";
     }
 
     private static Optional<String> authority(String inventory) {

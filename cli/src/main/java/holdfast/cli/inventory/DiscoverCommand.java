@@ -217,6 +217,11 @@ public final class DiscoverCommand implements Callable<Integer> {
         parse(member);
     }
 
+    /** Returns the host of {@code [USER@]HOST[:PORT]}. */
+    public static String hostOf(String member) {
+        return parse(member).host();
+    }
+
     private record Address(
             String host, OptionalInt port, @Nullable String user) {}
 

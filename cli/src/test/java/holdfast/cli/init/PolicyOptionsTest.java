@@ -68,7 +68,7 @@ final class PolicyOptionsTest {
                 "/dev/sdb1 /mnt/pve/disk ext4 rw 0 0\nnas:/old /mnt/pve/old nfs4 ro 0 0\nnas:/pve /mnt/pve/nas nfs4 rw,hard 0 0\n";
         Survey survey = new Survey(
                 List.of(node("root", "nas:/one /mnt/pve/one nfs rw 0 0\n" + shared), node("root", shared)), List.of());
-        assertThat(policy(survey, List.of("", "", "")))
+        assertThat(policy(survey, List.of("", "", "", "")))
                 .contains(
                         OWN + "\"  # me@desk",
                         OTHER,
@@ -78,6 +78,26 @@ final class PolicyOptionsTest {
                         "203.0.113.7/32",
                         "to: /mnt/pve/nas/holdfast");
         assertThat(screen.toString(StandardCharsets.UTF_8)).doesNotContain("\033");
+    }
+
+    @Test
+    void networksCanBeEditedAfterApproval() throws IOException {
+        assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "192.0.2.0/24", "")))
+                .contains("authorized_keys", "192.0.2.0/24")
+                .doesNotContain("203.0.113.7");
+        assertThat(screen.toString(StandardCharsets.UTF_8)).contains("203.0.113.7/32", "other administrators");
+    }
+
+    @Test
+    void rootKeysThatLoseAccessAreListed() throws IOException {
+        Survey survey = new Survey(List.of(node("root", "")), List.of());
+        policy(survey, List.of("", "", "", ""));
+        assertThat(screen.toString(StandardCharsets.UTF_8).split("lose access")[1])
+                .contains(OTHER, "host.admin_keys")
+                .doesNotContain(OWN);
+        screen.reset();
+        policy(survey, List.of(), "--admin-user", "ops");
+        assertThat(screen.toString(StandardCharsets.UTF_8)).contains("lose access");
     }
 
     @Test
@@ -98,7 +118,7 @@ final class PolicyOptionsTest {
 
     @Test
     void accountIsOfferedOnlyForRootLogin() throws IOException {
-        assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "")))
+        assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "", "")))
                 .doesNotContain("admin_user");
     }
 
