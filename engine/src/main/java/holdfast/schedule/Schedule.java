@@ -101,8 +101,20 @@ public record Schedule(
             }
         }
 
-        /** The user whose service manager owns the units. */
-        record Self() implements Runner {}
+        /**
+         * The user whose service manager owns the units.
+         *
+         * @param stateHome the value of {@code XDG_STATE_HOME}; empty for that of the service manager
+         */
+        record Self(Optional<Path> stateHome) implements Runner {
+            public Self {
+                stateHome.ifPresent(home -> absolute("the state directory", home));
+            }
+
+            public Self() {
+                this(Optional.empty());
+            }
+        }
     }
 
     /**

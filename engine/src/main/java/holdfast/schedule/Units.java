@@ -75,6 +75,9 @@ public final class Units {
         Optional<UserName> named = schedule.runner() instanceof Schedule.Runner.Named(UserName user)
                 ? Optional.of(user)
                 : owner.map(Schedule.Runner.Owner::user);
+        Optional<Path> stateHome = schedule.runner() instanceof Schedule.Runner.Self self
+                ? self.stateHome()
+                : owner.map(Schedule.Runner.Owner::stateHome);
         return UnitFile.withDigest(templates.render(
                 SERVICE,
                 new Service(
@@ -87,8 +90,8 @@ public final class Units {
                         !(schedule.runner() instanceof Schedule.Runner.Self),
                         named.isPresent(),
                         named.map(user -> new Word(user.text())).orElse(NONE),
-                        owner.isPresent(),
-                        owner.map(runner -> word(runner.stateHome())).orElse(NONE),
+                        stateHome.isPresent(),
+                        stateHome.map(Units::word).orElse(NONE),
                         schedule.agentSocket().isPresent(),
                         schedule.agentSocket().map(Units::word).orElse(NONE),
                         schedule.credentials().stream()

@@ -85,6 +85,10 @@ SystemCallFilter=~@privileged @resources
 SystemCallErrorNumber=EPERM
 # MemoryDenyWriteExecute is not set because it breaks Java's JIT compiler.
 <#else>
+<#if owner>
+# The scan adds to the history that was in use when the timer was installed.
+Environment=XDG_STATE_HOME=${stateHome}
+</#if>
 # A user manager cannot apply all sandboxing options; these require no privileges.
 UMask=0077
 RestrictRealtime=yes

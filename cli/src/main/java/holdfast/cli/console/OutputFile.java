@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
@@ -57,7 +59,7 @@ public record OutputFile(String option, Path file) {
     /**
      * Writes the file atomically.
      *
-     * @param replace whether to replace an existing file, preserving its mode
+     * @param replace whether to replace an existing file, preserving its mode and, if permitted, its owner and group
      * @throws UsageError if it cannot be written or was created in the meantime
      */
     public void write(String text, boolean replace) {
@@ -76,6 +78,19 @@ public record OutputFile(String option, Path file) {
 
     /** Like {@link #write(String, boolean)}, for content that is too large to hold in memory. */
     public void write(Content content, boolean replace) {
+        write(content, replace, false);
+    }
+
+    /**
+     * Replaces a file that other users may depend on, such as a policy that a timer reads.
+     *
+     * @throws UsageError if it cannot be written, or its owner and group cannot be preserved
+     */
+    public void edit(byte[] content) {
+        write(out -> out.write(content), true, true);
+    }
+
+    private void write(Content content, boolean replace, boolean requireOwnership) {
         try {
             // Preserve a symbolic link and replace its target.
             Path target = replace && Files.exists(file) ? file.toRealPath() : file;
@@ -83,6 +98,9 @@ public record OutputFile(String option, Path file) {
             try {
                 try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(temporary))) {
                     content.to(out);
+                }
+                if (replace && Files.exists(target)) {
+                    copyOwnership(target, temporary, requireOwnership);
                 }
                 Files.setPosixFilePermissions(
                         temporary, Files.exists(target) ? Files.getPosixFilePermissions(target) : READABLE);
@@ -99,6 +117,31 @@ public record OutputFile(String option, Path file) {
                     "%s: %s was created by another process; use --force to overwrite it".formatted(option, file));
         } catch (IOException e) {
             throw new UsageError("%s: cannot write %s: %s".formatted(option, file, Reasons.of(e)));
+        }
+    }
+
+    private void copyOwnership(Path target, Path temporary, boolean required) throws IOException {
+        PosixFileAttributes wanted = Files.readAttributes(target, PosixFileAttributes.class);
+        PosixFileAttributeView view =
+                Files.getFileAttributeView(temporary, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        PosixFileAttributes actual = view.readAttributes();
+        try {
+            if (!actual.group().equals(wanted.group())) {
+                view.setGroup(wanted.group());
+            }
+            if (!actual.owner().equals(wanted.owner())) {
+                view.setOwner(wanted.owner());
+            }
+        } catch (IOException e) {
+            if (required) {
+                throw new UsageError(
+                        "%s: cannot preserve the owner and group of %s (%s:%s), so it was not changed; run the command as root, or edit the file manually"
+                                .formatted(
+                                        option,
+                                        file,
+                                        wanted.owner().getName(),
+                                        wanted.group().getName()));
+            }
         }
     }
 

@@ -13,6 +13,7 @@ import holdfast.text.Reasons;
 import holdfast.yaml.Value;
 import holdfast.yaml.Yaml;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,9 +58,9 @@ final class InventoryEditor implements InventoryLogins {
                 throw unsupported(located.file(), host);
             }
             OutputFile file = new OutputFile("inventory", located.file());
-            file.write(text, true);
+            file.edit(text.getBytes(StandardCharsets.UTF_8));
             if (!isEffective(host, variables)) {
-                file.write(located.text(), true);
+                file.edit(located.text().getBytes(StandardCharsets.UTF_8));
                 throw new EditException(
                         "another setting overrides the login variables of %s in %s; set ansible_user to %s there",
                         host, located.file(), variables.login());
@@ -105,7 +106,7 @@ final class InventoryEditor implements InventoryLogins {
         requireNoOverride(host);
         try {
             Path real = file.toRealPath();
-            // An atomic replacement would change the owner.
+            // Only root could preserve another owner in an atomic replacement.
             if (!Files.isWritable(real)
                     || !Files.isWritable(real.resolveSibling("."))
                     || !Files.getOwner(real).getName().equals(System.getProperty("user.name"))) {

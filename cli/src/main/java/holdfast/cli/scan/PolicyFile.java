@@ -46,8 +46,6 @@ record PolicyFile(Path path, String text, Charset charset, String mark, String n
             throw new UsageError(
                     "%s is not writable; change its permissions, or add the waiver manually".formatted(path));
         }
-        new OutputFile("--policy", path)
-                .check(true)
-                .write((mark + content.replace("\n", newline)).getBytes(charset), true);
+        new OutputFile("--policy", path).check(true).edit((mark + content.replace("\n", newline)).getBytes(charset));
     }
 }

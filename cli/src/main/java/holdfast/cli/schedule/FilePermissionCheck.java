@@ -65,6 +65,32 @@ record FilePermissionCheck(String who, int user, Set<Integer> groups) {
         }
     }
 
+    /** Returns why a user other than root can change or replace a file, if so. Symbolic links are followed. */
+    static Optional<String> changeableByOthers(Path file) {
+        try {
+            // This also excludes a loop of links.
+            if (!Files.exists(file)) {
+                return Optional.of("%s does not exist".formatted(file));
+            }
+            for (Path at = file.toAbsolutePath(); at != null; at = at.getParent()) {
+                Map<String, Object> attributes = Files.readAttributes(at, "unix:uid,mode", LinkOption.NOFOLLOW_LINKS);
+                if (Files.isSymbolicLink(at)) {
+                    Optional<String> why = changeableByOthers(at.resolveSibling(Files.readSymbolicLink(at)));
+                    if (why.isPresent()) {
+                        return why;
+                    }
+                } else if (!Integer.valueOf(0).equals(attributes.get("uid"))) {
+                    return Optional.of("%s is not owned by root".formatted(at));
+                } else if (((Integer) attributes.getOrDefault("mode", -1) & (WRITE << 3 | WRITE)) != 0) {
+                    return Optional.of("%s is writable by its group or by others".formatted(at));
+                }
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("cannot access %s: %s".formatted(file, Reasons.of(e)));
+        }
+    }
+
     private Optional<String> entering(Path real) {
         for (Path at = real.getParent(); at != null; at = at.getParent()) {
             if (denied(at, ENTER)) {

@@ -1,8 +1,6 @@
 package holdfast.cli.schedule;
 
 import holdfast.cli.console.Environment;
-import holdfast.cli.options.RunOptions;
-import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.schedule.Schedule;
@@ -45,7 +43,8 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
                         .map(Path::of));
     }
 
-    private static Optional<String> line(String unit, String start) {
+    /** Returns the rest of the first line with this start. */
+    static Optional<String> line(String unit, String start) {
         return unit.lines()
                 .filter(line -> line.startsWith(start))
                 .map(line -> line.substring(start.length()))
@@ -57,6 +56,7 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
         String option = switch (key) {
             case INVENTORY -> "-i";
             case SSH_CONFIG -> "-F";
+            case FORKS -> "-f";
             default -> key.option();
         };
         return IntStream.range(1, words.size())
@@ -72,8 +72,12 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
                 .orElseGet(() -> systemd.user() ? environment.state() : Schedule.OWN_STATE);
     }
 
-    /** Describes the policy files that the service reads, and how it differs from the current settings. */
-    List<String> describe(Settings settings) {
+    /**
+     * Describes the policy files that the service reads, and how it differs from the current settings.
+     *
+     * @param install the command that installs the timer again
+     */
+    List<String> describe(Settings settings, String install) {
         List<String> policies = values(SettingKey.POLICY);
         List<String> lines = new ArrayList<>();
         lines.add("policy      "
@@ -94,26 +98,24 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
                 && settings.get(SettingKey.INVENTORY)
                         .filter(own -> real(own.values()).equals(real(values(SettingKey.INVENTORY))))
                         .isPresent()) {
-            for (SettingKey key : List.of(
-                    SettingKey.PRIVATE_KEY,
-                    SettingKey.SSH_CONFIG,
-                    SettingKey.STORE,
-                    SettingKey.NOTIFY,
-                    SettingKey.NOTIFY_SMTP)) {
-                boolean isUsed = key != SettingKey.NOTIFY_SMTP
-                        || settings.get(SettingKey.NOTIFY).isPresent();
-                if (isUsed
-                        && !settings.get(key)
-                                .map(Setting::values)
-                                .orElse(List.of())
-                                .equals(values(key))) {
+            List<SettingKey> keys = new ArrayList<>(ScanArguments.PROJECT_SETTINGS);
+            keys.addAll(
+                    ScanArguments.copiedSettings(settings.get(SettingKey.NOTIFY).isPresent()));
+            if (!keys.contains(SettingKey.NOTIFY)) {
+                keys.add(SettingKey.NOTIFY);
+            }
+            for (SettingKey key : keys) {
+                // Policy files that are set were compared above.
+                if (!settings.get(key)
+                        .map(setting -> key == SettingKey.POLICY || ScanArguments.isWrittenAs(setting, values(key)))
+                        .orElse(values(key).isEmpty())) {
                     lines.add("differs     the setting %s has changed since the timer was installed"
                             .formatted(key.label()));
                 }
             }
         }
         if (lines.stream().anyMatch(line -> line.startsWith("differs"))) {
-            lines.add("action      to use the current settings: %s schedule install".formatted(RunOptions.program()));
+            lines.add("action      to use the current settings: " + install);
         }
         return lines;
     }

@@ -85,6 +85,9 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         ScheduleOptions.Planned planned = options.planned(environment);
         ScheduleOptions.refuse(errors(planned), terminal);
         Schedule schedule = planned.schedule();
+        if (!options.userUnit && Operator.name().equals("root")) {
+            requireRootOwned(schedule);
+        }
         ScanArguments.Parsed scan = planned.scan().parsed(environment, schedule.credentials());
         Systemd systemd = Systemd.of(options.userUnit);
         UnitInstaller preview = new UnitInstaller(systemd, schedule, terminal);
@@ -114,17 +117,19 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         }
         UnitInstaller installer = new UnitInstaller(systemd, schedule, terminal);
         installer.install(installer.installed());
+        String again = InstalledTimer.read(systemd, schedule.name()).installCommand();
         InstalledService.read(systemd.file(schedule.service()))
-                .describe(Settings.NONE)
+                .describe(Settings.NONE, again)
                 .forEach(line -> terminal.out().println("  " + Clean.line(line, 1000)));
         if (options.userUnit) {
             terminal.out().println(ScheduleInstallCommand.LINGER);
         }
         if (!planned.scan().has("--notify")) {
             notices.accept(
-                    "the timer sends no notifications; to get them, set notify and notify_smtp in holdfast.yml and install it again");
+                    "the timer sends no notifications; to get them, set notify and notify_smtp in holdfast.yml and run: "
+                            + again);
         }
-        if (!runOnce(systemd, schedule)) {
+        if (!runOnce(systemd, schedule, again)) {
             return 1;
         }
         if (!scan.store().none()) {
@@ -185,15 +190,34 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         return errors;
     }
 
+    /** Whoever can change the programs of root's timer can run commands as root. */
+    private static void requireRootOwned(Schedule schedule) {
+        for (Path program : Stream.concat(
+                        Stream.of(schedule.program()),
+                        schedule.javaHome().map(home -> home.resolve("bin/java")).stream())
+                .toList()) {
+            Optional<String> why = FilePermissionCheck.changeableByOthers(program);
+            if (why.isPresent()) {
+                throw new UsageError(
+                        "the timer would run %s as root, but %s; install holdfast and Java where only root can write, or schedule the scan as an ordinary user"
+                                .formatted(program, why.get()));
+            }
+        }
+    }
+
     private void confirmReplacement(UnitInstaller installer, Prompts prompts) throws IOException {
-        Path file = installer.systemd().file(installer.schedule().service());
-        List<String> before = InstalledService.read(file).values(SettingKey.INVENTORY);
-        List<String> after =
-                InstalledService.of(installer.units().getOrDefault(file, "")).values(SettingKey.INVENTORY);
-        String other = "%s already scans %s"
-                .formatted(installer.schedule().service(), Clean.line(String.join(", ", before), 300));
-        if (!force && !before.isEmpty() && !before.equals(after) && !prompts.confirm(other + ". Replace it?", false)) {
-            throw new UsageError(other + "; choose another --name, or replace it with --force");
+        Systemd systemd = installer.systemd();
+        Schedule schedule = installer.schedule();
+        Map<Path, String> units = installer.units();
+        Optional<String> conflict = InstalledTimer.read(systemd, schedule.name())
+                .conflictWith(new InstalledTimer(
+                        schedule.name(),
+                        systemd.user(),
+                        units.getOrDefault(systemd.file(schedule.service()), ""),
+                        units.getOrDefault(systemd.file(schedule.timer()), "")))
+                .map(why -> schedule.service() + " " + Clean.line(why, 400));
+        if (!force && conflict.isPresent() && !prompts.confirm(conflict.get() + ". Replace it?", false)) {
+            throw new UsageError(conflict.get() + "; choose another --name, or replace it with --force");
         }
     }
 
@@ -234,7 +258,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         return new Schedule.Credential(Credentials.PASSPHRASE, file, true);
     }
 
-    private boolean runOnce(Systemd systemd, Schedule schedule) {
+    private boolean runOnce(Systemd systemd, Schedule schedule, String again) {
         Terminal terminal = environment.terminal();
         terminal.out().println("running %s once".formatted(schedule.service()));
         Systemd.CommandOutcome started =
@@ -266,9 +290,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         terminal.err()
                 .println("holdfast: the timer is installed, but its first run "
                         + (result.equals("success") ? "did not start: " + started.why() : meaning));
-        terminal.err()
-                .println("resolve the cause, then test it again: %s schedule install%s"
-                        .formatted(RunOptions.program(), options.userUnit ? " --user-unit" : ""));
+        terminal.err().println("resolve the cause, then test it again: " + again);
         return false;
     }
 

@@ -48,6 +48,9 @@ record ScanArguments(List<ScanArguments.Argument> words) {
     private static final String CREDENTIAL = "%d/";
     private static final Pattern FAILED = Pattern.compile("@[0-9A-Za-z][0-9A-Za-z-]{0,63}\\.failed");
 
+    /** The settings that a scan takes only if it is that of a project. */
+    static final List<SettingKey> PROJECT_SETTINGS = List.of(SettingKey.PRIVATE_KEY, SettingKey.STORE);
+
     ScanArguments {
         words = List.copyOf(words);
     }
@@ -98,7 +101,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
     static ScanArguments ofProject(Environment environment, List<String> more) {
         Settings settings = Settings.ofProcess();
         List<String> words = new ArrayList<>(more);
-        for (SettingKey key : List.of(SettingKey.PRIVATE_KEY, SettingKey.STORE)) {
+        for (SettingKey key : PROJECT_SETTINGS) {
             settings.get(key).ifPresent(setting -> words.addAll(List.of(key.option(), setting.value())));
         }
         return withSettings(environment, words);
@@ -119,19 +122,8 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         AnsibleOptions ansible = inventory.ansible;
         // A timer does not read the user's settings, so make the effective ones explicit.
         Settings settings = Settings.ofProcess();
-        List<SettingKey> wanted = new ArrayList<>(List.of(SettingKey.POLICY, SettingKey.SSH_CONFIG, SettingKey.FORKS));
-        if (parsed.hasMatchedOption(SettingKey.NOTIFY.option())
-                || settings.get(SettingKey.NOTIFY).isPresent()) {
-            wanted.addAll(List.of(
-                    SettingKey.NOTIFY,
-                    SettingKey.NOTIFY_ON,
-                    SettingKey.NOTIFY_SMTP,
-                    SettingKey.NOTIFY_PASSWORD,
-                    SettingKey.NOTIFY_FROM,
-                    SettingKey.NOTIFY_SECRET,
-                    SettingKey.NOTIFY_CA));
-        }
-        for (SettingKey key : wanted) {
+        for (SettingKey key : copiedSettings(parsed.hasMatchedOption(SettingKey.NOTIFY.option())
+                || settings.get(SettingKey.NOTIFY).isPresent())) {
             if (!parsed.hasMatchedOption(key.option())) {
                 settings.get(key).ifPresent(setting -> add(all, parsed, setting));
             }
@@ -158,6 +150,38 @@ record ScanArguments(List<ScanArguments.Argument> words) {
             });
         }
         return new ScanArguments(all);
+    }
+
+    /** Returns the settings that every scheduled scan takes, besides the inventory. */
+    static List<SettingKey> copiedSettings(boolean notifies) {
+        List<SettingKey> keys = new ArrayList<>(List.of(SettingKey.POLICY, SettingKey.SSH_CONFIG, SettingKey.FORKS));
+        if (notifies) {
+            keys.addAll(List.of(
+                    SettingKey.NOTIFY,
+                    SettingKey.NOTIFY_ON,
+                    SettingKey.NOTIFY_SMTP,
+                    SettingKey.NOTIFY_PASSWORD,
+                    SettingKey.NOTIFY_FROM,
+                    SettingKey.NOTIFY_SECRET,
+                    SettingKey.NOTIFY_CA));
+        }
+        return keys;
+    }
+
+    /** Whether a unit has these values for a setting's option if it is installed now. */
+    static boolean isWrittenAs(Setting setting, List<String> values) {
+        try {
+            return setting.values().stream()
+                    .map(value -> switch (word(setting.key().option(), value)) {
+                        case Argument.Named named -> named.before() + named.file();
+                        default -> value;
+                    })
+                    .toList()
+                    .equals(values);
+        } catch (UsageError e) {
+            // No unit contains a value that cannot be scheduled.
+            return false;
+        }
     }
 
     private static void add(List<Argument> all, ParseResult parsed, Setting setting) {

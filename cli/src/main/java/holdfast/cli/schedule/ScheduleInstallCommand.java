@@ -68,7 +68,7 @@ final class ScheduleInstallCommand implements Callable<Integer> {
     @Option(
             names = "--force",
             description =
-                    "Overwrite units that were edited manually, not written by holdfast or scan another inventory, and skip the checks of the history and of sendmail")
+                    "Overwrite units that were edited manually, not written by holdfast or belong to a different scan or time, and skip the checks of the history and of sendmail")
     private boolean force;
 
     private final Environment environment;

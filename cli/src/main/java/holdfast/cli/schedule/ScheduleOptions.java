@@ -168,7 +168,8 @@ final class ScheduleOptions {
 
     private Schedule.Runner runner(Environment environment) {
         if (userUnit) {
-            return new Schedule.Runner.Self();
+            return new Schedule.Runner.Self(
+                    isProject() ? Optional.of(directoryOf(environment.state())) : Optional.empty());
         }
         if (isProject()) {
             return new Schedule.Runner.Owner(new UserName(Operator.name()), directoryOf(environment.state()));

@@ -117,7 +117,8 @@ final class ScheduleStatusCommand implements Callable<Integer> {
         out.println("  next run    %s".formatted(orElse(timer.get("NextElapseUSecRealtime"), "none")));
         out.println("  last run    " + last(service));
         InstalledService installed = InstalledService.read(systemd.file(serviceUnit));
-        installed.describe(settings()).forEach(line -> out.println("  " + Clean.line(line, 1000)));
+        describe(installed, InstalledTimer.read(systemd, one).installCommand())
+                .forEach(line -> out.println("  " + Clean.line(line, 1000)));
         for (String unit : List.of(serviceUnit, timerUnit)) {
             Path file = systemd.file(unit);
             String text = Files.exists(file) ? Files.readString(file) : "";
@@ -152,16 +153,13 @@ final class ScheduleStatusCommand implements Callable<Integer> {
     }
 
     /** An error in the settings must not hide the state of the timers. */
-    private Settings settings() {
+    private List<String> describe(InstalledService installed, String install) {
         try {
-            Settings settings = Settings.ofProcess();
-            settings.get(SettingKey.POLICY);
-            settings.get(SettingKey.INVENTORY);
-            return settings;
+            return installed.describe(Settings.ofProcess(), install);
         } catch (ProblemsException e) {
             terminal.err()
                     .println("note: the settings are invalid, so they are not compared; to see why: holdfast config");
-            return Settings.NONE;
+            return installed.describe(Settings.NONE, install);
         }
     }
 

@@ -63,9 +63,28 @@ final class ProjectInstallTest {
             assertThat(Files.readString(home.resolve("units/holdfast-scan.service")))
                     .contains(
                             "--since approved",
+                            "Environment=XDG_STATE_HOME=/",
                             "-i " + project + "/fleet.yml",
                             "--policy " + project + "/policy.yml",
                             "-F " + project + "/fleet.ssh_config");
+
+            String[] status = {"schedule", "status", "--user-unit"};
+            assertThat(Launched.in(home, inProject + "export HOLDFAST_FORKS=3; ", status)
+                            .output())
+                    .containsOnlyOnce("differs")
+                    .contains("the setting forks has changed", "schedule install --user-unit");
+            assertThat(Launched.in(
+                                    home,
+                                    inProject,
+                                    "schedule",
+                                    "install",
+                                    "--user-unit",
+                                    "--program",
+                                    "/bin/true",
+                                    "--on-calendar",
+                                    "04:30")
+                            .output())
+                    .contains("would change to", "--force");
 
             Files.copy(project.resolve("policy.yml"), project.resolve("new.yml"));
             assertThat(Launched.in(
