@@ -85,11 +85,16 @@ final class InitCommand implements Callable<Integer> {
     @Mixin
     private MailOptions mail = new MailOptions();
 
+    // picocli's annotation processor does not accept a negatable field of type @Nullable Boolean.
     @Option(
             names = "--trust",
             negatable = true,
             description =
                     "Add the directory to trust in your config.yml, so that all settings in its holdfast.yml apply")
+    void setTrust(boolean value) {
+        trust = value;
+    }
+
     private @Nullable Boolean trust;
 
     @Option(

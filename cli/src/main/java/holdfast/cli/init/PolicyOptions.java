@@ -39,11 +39,16 @@ public final class PolicyOptions {
             description = "User that must always be able to log in with an SSH key and become root (repeatable)")
     private List<String> breakGlass = new ArrayList<>();
 
+    // picocli's annotation processor does not accept a negatable field of type @Nullable Boolean.
     @Option(
             names = "--approve-access",
             negatable = true,
             description =
                     "Approve the SSH keys and sudo users found on the nodes; without prompts, also this machine's address as an admin network")
+    void setApproveAccess(boolean value) {
+        approveAccess = value;
+    }
+
     private @Nullable Boolean approveAccess;
 
     @Option(

@@ -42,7 +42,12 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
 
     /** The answers to the prompts. */
     static final class Options {
+        // picocli's annotation processor does not accept a negatable field of type @Nullable Boolean.
         @Option(names = "--approve", negatable = true, description = "Scan now and approve the result as the baseline")
+        void setApprove(boolean value) {
+            approve = value;
+        }
+
         private @Nullable Boolean approve;
 
         @Option(names = "--trust", description = "Add this directory to trust in your config.yml")
