@@ -60,7 +60,7 @@ class InitTest extends OwnState {
             assertThat(next.get(1)).endsWith(" fix -F " + directory.resolve("fleet/fleet.ssh_config"));
             assertThat(next.get(2)).endsWith(" schedule install");
             assertThat(Files.readString(policy)).doesNotContain("admin_user", "authorized_keys");
-            assertThat(made.out()).doesNotContain("to trust in");
+            assertThat(made.out()).doesNotContain("to the trust setting in");
             Invocation since = program()
                     .run(
                             "scan",
@@ -120,7 +120,7 @@ class InitTest extends OwnState {
             int commands = cluster.node(1).commands().size();
             Invocation repeated = program().answering(List.of(""), words);
             assertThat(repeated.code()).isZero();
-            assertThat(repeated.out()).doesNotContain("wrote", "approved run", "to trust in");
+            assertThat(repeated.out()).doesNotContain("wrote", "approved run", "to the trust setting in");
             words[1] = "root@127.0.0.99";
             Invocation other = program().answering(List.of(""), words);
             assertThat(other.code()).isEqualTo(2);

@@ -158,7 +158,7 @@ public record PermissionDecision(boolean allowed, String because, List<String> r
 
         private String why(Grant grant) {
             return !grant.propagate() && !grant.path().equals(path)
-                    ? "%s on user.cfg line %d would grant the privilege, but does not apply below its path"
+                    ? "%s on user.cfg line %d would grant the privilege, but does not propagate to subpaths"
                             .formatted(grant.description(), grant.line())
                     : "%s on user.cfg line %d would grant the privilege, but is overridden by an entry for %s or on a deeper path"
                             .formatted(

@@ -434,7 +434,7 @@ public record Comparison(
                                     host.name(),
                                     Reason.UNLISTED,
                                     peers.cluster().cluster(),
-                                    "the host is unreachable, and no member of cluster %s (the cluster of the other hosts in %s) has its name or address"
+                                    "the host is unreachable, and its name and address match no member of cluster %s, to which the other hosts in %s belong"
                                             .formatted(peers.cluster().cluster(), peers.group())));
                 case Outside outside -> Optional.empty();
                 case Unreachable unreachable -> Optional.empty();

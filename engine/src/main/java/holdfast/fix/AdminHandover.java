@@ -112,13 +112,13 @@ record AdminHandover(boolean isReady, Optional<TargetPlan> inventory, Optional<R
         if (finding.isEmpty()) {
             return blocked(
                     true,
-                    "the inventory is switched to %s only together with the check %s".formatted(admin, CHECK),
+                    "switching the inventory to %s requires the check %s in the same run".formatted(admin, CHECK),
                     "select the check " + CHECK + " too");
         }
         String name = node.target().name();
         try {
             if (hasAlias) {
-                throw new EditException("it has several names for this node");
+                throw new EditException("it lists this node under several names");
             }
             TargetPlan plan = LoginSwitch.plan(node, editor.read(name), new Variables(admin, "true"), false);
             return new AdminHandover(true, Optional.of(plan), Optional.empty());
@@ -144,7 +144,7 @@ record AdminHandover(boolean isReady, Optional<TargetPlan> inventory, Optional<R
                 isReady,
                 Optional.empty(),
                 Optional.of(new RefusalReason(
-                        "root's login stays open, because holdfast uses it and " + why, List.of(instead))));
+                        "root login remains enabled because holdfast uses it and " + why, List.of(instead))));
     }
 
     /** Returns the node as the changes after the handover use it. */

@@ -152,7 +152,7 @@ final class Drafts {
                         proposal.finding(),
                         steps.part(local, localNeeds)
                                 .noting(
-                                        "%s also needs the change to the cluster's shared files and is verified with it; if that change is refused, the check still fails",
+                                        "%s also depends on a change to the cluster's shared files and is verified after that change; if the change is refused, the check will still fail",
                                         proposal.finding().check()),
                         true),
                 new Proposal(proposal.seen(), proposal.finding(), steps.part(shared, steps.needs())));

@@ -56,7 +56,7 @@ final class OtherMembers {
                 Remedy remedy = check.setUp(member.facts(), member.policy());
                 if (remedy instanceof Remedy.Steps steps) {
                     remedy = steps.noting(
-                            "%s passes on this node, but the fix is applied here too because another member needs it or already has it",
+                            "%s passes on this node, but the fix is also applied here because another member needs it or already has it",
                             check.id());
                 }
                 found.computeIfAbsent(member.name(), name -> new ArrayList<>())

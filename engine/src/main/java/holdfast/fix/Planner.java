@@ -264,7 +264,7 @@ public final class Planner {
                 throw new PlanException(
                         "the new content of %s %s"
                                 .formatted(path, withdrawn.get().harm()),
-                        "your template is a copy of a withdrawn version: remove it, or base it on the current version");
+                        "your template is based on a withdrawn version: remove it, or base it on the current version");
             }
             return new PlannedFile(look.real(), path, look.text(), staged, text, look.digest(), "0644", false);
         } catch (EditException e) {

@@ -207,7 +207,7 @@ public final class Rollout {
         } else if (target.verifiedOn().stream()
                 .anyMatch(node -> withoutLogin.contains(node.target().name()))) {
             outcome = new Outcome(
-                    target, State.NOT_TOUCHED, "skipped because an account or inventory change that it needs failed");
+                    target, State.NOT_TOUCHED, "skipped because a required account or inventory change failed");
         } else {
             current.put(Thread.currentThread(), target.target());
             try {

@@ -139,7 +139,7 @@ final class InventoryDraft {
         }
         // Like Ansible, accept almost any name.
         String rule = "\"" + Clean.line(name, 80) + "\" is not a valid group name: use one line of at most " + MAX_NAME
-                + " characters without \"/\", other than \".\" or \"..\"";
+                + " characters that does not contain \"/\" and is not \".\" or \"..\"";
         if (name.isBlank() || !name.equals(Clean.line(name, MAX_NAME))) {
             problems.add(where, rule);
             return false;

@@ -197,7 +197,7 @@ final class InventoryFiles {
             if (listed && extension.equals("ini")) {
                 draft.notices.add(
                         Clean.line(name)
-                                + " was read, as in ansible-core 2.19 and later; older Ansible versions ignore .ini files in inventory directories");
+                                + " was read, as ansible-core 2.19 and later would do; older Ansible versions ignore .ini files in inventory directories");
             }
         }
         return unrelated;

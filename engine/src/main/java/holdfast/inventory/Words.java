@@ -54,7 +54,7 @@ final class Words {
             start = start < 0 ? i : start;
             if (c == '\\') {
                 if (++i == line.length()) {
-                    throw new IllegalArgumentException("the line ends with a backslash that escapes nothing");
+                    throw new IllegalArgumentException("the line ends with a stray backslash");
                 }
                 word.append(line.charAt(i));
             } else if (c == '\'' || c == '"') {

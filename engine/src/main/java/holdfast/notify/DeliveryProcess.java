@@ -37,7 +37,7 @@ final class DeliveryProcess {
             }
         } catch (TimeoutException e) {
             throw new NotifyException(
-                    "%s timed out after %d s and was terminated; make it queue the work and exit",
+                    "%s timed out after %d s and was terminated; change it to queue the notification and exit immediately",
                     name, limit.toSeconds());
         } catch (IOException e) {
             throw new NotifyException(

@@ -366,7 +366,7 @@ public final class PolicyKeys {
                     "sshd.root_login",
                     ROOT_LOGIN,
                     p -> p.sshd().rootLogin().label(),
-                    "The most permissive root login allowed over SSH from addresses other than cluster members."),
+                    "The most permissive SSH root login setting allowed for connections from outside the cluster."),
             new Key(
                     "sshd.root_login_from_peers",
                     ROOT_LOGIN,
@@ -386,7 +386,7 @@ public final class PolicyKeys {
                     "sshd.break_glass",
                     new Type.ListOf(Item.USER),
                     p -> p.sshd().breakGlass(),
-                    "Users that must be able to log in with a key and become root. A fix that could cut off access verifies this after the change and, for sshd changes, also before it. An empty list means the user that holdfast logs in as."),
+                    "Users that must be able to log in with a key and become root. A fix that could cut off access tests these logins after the change; a fix for sshd also tests them beforehand. An empty list means the user that holdfast logs in as."),
             new Key(
                     "sshd.authorized_keys",
                     new Type.ListOf(Item.FINGERPRINT),
@@ -396,7 +396,7 @@ public final class PolicyKeys {
                     "time.servers",
                     new Type.ListOf(Item.SERVER),
                     p -> p.time().servers(),
-                    "The time servers that fixes configure. An empty list keeps the node's current servers."),
+                    "The time servers to configure when applying a fix. An empty list keeps the node's current servers."),
             new Key(
                     "time.max_offset_ms",
                     MILLISECONDS,
@@ -445,12 +445,12 @@ public final class PolicyKeys {
                     "certificates.warn_days",
                     DAYS,
                     p -> p.certificates().warnDays(),
-                    "A certificate with fewer days left is a low-severity finding. A certificate that Proxmox VE renews automatically is reported only when its renewal is overdue."),
+                    "A certificate that expires in fewer than this many days is a low-severity finding. A certificate that Proxmox VE renews automatically is reported only when its renewal is overdue."),
             new Key(
                     "certificates.fail_days",
                     DAYS,
                     p -> p.certificates().failDays(),
-                    "A certificate with fewer days left fails with the check's full severity. Must not exceed warn_days."),
+                    "A certificate that expires in fewer than this many days fails with the check's full severity. Must not exceed warn_days."),
             new Key(
                     "certificates.require_trusted",
                     FLAG,
@@ -475,7 +475,7 @@ public final class PolicyKeys {
                     "host.accepted_sudo_commands",
                     new Type.ListOf(Item.SUDO_COMMAND),
                     p -> p.host().acceptedSudoCommands(),
-                    "Commands that any account may run with sudo without counting as root, written as sudo -l prints them. A program without arguments accepts every rule for that program."),
+                    "Commands that any account may run with sudo without being treated as having root access, written as sudo -l prints them. A program listed without arguments matches every rule for that program."),
             new Key(
                     "host.admin_user",
                     new Type.One(Item.ADMIN_USER),
@@ -485,7 +485,7 @@ public final class PolicyKeys {
                     "host.admin_keys",
                     new Type.ListOf(Item.PUBLIC_KEY),
                     p -> p.host().adminKeys().stream().map(PublicKeyLine::text).toList(),
-                    "The SSH public keys of host.admin_user, each as the line in its .pub file. They count as approved keys."),
+                    "The SSH public keys of host.admin_user, each given as the line from its .pub file. They count as approved keys."),
             new Key(
                     "logging.max_failed_logins",
                     new Type.IntegerRange(1, 1_000_000),
@@ -530,7 +530,7 @@ public final class PolicyKeys {
                     "access.second_factor",
                     new Type.Choice(List.of("nobody", "administrators", "everybody")),
                     p -> p.access().secondFactor().label(),
-                    "Which of the users that can log in with a password must have a second factor."),
+                    "Which users with a password login must have a second factor."),
             new Key(
                     "access.without_second_factor",
                     new Type.ListOf(Item.USER_ID),
@@ -550,7 +550,7 @@ public final class PolicyKeys {
                     "access.root_days",
                     DAYS,
                     p -> p.access().rootDays(),
-                    "The maximum number of days in the access log on which root@pam was used. Proxmox VE retains about a week of this log."),
+                    "The maximum number of days on which root@pam may appear in the access log. Proxmox VE retains about a week of this log."),
             new Key(
                     "access.unused_days",
                     DAYS,
@@ -570,7 +570,7 @@ public final class PolicyKeys {
                     "backup.to",
                     new Type.One(Item.BACKUP_TARGET),
                     p -> p.backup().to().map(BackupTarget::text).orElse(""),
-                    "The destination of the daily configuration backup that a fix sets up on each node: a directory on another disk or a mounted storage, or on another machine that root can log in to with a key. An empty string means no destination."),
+                    "Where each node stores the daily configuration backup that a fix sets up: a directory on another disk, on mounted storage, or on another machine that root can log in to with a key. An empty string means no destination."),
             new Key(
                     "backup.keep",
                     new Type.IntegerRange(1, 1000),
@@ -605,7 +605,7 @@ public final class PolicyKeys {
                     "backup.kept_keys",
                     new Type.ListOf(Item.BACKUP_KEY),
                     p -> p.backup().keptKeys(),
-                    "The fingerprints of backup encryption keys that you keep a copy of outside the cluster, for example on paper."),
+                    "The fingerprints of the backup encryption keys that you have also stored outside the cluster, for example on paper."),
             new Key(
                     "waivers",
                     new Type.Waivers(),

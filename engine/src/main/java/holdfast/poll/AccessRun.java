@@ -305,7 +305,7 @@ public record AccessRun(Instant queriedAt, long millis, AccessPoll.Result polled
                 .map(Reading::known)
                 .orElseGet(
                         () -> Reading.unknown(
-                                "the cluster name does not identify it uniquely, and its CA could not be read: export it separately with -l"));
+                                "the cluster's name is not unique and its CA could not be read: export this cluster separately with -l"));
     }
 
     /** Returns the notes about a cluster that apply to every query. */

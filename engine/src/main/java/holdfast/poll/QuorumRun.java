@@ -267,7 +267,7 @@ public record QuorumRun(
                         .anyMatch(load -> load instanceof Reading.Known<MemberLoad>(var known)
                                 && !known.cephDaemons().isEmpty())
                 ? List.of(
-                        "members run Ceph, which must recover before the next member is taken down: check each one with --without")
+                        "members run Ceph, which must recover before the next member is taken down: check each member with --without")
                 : List.of();
     }
 

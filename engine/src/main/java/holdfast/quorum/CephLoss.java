@@ -91,7 +91,8 @@ public record CephLoss(
                     List<String> others = down.matching(name -> name.startsWith(type.word() + "."))
                             .names();
                     if (!others.isEmpty()) {
-                        against.add("also counted as down, on other members: " + QuorumAssessment.listed(others));
+                        against.add(
+                                "daemons on other members that also count as down: " + QuorumAssessment.listed(others));
                         next.add(
                                 "wait for these daemons or start them; on their nodes: systemctl list-units --all 'ceph*'");
                     }

@@ -247,7 +247,7 @@ public final class QuorumAssessment {
         if (lost.isEmpty()) {
             // Only the members to be lost responded, so nothing is known about the rest.
             if (staying().isEmpty()) {
-                unknown.add("only the members to be taken down responded, so the state of the others is unknown");
+                unknown.add("only the members you plan to take down responded, so the state of the others is unknown");
             }
             return;
         }
@@ -412,7 +412,7 @@ public final class QuorumAssessment {
                 case Reading.Unknown<MemberState>(var ignored) -> {
                     if (view.get().failure() == ClusterState.QueryFailure.LOGIN_HANGS) {
                         unknown.add(
-                                "the login to %s hangs, which for root can mean that /etc/pve is hung; after losing a member, no node could then write to /etc/pve"
+                                "the login to %s hangs; for root, this can mean that /etc/pve is hung, in which case losing a member would block writes to /etc/pve on all nodes"
                                         .formatted(node));
                         next.add("on the console of %s (guests keep running): systemctl restart pve-cluster"
                                 .formatted(node));

@@ -256,7 +256,7 @@ public record Votes(
                         false,
                         own,
                         later.needed(),
-                        "%s, but after %s seconds last_man_standing expects one vote from each remaining member, and some have none"
+                        "%s, but after %s seconds last_man_standing expects one vote from each remaining member, and some members have no vote"
                                 .formatted(atOnce.because(), seconds(rules.windowMillis())),
                         false);
     }

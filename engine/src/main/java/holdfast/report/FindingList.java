@@ -235,7 +235,7 @@ final class FindingList {
         boolean expired = finding.waiverExpired();
         page.raw(
                         expired
-                                ? "<p class=\"waiver expired\"><strong>Waiver expired.</strong> It was granted until "
+                                ? "<p class=\"waiver expired\"><strong>Waiver expired.</strong> It was valid until "
                                 : "<p class=\"waiver\">Waived until ")
                 .text(waiver.expires().toString())
                 .raw(" by <bdi>")

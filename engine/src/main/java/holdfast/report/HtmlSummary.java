@@ -95,7 +95,7 @@ final class HtmlSummary {
         return Html.format(
                 "%s, %s the previous scan%s.%s",
                 Plural.count(now, "open failure"),
-                now == before ? "as in" : Html.format("%s from %,d in", now < before ? "down" : "up", before),
+                now == before ? "the same as in" : Html.format("%s from %,d in", now < before ? "down" : "up", before),
                 earlier.size() == 1
                         ? ""
                         : Html.format(
@@ -162,7 +162,7 @@ final class HtmlSummary {
     private static String next(Resolution resolution) {
         return switch (resolution) {
             case FIXABLE -> " holdfast can fix this.";
-            case DECISION -> " This needs a decision before holdfast can fix it.";
+            case DECISION -> " A decision is required before holdfast can fix this.";
             case MANUAL -> " An administrator must fix this manually.";
         };
     }

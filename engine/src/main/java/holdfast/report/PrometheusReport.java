@@ -56,8 +56,7 @@ final class PrometheusReport {
         run.context().policy().profiles().forEach(profile -> profiles.add(Map.of("profile", profile), 1));
         profiles.write();
         Metric exempted = metric(
-                "holdfast_check_exempted",
-                "Nodes and clusters on which the check depends on an exemption in the policy.");
+                "holdfast_check_exempted", "Nodes and clusters where the check result depends on a policy exemption.");
         ExemptedCheck.of(run)
                 .forEach(one -> exempted.add(
                         Map.of("check", one.check()), one.subjects().size()));

@@ -327,7 +327,7 @@ final class SarifReport {
         finding.waiver()
                 .ifPresent(waiver -> lines.add("%s by %s until %s: %s"
                         .formatted(
-                                finding.waiverExpired() ? "waiver expired; was waived" : "waived",
+                                finding.waiverExpired() ? "waiver expired; previously waived" : "waived",
                                 waiver.owner(),
                                 waiver.expires(),
                                 waiver.reason())));

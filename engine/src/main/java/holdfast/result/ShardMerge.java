@@ -167,7 +167,7 @@ public record ShardMerge(Run run, List<String> split) {
     }
 
     private static final String SPLIT_MISMATCH_HINT =
-            "the inventory changed between shards, or the shards used different cluster data to split the hosts; use the same inventory and the same --store (or --store none) for all shards";
+            "the inventory changed between shards, or the shards divided the hosts based on different cluster data; use the same inventory and the same --store (or --store none) for all shards";
 
     private static Run head(List<Run> parts, List<NodeResult> nodes, List<ClusterResult> clusters) {
         Instant started = parts.stream()

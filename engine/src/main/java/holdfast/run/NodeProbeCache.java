@@ -149,7 +149,7 @@ final class NodeProbeCache {
                     0, continued.merge().apply(last.text(), output.stdout()), output.stderr(), output.truncated()));
         } catch (RuntimeException e) {
             return Reading.unknown(
-                    "the output is inconsistent with that of the previous scan: %s", Reasons.ofParser(e));
+                    "the output is inconsistent with the previous scan's output: %s", Reasons.ofParser(e));
         }
     }
 

@@ -69,7 +69,7 @@ public record Schedule(
         javaHome.ifPresent(home -> absolute("the JDK directory", home));
         stateDirectories.forEach(directory -> {
             if (directory.isAbsolute() || !STATE.resolve(directory).startsWith(OWN_STATE)) {
-                throw new IllegalArgumentException("%s is not below %s".formatted(directory, OWN_STATE));
+                throw new IllegalArgumentException("%s is not inside %s".formatted(directory, OWN_STATE));
             }
             absolute("a state directory", STATE.resolve(directory));
         });

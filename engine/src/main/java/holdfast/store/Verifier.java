@@ -226,7 +226,7 @@ final class Verifier implements AutoCloseable {
             fault(where, "the hash chain is broken here: an earlier entry was removed, modified or moved");
         }
         if (removed.containsKey(link.seq())) {
-            fault(where, "the entry was pruned but is present again");
+            fault(where, "the entry was pruned but has reappeared");
         }
         if (link.kind() == ChainEntry.Kind.OTHER) {
             fault(where, "the entry type is not supported by this version of holdfast");

@@ -41,7 +41,7 @@ public record UnitArgument(String before, Optional<String> credential) {
                             + Clean.line(before, 80));
         }
         if (before.equals(";") && credential.isEmpty()) {
-            throw new IllegalArgumentException("a lone semicolon cannot be an argument of a scheduled command");
+            throw new IllegalArgumentException("an argument of a scheduled command cannot be a single semicolon");
         }
     }
 

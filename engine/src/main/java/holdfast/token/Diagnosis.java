@@ -307,7 +307,7 @@ public final class Diagnosis {
             return new Step(
                     "authentication",
                     State.SKIPPED,
-                    "fix the token first: it cannot authenticate until then",
+                    "fix the token first: it cannot authenticate in its current state",
                     List.of(),
                     List.of());
         }
@@ -351,11 +351,11 @@ public final class Diagnosis {
         if (!authenticated.isEmpty()) {
             Trace.Call last = authenticated.get(authenticated.size() - 1);
             findings.passed.add(
-                    "the access log has %s with the token, the last at %s from %s, so the secret was valid then"
+                    "the access log shows %s with the token, most recently at %s from %s, so the secret was valid at that time"
                             .formatted(Plural.count(authenticated.size(), "request"), last.at(), last.address()));
         } else if (!called) {
             findings.unknown.add(
-                    "the token is not in the access log: it was either not used or always rejected (rejected requests are logged without a name)");
+                    "the token does not appear in the access log: either it was not used or all of its requests were rejected (rejected requests are logged without a name)");
         }
         if (wrongSecrets > 0) {
             String line = "%s with a wrong secret in the last day; the log does not identify the token"
@@ -428,7 +428,7 @@ public final class Diagnosis {
         return new Step(
                 "authorization",
                 State.SKIPPED,
-                "the access log has no 403 for the token; use --privilege and --path to test a permission",
+                "the access log shows no 403 responses for the token; use --privilege and --path to test a permission",
                 List.of(),
                 List.of());
     }
@@ -494,7 +494,7 @@ public final class Diagnosis {
                     permissions.at(query.token(), grant.path()).privileges().keySet());
             if (lost.isEmpty()) {
                 findings.passed.add(
-                        "%s (user.cfg line %d) is fully effective".formatted(grant.description(), grant.line()));
+                        "%s (user.cfg line %d) takes full effect".formatted(grant.description(), grant.line()));
             } else {
                 findings.failed.add("%s (user.cfg line %d) does not grant %s, which user %s lacks on that path"
                         .formatted(

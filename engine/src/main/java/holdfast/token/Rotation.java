@@ -150,7 +150,7 @@ public final class Rotation {
         if (!addresses.isEmpty()) {
             return new Readiness(
                     false,
-                    "%s is in use (last at %s), but not yet from %s, which used %s"
+                    "%s is in use (last seen at %s), but not yet from %s, where %s was used"
                             .formatted(successor.id(), last, String.join(", ", addresses), old.id()));
         }
         return left.stream()
@@ -158,7 +158,7 @@ public final class Rotation {
                 .max(Comparator.comparing(Rotation::quietFrom))
                 .map(kind -> new Readiness(
                         false,
-                        "%s is in use (last at %s), but %s is still used from %s: %s was last seen at %s (%s); if that request does not recur, %s can be revoked after %s"
+                        "%s is in use (last seen at %s), but %s is still used from %s: %s was last seen at %s (%s); if that request does not recur, %s can be revoked after %s"
                                 .formatted(
                                         successor.id(),
                                         last,
@@ -177,7 +177,7 @@ public final class Rotation {
                                         quietFrom(kind))))
                 .orElseGet(() -> new Readiness(
                         true,
-                        "%s is in use (last at %s), and %s is no longer used"
+                        "%s is in use (last seen at %s), and %s is no longer used"
                                 .formatted(successor.id(), last, old.id())));
     }
 

@@ -101,7 +101,7 @@ public record TokenRequest(
         List<String> why = new ArrayList<>();
         List<String> settings = policy.againstExpiry(0, expires, now);
         if (!settings.isEmpty()) {
-            why.add("%s does not allow a token that %s; omit --expires to get an expiry that it allows"
+            why.add("%s does not allow a token that %s; omit --expires to use an allowed expiry date"
                     .formatted(
                             TokenPolicy.describe(settings),
                             expires == 0 ? "never expires" : "expires at " + Instant.ofEpochSecond(expires)));

@@ -262,7 +262,7 @@ public final class Yaml {
             if (parent instanceof Mapping mapping) {
                 found.add(mapping);
             } else {
-                problems.add(parent.where(), "\"<<\" can only merge maps, but this is " + parent.what());
+                problems.add(parent.where(), "\"<<\" can only merge maps, not " + parent.what());
             }
         }
         return found;

@@ -197,7 +197,7 @@ class HtmlReportTest {
                 .orElseThrow();
         assertThat(expiry.select(".waiver.expired").text())
                 .isEqualTo(
-                        "Waiver expired. It was granted until 2026-10-31 by Noor Haddad <noor@example.com>: the new CA comes in October");
+                        "Waiver expired. It was valid until 2026-10-31 by Noor Haddad <noor@example.com>: the new CA comes in October");
         assertThat(expiry.select(".case").first().text())
                 .contains(
                         "pve1",

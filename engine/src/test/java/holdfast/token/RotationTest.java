@@ -135,7 +135,8 @@ final class RotationTest {
     void everyAddressOfOldTokenMustUseNewToken() {
         TokenCalls.RequestSeries hourly = calls("old", "192.0.2.7", POLL, 100, 6000, 600, 60);
         TokenCalls.RequestSeries moved = calls("new", "192.0.2.9", POLL, 5, 30, 10, 5);
-        assertThat(readiness(hourly, moved).because()).contains("but not yet from 192.0.2.7, which used ci@pve!old");
+        assertThat(readiness(hourly, moved).because())
+                .contains("but not yet from 192.0.2.7, where ci@pve!old was used");
         assertThat(readiness(hourly, moved, calls("new", "192.0.2.7", POLL, 1, 5, 5, 0))
                         .ready())
                 .isTrue();

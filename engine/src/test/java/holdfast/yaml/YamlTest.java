@@ -56,7 +56,7 @@ final class YamlTest {
                 "`&a [*a]` | `f:1:1: recursive aliases are not allowed`",
                 "`a: *nobody` | `f:1:4: undefined alias nobody`",
                 "`? [1]\\n: 2` | `f:1:3: a key must be plain text, not a list or map`",
-                "`<<: 1` | `f:1:5: \"<<\" can only merge maps, but this is an integer`",
+                "`<<: 1` | `f:1:5: \"<<\" can only merge maps, not an integer`",
                 "`a: \\0` | `f:1:4: the character U+0000 is not allowed in YAML`",
             })
     void syntaxErrorHasOneClearMessage(String yaml, String message) {

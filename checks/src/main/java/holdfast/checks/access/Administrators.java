@@ -124,8 +124,9 @@ public final class Administrators implements AccessCheck {
                         "scan again, so that the replacement permissions can be determined");
             case Reading.Known<Optional<AccessList>>(var list) ->
                 list.map(known -> narrowed(access, policy, known, violations))
-                        .orElseGet(() -> AdvisedRemedy.refused(
-                                "no access list defines replacement permissions for these accounts"));
+                        .orElseGet(
+                                () -> AdvisedRemedy.refused(
+                                        "the policy has no access list that specifies which permissions these accounts should have instead"));
         };
     }
 

@@ -292,8 +292,9 @@ public final class DestructiveReach implements AccessCheck {
                         "scan again, so that the replacement permissions can be determined");
             case Reading.Known<Optional<AccessList>>(var known) ->
                 known.map(one -> narrowed(access, policy, guests, one, found))
-                        .orElseGet(() -> AdvisedRemedy.refused(
-                                "no access list defines replacement permissions for these accounts"));
+                        .orElseGet(
+                                () -> AdvisedRemedy.refused(
+                                        "the policy has no access list that specifies which permissions these accounts should have instead"));
         };
     }
 

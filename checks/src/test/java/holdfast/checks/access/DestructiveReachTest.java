@@ -50,7 +50,8 @@ final class DestructiveReachTest {
                 .showing("VM.Allocate on 3 of 3 guests through PVEVMAdmin on / (user.cfg line 5); backups on local")
                 .advising("pveum acl delete '/' --users 'alice@pve' --roles 'PVEVMAdmin'")
                 .advising("access: { administrators: ['alice@pve'] }")
-                .refusesToFix("no access list defines replacement permissions for these accounts");
+                .refusesToFix(
+                        "the policy has no access list that specifies which permissions these accounts should have instead");
     }
 
     @Test

@@ -324,7 +324,7 @@ final class PveumFixTest {
     @Test
     void fixIsRefusedWithoutReplacementPermissions() {
         bench(new Administrators(), with(WITH_ADMINISTRATORS).source())
-                .refusesToFix("no access list defines replacement permissions");
+                .refusesToFix("the policy has no access list that specifies which permissions");
         bench(new Administrators(), with(WITH_ADMINISTRATORS).source())
                 .under("access: { lists: [ { users: [ { id: mallory@pve } ] } ] }")
                 .refusesToFix(

@@ -44,7 +44,7 @@ public final class PolicyOptions {
             names = "--approve-access",
             negatable = true,
             description =
-                    "Approve the SSH keys and sudo users found on the nodes; without prompts, also this machine's address as an admin network")
+                    "Approve the SSH keys and sudo users found on the nodes; when not prompting, also approve this machine's address as an admin network")
     void setApproveAccess(boolean value) {
         approveAccess = value;
     }
@@ -55,7 +55,7 @@ public final class PolicyOptions {
             names = "--admin-user",
             paramLabel = "USER",
             description =
-                    "Administrator account that fix creates with your SSH key before it disables root's login, or none")
+                    "Administrator account that 'holdfast fix' creates with your SSH key before disabling root login, or none")
     private @Nullable String adminUser;
 
     @Option(
@@ -143,7 +143,8 @@ public final class PolicyOptions {
         if (others.isEmpty()) {
             return;
         }
-        out.println("warning: the account gets only your key. These keys lose access when root's login is disabled:");
+        out.println(
+                "warning: only your key is added to the account. These keys lose access when root login is disabled:");
         others.forEach(key ->
                 out.println("  " + Clean.line(key.fingerprint() + " " + Clean.line(key.comment(), 60), 200)));
         out.println("To keep them, add their public key lines to host.admin_keys in policy.yml before you run fix.");
@@ -153,9 +154,9 @@ public final class PolicyOptions {
         out.println();
         found.errors().forEach(error -> out.println(Clean.line(error, 400)));
         if (!found.errors().isEmpty()) {
-            out.println("No keys or users are proposed, because not every node could be read.");
+            out.println("No keys or users are proposed because some nodes could not be read.");
         }
-        out.println("Root access to the nodes, apart from the cluster members:");
+        out.println("Root access to the nodes (excluding access between cluster members):");
         for (RootAccess.Key key : found.keys()) {
             out.println("  SSH key        "
                     + Clean.line(

@@ -69,7 +69,7 @@ public final class QuorumCommand implements Callable<Integer> {
             names = "--without",
             paramLabel = "NODE",
             description =
-                    "Check whether the cluster keeps quorum without all of these nodes: inventory names, node names or addresses (repeatable or comma-separated)")
+                    "Check whether the cluster keeps quorum if these nodes are down at the same time: inventory names, node names or addresses (repeatable or comma-separated)")
     private List<String> lists = new ArrayList<>();
 
     private List<String> without = List.of();

@@ -57,7 +57,7 @@ final class ReportDiffCommand implements Callable<Integer> {
             paramLabel = "worse|any",
             arity = "0..1",
             fallbackValue = "worse",
-            description = "Exit with code 1 if something got worse, or with 'any' if anything changed",
+            description = "Exit with code 1 if any result got worse; with 'any', if anything changed",
             converter = DriftThreshold.OfOption.class,
             completionCandidates = DriftThreshold.OfOption.class)
     @Nullable

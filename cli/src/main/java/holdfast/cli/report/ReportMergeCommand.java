@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
         exitCodeList = {
             "0:success",
             "1:the report could not be written",
-            "2:usage error, or the reports are not exactly the shards of one run",
+            "2:usage error, or the reports do not form the complete set of shards of one run",
             "3:merged, but a cluster split across shards has unknown results"
         },
         footer = {

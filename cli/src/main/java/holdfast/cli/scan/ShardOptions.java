@@ -21,7 +21,7 @@ public final class ShardOptions {
         public Shard convert(String value) {
             return Shard.of(value.strip(), 0)
                     .orElseThrow(() -> new InvalidOptionValueException(
-                            "I/N with I from 1 to N and N at most %d, such as 3/8".formatted(Shard.MAX_COUNT),
+                            "I/N, such as 3/8 for shard 3 of 8 (at most %d shards)".formatted(Shard.MAX_COUNT),
                             value,
                             value.strip().startsWith("0/")
                                     ? "; shards are numbered from 1, so add 1 to a zero-based index such as Kubernetes' JOB_COMPLETION_INDEX"
@@ -40,7 +40,7 @@ public final class ShardOptions {
             names = "--round",
             paramLabel = "NAME",
             description =
-                    "ID shared by the N shards of one run, such as a pipeline number (default: shards within six hours belong together)")
+                    "ID shared by the N shards of one run, such as a pipeline number (default: group shards that run within six hours of each other)")
     private @Nullable String round;
 
     /** Validates the options before any node is contacted. */

@@ -21,7 +21,7 @@ public final class SinceOptions {
             arity = "0..1",
             fallbackValue = "worse",
             description =
-                    "Exit with code 1 if something got worse since the --since run, or with 'any' if anything changed; unchanged failures are ignored",
+                    "Exit with code 1 if any result is worse than in the --since run; with 'any', if anything changed. Unchanged failures are ignored",
             converter = DriftThreshold.OfOption.class,
             completionCandidates = DriftThreshold.OfOption.class)
     @Nullable

@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
 /** Adds a waiver to the policy file. */
 @Command(
         name = "waive",
-        description = "Accept a failed check until a date, by adding a waiver to the policy file.",
+        description = "Accept a failed check until a given date by adding a waiver to the policy file.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         sortOptions = false,
@@ -53,7 +53,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "",
-            "The check is run to find the nodes and clusters on which it fails. Nothing is changed on the nodes. Comments in the policy file are preserved.",
+            "Runs the check to find out which nodes and clusters fail it. Changes nothing on the nodes and preserves comments in the policy file.",
             "",
             "Examples:",
             "  holdfast waive backup.guests --until 2027-03-31 --why 'new backup server in March'",
@@ -68,7 +68,7 @@ public final class WaiveCommand implements Callable<Integer> {
             names = "--on",
             paramLabel = "NODE",
             split = ",",
-            description = "Node or cluster to waive the check on (repeatable; default: those on which it fails now)")
+            description = "Node or cluster to waive the check on (repeatable; default: all that currently fail it)")
     private List<String> on = new ArrayList<>();
 
     @Option(
@@ -201,7 +201,7 @@ public final class WaiveCommand implements Callable<Integer> {
                 inventory.policyFiles().stream().map(PolicyFile::read).toList().reversed();
         if (files.isEmpty()) {
             throw new UsageError(
-                    "there is no policy file for the waiver; run 'holdfast init', or create an empty file and specify it with --policy");
+                    "there is no policy file to add the waiver to; run 'holdfast init', or create an empty file and specify it with --policy");
         }
         return files.stream()
                 .filter(file -> WaiverEditor.hasWaivers(file.text()))
@@ -255,7 +255,7 @@ public final class WaiveCommand implements Callable<Integer> {
                 .toList();
         if (failing.isEmpty()) {
             throw new UsageError(
-                    "%s does not fail on any node that was read; to waive it anyway, for example an unknown result, use --on"
+                    "%s does not fail on any node that was read; to waive it anyway (for example, if its result is unknown), use --on"
                             .formatted(id));
         }
         return failing;

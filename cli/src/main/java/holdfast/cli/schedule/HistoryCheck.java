@@ -43,7 +43,7 @@ final class HistoryCheck {
         // Only a history's owner can approve a run, and no person can act as a dynamic user.
         if (compares && (Files.notExists(history) || runner instanceof Schedule.Runner.Dynamic)) {
             return Optional.of(
-                    "--since approved requires an approved run in the service's history, %s; remove that option, or use your own history by leaving out the scan arguments: %s schedule install"
+                    "--since approved requires an approved run in the service's history (%s); remove that option, or omit the scan arguments to use your own history: %s schedule install"
                             .formatted(history, RunOptions.program()));
         }
         // systemd changes the owner of the files in its state directory only if the directory itself has another owner.

@@ -38,7 +38,7 @@ record InstalledTimer(String name, boolean userUnit, String service, String time
             List<String> inventory = before.values(SettingKey.INVENTORY);
             if (before.stateHome().isEmpty()) {
                 return Optional.of(
-                        "was installed with its own scan arguments, and replacing it discards them and its user, credentials and time, and may switch to another history");
+                        "was installed with its own scan arguments; replacing it discards those arguments and its user, credentials and schedule, and may switch to a different history");
             }
             if (!user().equals(next.user())) {
                 return Optional.of(

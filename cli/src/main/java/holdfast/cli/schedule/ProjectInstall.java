@@ -50,17 +50,17 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
 
         private @Nullable Boolean approve;
 
-        @Option(names = "--trust", description = "Add this directory to trust in your config.yml")
+        @Option(names = "--trust", description = "Add this directory to the trust setting in your config.yml")
         private boolean trust;
 
         @Option(
                 names = {"-y", "--yes"},
-                description = "Do not prompt, and approve or trust only if an option says so")
+                description = "Do not prompt; approve or trust only if --approve or --trust is given")
         private boolean yes;
 
         void refuseWithArguments() {
             if (approve != null || trust) {
-                throw new UsageError("--approve and --trust apply only without scan arguments and --user");
+                throw new UsageError("--approve and --trust cannot be combined with scan arguments or --user");
             }
         }
     }
@@ -179,7 +179,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         List<String> errors = new ArrayList<>(ScheduleOptions.errors(planned));
         if (!force && ScheduleOptions.usesSendmail(planned.scan())) {
             errors.add(
-                    "the timer's sandbox cannot use a setgid sendmail (Postfix, Exim, dma); set notify_smtp in holdfast.yml, or use --force for another kind of sendmail");
+                    "a setgid sendmail (Postfix, Exim, dma) does not work in the timer's sandbox; set notify_smtp in holdfast.yml, or use --force if your sendmail is not setgid");
         }
         if (!options.userUnit) {
             Stream.of(

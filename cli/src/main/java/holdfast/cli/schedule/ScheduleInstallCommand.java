@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Without scan arguments, the timer runs as you, with the inventory, policy, SSH key and notification settings of this directory and with your history. holdfast uses sudo where it needs root, offers to approve the current state as the baseline, and runs the scan once.",
+            "Without scan arguments, the timer runs as your user and uses your history and this directory's inventory, policy, SSH key and notification settings. holdfast uses sudo where it needs root, offers to approve the current state as the baseline, and runs the scan once.",
             "",
             "Everything, including the scan arguments, is validated first. If a step fails, the previous units are restored. Installing again replaces the units unless they were edited manually.",
             "",
@@ -68,7 +68,7 @@ final class ScheduleInstallCommand implements Callable<Integer> {
     @Option(
             names = "--force",
             description =
-                    "Overwrite units that were edited manually, not written by holdfast or belong to a different scan or time, and skip the checks of the history and of sendmail")
+                    "Overwrite units that were edited manually, were not written by holdfast, or have a different scan or schedule; also skip the history and sendmail checks")
     private boolean force;
 
     private final Environment environment;

@@ -70,7 +70,7 @@ final class ScheduleOptions {
             names = "--user",
             paramLabel = "USER",
             description =
-                    "Run the scan as this user (default: you without scan arguments, otherwise a systemd dynamic user)")
+                    "Run the scan as this user (default: the current user, or a systemd dynamic user if scan arguments are given)")
     @Nullable
     private String user;
 
@@ -391,7 +391,7 @@ final class ScheduleOptions {
                 && scan.has("approved")
                 && !scan.has("--store")) {
             notes.add(
-                    "the service compares with the approved run in its own history (%s), where only the service's user can approve runs; use a dedicated --user, or share a history with --store (see docs/schedule.md)"
+                    "the service compares each scan with the approved run in its own history (%s), and only the service's user can approve runs there; use a dedicated --user, or share a history with --store (see docs/schedule.md)"
                             .formatted(Schedule.OWN_STATE));
         }
         return notes;

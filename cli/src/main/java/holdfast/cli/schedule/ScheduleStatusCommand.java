@@ -158,7 +158,8 @@ final class ScheduleStatusCommand implements Callable<Integer> {
             return installed.describe(Settings.ofProcess(), install);
         } catch (ProblemsException e) {
             terminal.err()
-                    .println("note: the settings are invalid, so they are not compared; to see why: holdfast config");
+                    .println(
+                            "note: the current settings are invalid and were not compared with the timer's; for details, run: holdfast config");
             return installed.describe(Settings.NONE, install);
         }
     }
@@ -185,7 +186,8 @@ final class ScheduleStatusCommand implements Callable<Integer> {
             case "0" -> result.equals("success") ? "passed (exit code 0)" : "failed: " + result;
             case "1" -> "completed with findings (exit code 1)";
             case "2" -> "failed: invalid arguments or files (exit code 2)";
-            case "3" -> "failed: unknown results, or the run could not be stored or a notification sent (exit code 3)";
+            case "3" ->
+                "failed: some results are unknown, or storing the run or sending a notification failed (exit code 3)";
             default -> "failed: %s, exit code %s".formatted(result, code);
         };
     }

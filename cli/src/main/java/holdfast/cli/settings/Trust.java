@@ -66,7 +66,7 @@ public final class Trust {
                     "%s is ignored because other users can write to it or its directory; run chmod go-w on both"
                             .formatted(file));
         }
-        return "added %s to trust in %s".formatted(entry, file);
+        return "added %s to the trust setting in %s".formatted(entry, file);
     }
 
     /** Trust includes subdirectories, so for the home directory it would include every download and clone. */

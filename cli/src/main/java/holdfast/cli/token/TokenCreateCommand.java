@@ -83,7 +83,7 @@ final class TokenCreateCommand implements Callable<Integer> {
             names = "--expires",
             paramLabel = "DAYS|DATE|never",
             description =
-                    "Expiry: a lifetime such as 90d, a last day such as 2027-01-31, or never (default: access.token_max_days, limited by the cluster's token-policy)")
+                    "Expiry: a lifetime such as 90d, a last valid day such as 2027-01-31, or never (default: access.token_max_days, limited by the cluster's token-policy)")
     @Nullable
     private String expires;
 

@@ -65,7 +65,7 @@ final class TokenDrillCommand implements Callable<Integer> {
             names = "--of",
             paramLabel = "USER@REALM",
             description =
-                    "User that owns the temporary token, which inherits no permissions (default: ${DEFAULT-VALUE})")
+                    "User that owns the temporary token; the token inherits none of its permissions (default: ${DEFAULT-VALUE})")
     private String user = "root@pam";
 
     @Mixin

@@ -292,8 +292,8 @@ final class TokenOptions {
             }
             return end;
         } catch (DateTimeParseException e) {
-            throw new UsageError("--expires must be a number of days (90d), a last day (2027-01-31) or never, not '%s'"
-                    .formatted(text));
+            throw new UsageError(
+                    "--expires must be a number of days (90d), a date (2027-01-31) or never, not '%s'".formatted(text));
         }
     }
 

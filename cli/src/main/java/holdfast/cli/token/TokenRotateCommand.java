@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "rotate",
         description = {
-            "Rotate a token without downtime, by running this command twice.",
+            "Rotate a token without downtime (run this command twice).",
             "The first run creates a second token with the same permissions and delivers its secret once; both tokens then work. The second run revokes the old token if the access log shows that only the new one is in use, or if --finish is given."
         },
         mixinStandardHelpOptions = true,
@@ -56,7 +56,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "The new token's name gets a number: deploy, deploy-r2, deploy-r3.",
+            "Each new token is named with a numeric suffix: deploy, deploy-r2, deploy-r3.",
             "",
             "Examples:",
             "  holdfast token rotate 'ci@pve!deploy' -i fleet.yml -l prod --secret-file deploy.secret",

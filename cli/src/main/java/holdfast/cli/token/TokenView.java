@@ -124,7 +124,7 @@ final class TokenView {
             case Reading.Unknown<Optional<LocalDate>>(var why) -> "last use unknown: " + why;
             case Reading.Known<Optional<LocalDate>>(var last) ->
                 last.map(day -> "last used on %s from %s".formatted(day, some(row.addresses())))
-                        .orElse("no use in the access log");
+                        .orElse("no use recorded in the access log");
         };
     }
 

@@ -128,7 +128,7 @@ final class AdminAccountFixTest {
         key = OTHER_KEY;
 
         assertThat(fix().out().replaceAll("\\s+", " "))
-                .contains("none of this machine's SSH keys", "root's login stays open");
+                .contains("none of this machine's SSH keys", "root login remains enabled");
 
         assertThat(node.has("/home/admin")).isFalse();
         assertThat(node.has(FixBench.ROOT_LOGIN)).isFalse();

@@ -98,7 +98,7 @@ final class WithdrawnScriptTest extends OwnState {
                     "--templates",
                     directory.resolve("templates").toString());
 
-            assertThat(refused.out()).contains("your template is a copy of a withdrawn version");
+            assertThat(refused.out()).contains("your template is based on a withdrawn version");
             assertThat(node.read(PATH)).isEqualTo(RELEASED);
         }
     }

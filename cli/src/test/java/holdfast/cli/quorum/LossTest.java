@@ -154,7 +154,8 @@ final class LossTest {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).ceph().crashCeph("osd.4", "mon.pve3")) {
             assertThat(output(cluster, 1, "--without", "pve2"))
                     .contains(
-                            "also counted as down, on other members: osd.4", "not enough monitors would be available");
+                            "daemons on other members that also count as down: osd.4",
+                            "not enough monitors would be available");
             assertThat(output(cluster, 0, "--without", "pve3")).contains("Ceph can tolerate losing");
         }
     }
@@ -206,7 +207,7 @@ final class LossTest {
         try (SimulatedCluster cluster = SimulatedCluster.start(5).ceph()) {
             cluster.systemState(cluster.node(5), "stopping");
             assertThat(output(cluster, 1, "--without", "pve4"))
-                    .contains("also counted as down, on other members: osd.8, osd.9");
+                    .contains("daemons on other members that also count as down: osd.8, osd.9");
         }
     }
 

@@ -168,7 +168,7 @@ final class QuorumCommandTest {
             cluster.node(3).hangClusterFiles();
             assertThat(reason(cluster, 3, "--without", "pve2"))
                     .contains(
-                            "the login to pve3 hangs, which for root can mean that /etc/pve is hung",
+                            "the login to pve3 hangs; for root, this can mean that /etc/pve is hung",
                             "corosync sees it as online",
                             "on the console of pve3: systemctl restart pve-cluster");
             assertThat(reason(cluster, 0, "--without", "pve3")).contains("2 of 3 votes would remain");

@@ -188,7 +188,7 @@ class RealQuorumTest {
             assertThat(output(0, "--without", "pve2")).contains("2 of 3 votes would remain, 2 are needed");
             // Root's keys are stored there too, so its login hangs while corosync still counts the member.
             assertThat(output(3, "-e", "ansible_user=root", "--without", "pve1"))
-                    .contains("the login to pve2 hangs, which for root can mean that /etc/pve is hung");
+                    .contains("the login to pve2 hangs; for root, this can mean that /etc/pve is hung");
             cluster.node("pve2").resumeClusterFiles();
             settle(0);
 

@@ -59,7 +59,7 @@ final class ProjectInstallTest {
                             .toArray(String[]::new));
             assertThat(installed.code()).as(installed.output()).isEqualTo(1);
             assertThat(installed.output())
-                    .contains("added " + project + " to trust", "approved run", "its first run failed");
+                    .contains("added " + project + " to the trust setting", "approved run", "its first run failed");
             assertThat(Files.readString(home.resolve("units/holdfast-scan.service")))
                     .contains(
                             "--since approved",

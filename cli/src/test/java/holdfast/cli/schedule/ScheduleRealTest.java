@@ -164,7 +164,7 @@ final class ScheduleRealTest {
         ExecOutcome failed = holdfast("schedule status");
         assertThat(failed.out())
                 .contains(
-                        "failed: unknown results, or the run could not be stored or a notification sent (exit code 3)");
+                        "failed: some results are unknown, or storing the run or sending a notification failed (exit code 3)");
         assertThat(failed.exit()).isEqualTo(1);
         node.sh("sed -i 's/ansible_host: [0-9.]*, ansible_port: 9/ansible_host: " + node.address()
                 + "/' /etc/holdfast/fleet.yml");

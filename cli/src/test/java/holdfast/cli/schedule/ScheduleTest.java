@@ -58,7 +58,7 @@ final class ScheduleTest {
         assertThat(start(printed)).isEqualTo("ExecStart=/bin/true scan -i %s --since approved".formatted(inventory));
         assertThat(printed.out())
                 .contains("# /etc/systemd/system/holdfast-scan.service", "# /etc/systemd/system/holdfast-scan.timer");
-        assertThat(printed.err()).contains("compares with the approved run in its own history");
+        assertThat(printed.err()).contains("compares each scan with the approved run in its own history");
     }
 
     @Test

@@ -282,7 +282,8 @@ final class TokenCommandTest extends OwnState {
                             "cannot determine whether " + ID + "-r2 is in use",
                             "the access log of pve2 was not collected");
             assertThat(cluster.node(1).read("/etc/pve/user.cfg")).contains("token:" + ID + ":");
-            assertThat(output(cluster, 1, "rotate", ID)).contains("but not yet from 198.51.100.8, which used " + ID);
+            assertThat(output(cluster, 1, "rotate", ID))
+                    .contains("but not yet from 198.51.100.8, where " + ID + " was used");
         }
     }
 
@@ -393,7 +394,7 @@ final class TokenCommandTest extends OwnState {
                             file("one")))
                     .contains("the token authenticates with the given secret", "VM.PowerMgmt on /vms/100");
             assertThat(output(cluster, 0, "diagnose", ID, "--secret-from", file("one")))
-                    .contains("the access log has no 403 for the token");
+                    .contains("the access log shows no 403 responses for the token");
             used(cluster.node(1), ID, "198.51.100.7", Instant.now(), "GET /api2/json/cluster/status", 403);
             assertThat(output(cluster, 1, "diagnose", ID, "--secret-from", file("one")))
                     .contains("the secret is valid, but the token lacks a permission");
