@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         exitCodeListHeading = ExitCode.HEADING,
-        exitCodeList = {"0:success: the scan found the nodes' intentional problems", "3:some results are unknown"},
+        exitCodeList = {"0:success: the scan found the problems built into the demo", "3:some results are unknown"},
         footer = {
             "",
             "Examples:",

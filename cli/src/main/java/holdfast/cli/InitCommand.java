@@ -56,7 +56,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "",
-            "init writes fleet.yml, policy.yml and holdfast.yml, so that later commands in that directory need no options. In a terminal, it proposes policy values from the nodes and prompts for what no option sets. It changes nothing on the nodes. If it was interrupted, run it again: it keeps the existing files and continues.",
+            "init writes fleet.yml, policy.yml and holdfast.yml, so that later commands in that directory need no options. In a terminal, it suggests policy values based on the nodes and prompts for anything not set by an option. It changes nothing on the nodes. If it was interrupted, run it again: it keeps the existing files and continues.",
             "",
             "Examples:",
             "  holdfast init root@pve1.example.com",
@@ -90,7 +90,7 @@ final class InitCommand implements Callable<Integer> {
             names = "--trust",
             negatable = true,
             description =
-                    "Add the directory to trust in your config.yml, so that all settings in its holdfast.yml apply")
+                    "Add the directory to the trust setting in your config.yml, so that all settings in its holdfast.yml apply")
     void setTrust(boolean value) {
         trust = value;
     }
@@ -109,7 +109,7 @@ final class InitCommand implements Callable<Integer> {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not prompt, and record only what the options specify")
+            description = "Do not prompt; record only the values given as options")
     private boolean yes;
 
     @Option(names = "--force", description = "Overwrite existing files")
@@ -217,7 +217,8 @@ final class InitCommand implements Callable<Integer> {
             write(project.policy(), policy.policy(survey, prompts));
         }
         if (project.hasForeignSettings()) {
-            println("kept %s, which init did not write; set inventory and policy there".formatted(project.settings()));
+            println("left %s unchanged because init did not create it; set inventory and policy in that file"
+                    .formatted(project.settings()));
         } else if (isMissing(project.settings())) {
             Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
             ssh.key().ifPresent(file -> settings.put(SettingKey.PRIVATE_KEY, absolute(file)));
@@ -242,7 +243,7 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private void kept(Path file) {
-        println("kept %s as it is; to write it again from the options and prompts, use --force".formatted(file));
+        println("left %s unchanged; to regenerate it from the options and prompts, use --force".formatted(file));
     }
 
     private void write(Path file, String text) {

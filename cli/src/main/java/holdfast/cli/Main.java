@@ -81,7 +81,7 @@ import picocli.CommandLine.Spec;
             "  holdfast fix    # show a plan, confirm, apply",
             "  holdfast schedule install    # scan every night",
             "",
-            "Tutorial: docs/tutorial.md. The docs directory is in the source tree, and in share/doc/holdfast of an installation."
+            "Tutorial: docs/tutorial.md. The docs directory is in the source tree, or under share/doc/holdfast once installed."
         })
 public final class Main implements Runnable {
 

@@ -95,7 +95,7 @@ class InitTest extends OwnState {
                             "type 'yes' or 'no'",
                             "cannot be the administrator",
                             "not a valid backup destination",
-                            "the input ended");
+                            "input ended before the prompt");
             Problems problems = new Problems();
             Policy policy = Policies.read(List.of(file), problems).base();
             assertThat(problems.list()).isEmpty();
@@ -108,7 +108,7 @@ class InitTest extends OwnState {
             Invocation continued =
                     program().answering(List.of("ops", "ops@example.com", "ftp://x", "mail.example.com", "n"), words);
             assertThat(continued.code()).as(continued.out() + continued.err()).isZero();
-            assertThat(continued.out()).contains("kept " + file, "approved run");
+            assertThat(continued.out()).contains("left " + file + " unchanged", "approved run");
             assertThat(file).hasContent(edited);
             assertThat(Files.readString(directory.resolve("fleet/holdfast.yml")))
                     .contains(
@@ -142,7 +142,8 @@ class InitTest extends OwnState {
             assertThat(cluster.node(1).commands()).isEmpty();
 
             Path settings = Files.writeString(policy.resolveSibling("holdfast.yml"), "forks: 5\n");
-            assertThat(init(cluster, "--yes", "--force").out()).contains("wrote " + policy, "kept " + settings);
+            assertThat(init(cluster, "--yes", "--force").out())
+                    .contains("wrote " + policy, "left " + settings + " unchanged");
             assertThat(settings).hasContent("forks: 5");
         }
     }

@@ -121,7 +121,7 @@ public final class Administrators implements AccessCheck {
             case Reading.Unknown<Optional<AccessList>>(var why) ->
                 AdvisedRemedy.refused(
                         "the fix requires an access list; " + why,
-                        "scan again, so that the replacement permissions can be determined");
+                        "scan again to determine the replacement permissions");
             case Reading.Known<Optional<AccessList>>(var list) ->
                 list.map(known -> narrowed(access, policy, known, violations))
                         .orElseGet(

@@ -199,7 +199,8 @@ public final class ApprovedList implements AccessCheck {
             return Optional.of("the access list has no ACL entries");
         }
         if (!config.exists(grant.subject())) {
-            return Optional.of("pveum cannot remove entries of a nonexistent user or group; see access.orphaned-acls");
+            return Optional.of(
+                    "pveum cannot remove the entries of a user or group that does not exist; see access.orphaned-acls");
         }
         if (!ListedPermissions.contains(list, grant.subject())) {
             return Optional.of("%s is not in the access list".formatted(grant.subject()));

@@ -43,7 +43,7 @@ public final class Consistency implements AccessCheck {
                                                     names(cluster.consistentMembers())))
                                     .collect(Collectors.joining("; ")))
                     .expected("the same user.cfg, domains.cfg and datacenter.cfg on every member")
-                    .actual("different files on %d of the members"
+                    .actual("the files differ on %d of the members"
                             .formatted(cluster.others().size()))
                     .evidence(access.facts().entrySet().stream()
                             .map(member -> "%s: %s"

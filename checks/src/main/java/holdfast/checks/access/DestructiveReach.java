@@ -289,7 +289,7 @@ public final class DestructiveReach implements AccessCheck {
             case Reading.Unknown<Optional<AccessList>>(var why) ->
                 AdvisedRemedy.refused(
                         "the fix requires an access list; " + why,
-                        "scan again, so that the replacement permissions can be determined");
+                        "scan again to determine the replacement permissions");
             case Reading.Known<Optional<AccessList>>(var known) ->
                 known.map(one -> narrowed(access, policy, guests, one, found))
                         .orElseGet(

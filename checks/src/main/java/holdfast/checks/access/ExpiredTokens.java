@@ -79,7 +79,7 @@ public final class ExpiredTokens implements AccessCheck {
                                 List.of("--revoke was given, so in_use in the access list is not checked"))
                         : Remedy.refused(
                                 "tokens marked in_use in the access list must not be removed; " + why,
-                                "scan again, so that the tokens in use can be determined");
+                                "scan again to determine which tokens are in use");
             case Reading.Known<Optional<AccessList>>(var list) -> {
                 List<String> used = tokens.stream()
                         .map(Token::id)

@@ -91,7 +91,7 @@ public final class IneffectiveNoAccess implements AccessCheck {
         if (overridden.isEmpty()) {
             return pass("%s", count(entries, "NoAccess entry is effective", "NoAccess entries are effective"));
         }
-        return failFor("NoAccess is overridden by a deeper or user-specific ACL entry", overridden)
+        return failFor("NoAccess is overridden by an ACL entry on a subpath or for a specific user", overridden)
                 .expected("no permissions for the subject on or below a NoAccess path");
     }
 

@@ -102,7 +102,7 @@ public final class OrphanedAcls implements AccessCheck {
                                     access,
                                     PveumFix.unsafeNames(List.copyOf(touched)),
                                     List.copyOf(changes),
-                                    "undo restores entries on deleted paths, but not the ineffective entries of nonexistent users, groups and tokens"))
+                                    "undo restores entries on deleted paths, but not entries for nonexistent users, groups and tokens, which have no effect"))
                     .on(failFor("permissions that refer to nonexistent objects", orphans)
                             .expected("ACL entries only for existing users, groups, tokens and paths"));
         }

@@ -52,7 +52,7 @@ public final class RealmEncryption implements AccessCheck {
         }
         return AdvisedRemedy.refused(
                         "all users of the realm would be locked out if the directory server does not support TLS or a node does not trust its CA")
-                .on(failFor("realms open to password interception or forged directory responses", insecure)
+                .on(failFor("realms where an attacker could intercept passwords or forge directory responses", insecure)
                         .expected("mode ldaps or ldap+starttls, and verify 1"));
     }
 

@@ -43,9 +43,9 @@ public final class RootTokens implements AccessCheck {
             return pass("root@pam has no unexpired API tokens");
         }
         return AdvisedRemedy.refused(
-                        "removing a root@pam token immediately breaks its clients, and the node's configuration does not identify them")
+                        "removing a root@pam token immediately breaks its clients, and the node's configuration does not show which clients use it")
                 .on(failFor("API tokens of root@pam", tokens)
-                        .expected("tokens of dedicated users with only the required permissions"));
+                        .expected("tokens that belong to dedicated users and have only the required permissions"));
     }
 
     private static Violation violationOf(UserConfig config, Token token) {

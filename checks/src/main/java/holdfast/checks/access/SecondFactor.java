@@ -129,7 +129,7 @@ public final class SecondFactor implements AccessCheck {
         return pass(
                         "%s%s",
                         secured == 0
-                                ? "no user who requires TFA can log in without it"
+                                ? "no user who is required to use TFA can log in without it"
                                 : count(
                                         secured,
                                         "user requires TFA and has it set up",

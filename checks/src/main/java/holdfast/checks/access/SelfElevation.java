@@ -63,7 +63,7 @@ public final class SelfElevation implements AccessCheck {
         }
         if (escalations.stream().anyMatch(method -> method.privilege().equals("User.Modify"))) {
             advice.add(
-                    "delegate user management only for a group whose members have no more permissions than the delegate: pveum acl modify /access/groups/GROUP --groups HELPDESK --roles PVEUserAdmin");
+                    "delegate user management only for a group whose members have no more permissions than the users who manage it: pveum acl modify /access/groups/GROUP --groups HELPDESK --roles PVEUserAdmin");
         }
         advice.add("or, if this is intended, approve the account in the policy: access: { administrators: [%s] }"
                 .formatted(PveumAdvice.quote(subject.toString())));

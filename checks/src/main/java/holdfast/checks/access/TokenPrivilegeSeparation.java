@@ -82,8 +82,8 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         return switch (access.list(policy)) {
             case Reading.Unknown<Optional<AccessList>>(var why) ->
                 AdvisedRemedy.refused(
-                        "the fix requires the token permissions from the access list; " + why,
-                        "scan again, so that the required permissions can be determined");
+                        "the fix needs the access list to determine each token's permissions; " + why,
+                        "scan again to determine the required permissions");
             case Reading.Known<Optional<AccessList>>(var list) ->
                 access.exceedsLookupLimit(tokens.size())
                         ? AdvisedRemedy.refused(
@@ -161,7 +161,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
         for (Token token : tokens) {
             if (access.isAdministrative(Principal.user(token.user()))) {
                 blockers.add(
-                        "%s belongs to administrator %s: copying the user's entries would make the token an administrator, and no access list defines its permissions"
+                        "%s belongs to administrator %s: copying the user's entries would make the token an administrator, and its permissions are not defined in an access list"
                                 .formatted(token.id(), token.user()),
                         accessListAdvice(token));
                 continue;
@@ -187,7 +187,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
             notes.add(
                     grants.isEmpty()
                             ? "%s still has no permissions: %s has no ACL entries".formatted(token.id(), token.user())
-                            : "%s keeps its current permissions through a copy of the ACL of %s (%s); narrow them afterward"
+                            : "%s keeps its current permissions because the ACL entries of %s are copied to it (%s); narrow them afterward"
                                     .formatted(token.id(), token.user(), count(grants.size(), "entry", "entries")));
         }
         Permissions after = new Permissions(simulation.after());
@@ -202,7 +202,7 @@ public final class TokenPrivilegeSeparation implements AccessCheck {
                             .equals(after.at(subject, place).privileges()))
                     .findFirst()
                     .ifPresent(place -> blockers.add(
-                            "with privilege separation and the entries of %s, %s would lose privileges on %s, where one of its own unused entries would take effect"
+                            "with privilege separation and the ACL entries of %s, %s would lose privileges on %s, because one of the token's own unused entries would take effect there"
                                     .formatted(token.user(), token.id(), place),
                             "review the token's entries: pveum acl list",
                             "remove that entry, or grant the token the required role on that path"));

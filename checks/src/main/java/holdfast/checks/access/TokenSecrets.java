@@ -70,7 +70,7 @@ public final class TokenSecrets implements AccessCheck {
                         Fault.of("secret-without-token", id).with("user-exists", user),
                         id + " (orphaned secret)",
                         "token.cfg has a secret for %s, but the token is not in user.cfg%s"
-                                .formatted(id, user ? "" : ", and neither is its user"),
+                                .formatted(id, user ? "" : ", nor is its user"),
                         user
                                 ? make
                                 : "%s --enable 0 && %s && %s"

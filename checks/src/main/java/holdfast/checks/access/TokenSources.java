@@ -96,7 +96,7 @@ public final class TokenSources implements AccessCheck {
         if (!violations.isEmpty()) {
             return failFor("API tokens used from unexpected addresses", violations)
                     .expected(
-                            "requests only from previously seen addresses, or from the token's networks in the access list (from:)");
+                            "requests only from previously seen addresses, or from the networks in the token's 'from' field in the access list");
         }
         return switch (access.log()) {
             case Reading.Unknown<AccessLog>(var why) -> access.unknown(why);
@@ -232,6 +232,6 @@ public final class TokenSources implements AccessCheck {
                 "review the token's activity: holdfast token trace " + PveumAdvice.quote(token.id()),
                 "if the use was unauthorized, revoke the token: holdfast token revoke %s --watch 10m"
                         .formatted(PveumAdvice.quote(token.id())),
-                "if the use is legitimate, add the networks to the token's from: in the access list");
+                "if the use is legitimate, add the networks to the token's 'from' field in the access list");
     }
 }

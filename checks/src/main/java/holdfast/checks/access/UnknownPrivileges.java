@@ -93,7 +93,7 @@ public final class UnknownPrivileges implements AccessCheck {
                 "%s (%s)".formatted(role.name(), unknown),
                 line(
                         role.line(),
-                        "role %s: unsupported: %s; the role grants %s"
+                        "role %s has unsupported privileges (%s) and grants %s"
                                 .formatted(
                                         role.name(),
                                         unknown,

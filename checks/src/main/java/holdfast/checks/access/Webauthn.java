@@ -147,7 +147,7 @@ public final class Webauthn implements AccessCheck {
         lines.addAll(evidence);
         return Verdict.fail("%s", because)
                 .expected(
-                        "a WebAuthn ID that is the web interface's host name or a parent domain, and a certificate for that host name")
+                        "a WebAuthn ID that matches the web interface's host name or a parent domain, and a certificate for that host name")
                 .actual(actual)
                 .evidence(lines)
                 .comparedOn(

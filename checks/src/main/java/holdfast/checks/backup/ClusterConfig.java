@@ -203,7 +203,7 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
         }
         return last.keep().equals(Integer.toString(wanted.keep()))
                 ? Optional.empty()
-                : Optional.of("the number of retained backups is %s, but the policy requires %d"
+                : Optional.of("the number of backups to retain is set to %s, but the policy requires %d"
                         .formatted(Clean.line(last.keep(), 20), wanted.keep()));
     }
 

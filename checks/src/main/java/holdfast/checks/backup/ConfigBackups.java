@@ -148,7 +148,7 @@ record ConfigBackups(
     private static String value(Map<String, String> values, String name) {
         String value = values.get(name);
         if (value == null) {
-            throw new IllegalArgumentException("the record of the last backup lacks the field " + name);
+            throw new IllegalArgumentException("the record of the last backup is missing the field " + name);
         }
         return value;
     }

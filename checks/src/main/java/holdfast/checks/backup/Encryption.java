@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 
 /** Checks that off-site backups are encrypted, and can still be decrypted after the loss of the cluster. */
 @CheckInfo(
-        title = "Off-site guest backups are encrypted, with a master key or a declared key copy",
-        problem = "Off-site guest backups are not encrypted, or their key has no copy",
+        title = "Off-site guest backups are encrypted, with a master key or a recorded copy of the key",
+        problem = "Off-site guest backups are not encrypted, or their key is not backed up",
         severity = Severity.MEDIUM,
         tags = {"guests"},
         references = {
@@ -209,7 +209,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                                             .formatted(name))
                             : List.of(
                                     printKeyAdvice(name),
-                                    "then declare the copy in the policy: backup: { kept_keys: ['%s'] }"
+                                    "then record the copy in the policy: backup: { kept_keys: ['%s'] }"
                                             .formatted(storage.key()))));
         }
         return hasUnencrypted

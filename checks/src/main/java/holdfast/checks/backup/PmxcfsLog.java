@@ -85,7 +85,7 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
                     .expected("config.db-wal on disk")
                     .actual("deleted")
                     .remedy(new Remedy.Refused(
-                            "restarting pve-cluster interrupts /etc/pve on this node, so it is a manual step",
+                            "restarting pve-cluster makes /etc/pve briefly unavailable on this node, so it must be done manually",
                             RESTART,
                             Optional.empty()));
         }

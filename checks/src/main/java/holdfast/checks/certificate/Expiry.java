@@ -148,7 +148,7 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
                                     Plural.count(soonest.daysLeft(), "day"),
                                     day(soonest.notAfter()),
                                     soonest.renewalDays()
-                                            .map(": pveupdate should have renewed it with %d days left"::formatted)
+                                            .map(": pveupdate should have renewed it %d days before expiry"::formatted)
                                             .orElse("")),
                             ids(certificateFiles, now, policy))
                     .expected(expected)

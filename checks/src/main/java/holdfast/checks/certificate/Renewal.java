@@ -88,7 +88,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
             return fail("ACME is configured, but the node has never received a certificate")
                     .comparedOn("never-ordered")
                     .severity(Severity.LOW)
-                    .expected("a certificate in pveproxy-ssl.pem for pveupdate to renew")
+                    .expected("a certificate in pveproxy-ssl.pem that pveupdate can renew")
                     .actual("no certificate: Proxmox VE does not order the first one automatically")
                     .evidence(evidence(facts, orders))
                     .remedy(Remedy.refused(
@@ -150,7 +150,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
         return fail("%s", problem)
                 .comparedOn(id.key(), id.value())
                 .comparedOn("issuer", issuer(facts))
-                .expected("a renewal when %d days are left".formatted(Reissue.ACME_DAYS))
+                .expected("renewal %d days before expiry".formatted(Reissue.ACME_DAYS))
                 .actual("no renewal")
                 .evidence(evidence(facts, orders))
                 .remedy(Remedy.refused(
@@ -173,7 +173,7 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                 .actual("an error")
                 .evidence(evidence(facts, orders))
                 .remedy(Remedy.refused(
-                        "the cause of the failed ACME order must be found first",
+                        "find out why the ACME order failed before ordering again",
                         "read the task log: pvenode task log " + Shell.quote(order.id()),
                         "after fixing the error, renew the certificate: pvenode acme cert renew --force 1"));
         // Before renewal is due, the failed order must have been a manual one.

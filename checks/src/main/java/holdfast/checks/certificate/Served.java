@@ -54,14 +54,14 @@ public final class Served implements Check.OfNode<Served.Facts> {
                         .actual(served.subject())
                         .evidence(List.of("served: " + describe(served)))
                         .remedy(Remedy.refused(
-                                "a reload would make pveproxy read an unusable certificate and take the API down",
+                                "reloading pveproxy would load an unusable certificate and take the API down",
                                 "fix %s: see certificate.expiry".formatted(file),
                                 "then: systemctl reload pveproxy"));
             case Reading.Known<Certificate>(var disk)
             when !disk.fingerprint().equals(served.fingerprint())
                     && facts.endpoint().foreign().isPresent() ->
                 fail(
-                                "port %d serves the certificate of %s, which listens there instead of pveproxy",
+                                "port %d serves the certificate of %s, which is listening on that port instead of pveproxy",
                                 port, facts.endpoint().foreign().get())
                         .comparedOn("other-program", facts.endpoint().foreign().get())
                         .comparedOn("served", port, served.fingerprint())

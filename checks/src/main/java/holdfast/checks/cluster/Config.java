@@ -57,7 +57,8 @@ public final class Config implements Check.OfCluster<MemberState> {
         List<String> divergences = cluster.divergences(Set.of());
         if (!divergences.isEmpty()) {
             return FaultId.addTo(fail("%s", String.join("; ", divergences)), ids(cluster))
-                    .expected("the same version and contents in the running corosync and in both files on every member")
+                    .expected(
+                            "the same version and contents on every member, both in the running corosync and in the two corosync.conf files")
                     .actual(Plural.count(divergences.size(), "difference"))
                     .evidence(evidence(cluster))
                     .remedy(Remedy.refused(
@@ -90,7 +91,7 @@ public final class Config implements Check.OfCluster<MemberState> {
         }
         return unread.isEmpty() && version.isPresent()
                 ? pass(
-                        "corosync.conf version %d is loaded and in both files on every member that was checked%s",
+                        "corosync.conf version %d is loaded and matches both files on every member that was checked%s",
                         version.get(), Views.former(cluster))
                 : unknown("%s", String.join("; ", unread));
     }

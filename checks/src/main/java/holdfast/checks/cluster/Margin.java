@@ -116,7 +116,7 @@ public final class Margin implements Check.OfCluster<MemberState> {
                 .actual("quorum depends on " + names)
                 .evidence(Views.evidence(cluster))
                 .remedy(Views.refused(
-                        "the number of votes for each member is an administrator's decision",
+                        "an administrator must decide how many votes each member gets",
                         "restore the missing votes: see cluster.votes",
                         "or balance quorum_votes in /etc/pve/corosync.conf (see the Administration Guide)")));
     }

@@ -123,7 +123,7 @@ public final class Quorum implements Check.OfCluster<MemberState> {
         }
         String names = String.join(", ", stopped);
         return Optional.of(FaultId.addTo(
-                        fail("corosync is stopped on %s: quorum is lost there and /etc/pve is read-only", names),
+                        fail("corosync is stopped on %s, where quorum is lost and /etc/pve is read-only", names),
                         Views.ids(cluster))
                 .expected("quorate on every member")
                 .comparedOn("corosync-stopped", stopped)

@@ -81,7 +81,7 @@ public final class Votes implements Check.OfCluster<MemberState> {
                 .evidence(Views.evidence(cluster))
                 .severity(Severity.CRITICAL)
                 .remedy(Views.refused(
-                        "%d votes are configured, and the expected votes can be raised again only when all are present"
+                        "%d votes are configured, and the expected vote count cannot be raised again until all of them are present"
                                 .formatted(configured),
                         "make sure that no other partition of the cluster is running",
                         "bring the missing members back online%s".formatted(absent.isEmpty() ? "" : ": " + absent),
@@ -106,7 +106,7 @@ public final class Votes implements Check.OfCluster<MemberState> {
         if (!absent.isEmpty()) {
             why.add("%s %s missing".formatted(String.join(", ", absent), Plural.of(absent.size(), "is", "are")));
             advice.add(
-                    "start or repair the missing member, and check on it: systemctl status corosync pve-cluster; corosync-cfgtool -s");
+                    "start or repair the missing member, then check its status: systemctl status corosync pve-cluster; corosync-cfgtool -s");
             advice.add(
                     "if the member is permanently gone, remove it from another member while the cluster is quorate: pvecm delnode NAME");
         }

@@ -46,7 +46,7 @@ final class DisableOpenRules {
         if (!(facts.environment() instanceof Reading.Known<NetworkEnvironment>(var environment))
                 || !(facts.membership() instanceof Reading.Known<Membership>(var membership))) {
             return refused(
-                    "the addresses that must keep access could not be determined",
+                    "could not determine which addresses must keep access",
                     "check the connection to the node, then scan again");
         }
         try {

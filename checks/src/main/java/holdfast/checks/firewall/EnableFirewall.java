@@ -144,7 +144,7 @@ final class EnableFirewall {
     static Remedy remedy(Enabled.Facts facts, Policy policy) {
         if (facts.environment() instanceof Reading.Unknown<NetworkEnvironment>(var why)) {
             return refused(
-                    "the addresses that must keep access could not be determined: " + why,
+                    "could not determine which addresses must keep access: " + why,
                     "check the connection to the node, then scan again");
         }
         if (facts.membership() instanceof Reading.Unknown<Membership>(var why)) {
@@ -235,7 +235,7 @@ final class EnableFirewall {
         }
         if (changes.isEmpty()) {
             throw new Refusal(
-                    "the configuration meets the policy and the services are running, but the kernel's rules differ",
+                    "the configuration meets the policy and the services are running, but the rules loaded in the kernel do not match",
                     "find out why the rules are not loaded: journalctl -u pve-firewall -n 50");
         }
         boolean hooked = facts.ipv4() instanceof Reading.Known<ProxmoxChains>(var kernel) && kernel.hooked();

@@ -324,7 +324,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                             : Optional.of(
                                     fail("the firewall is enabled, but the nftables table inet proxmox-firewall is not loaded")
                                             .comparedOn("table-missing")
-                                            .expected("the table in the kernel")
+                                            .expected("the table is loaded in the kernel")
                                             .actual("no such table")
                                             .evidence(evidence));
             };
@@ -378,7 +378,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     }
 
     private static Verdict open(String family, String rule, List<String> evidence) {
-        return fail("a firewall rule allows any address to reach every port (%s): %s", family, rule)
+        return fail("a firewall rule opens every port to any address (%s): %s", family, rule)
                 .comparedOn("accept-all-rule", family, rule)
                 .expected("rules that specify a source or a port")
                 .actual(rule)

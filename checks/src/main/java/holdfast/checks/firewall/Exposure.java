@@ -132,7 +132,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                     .expected(
                             hasAdminNetworks
                                     ? "access only for administrators, cluster members and storage servers"
-                                    : "not open to the internet; firewall.admin_networks in the policy lists the approved networks")
+                                    : "not open to the internet; list the approved networks in firewall.admin_networks in the policy")
                     .actual(open.stream()
                             .map(port -> port.service() + " from " + port.sources())
                             .distinct()

@@ -212,7 +212,7 @@ sealed interface FirewallEdit extends Edit {
                 Optional<FirewallFile.Entry> exclusion = FirewallFile.exclusion(existing, entry.network());
                 if (exclusion.isPresent()) {
                     throw new EditException(
-                            "line %d of cluster.fw, '%s', explicitly excludes %s from the IP set '%s': remove that line, or remove the network from those that require access",
+                            "line %d of cluster.fw, '%s', explicitly excludes %s from the IP set '%s': remove that line, or stop requiring access for that network",
                             exclusion.get().line(),
                             Clean.line(exclusion.get().text(), 60),
                             entry.network().shortest(),

@@ -112,7 +112,7 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach) {
                         .equalsIgnoreCase("ACCEPT")) {
             throw new Refusal(
                     "this node routes traffic for guests, and policy_forward in cluster.fw would block all traffic that no FORWARD rule allows",
-                    "set policy_forward: ACCEPT in cluster.fw for now, and tighten it once the firewall is enabled");
+                    "set policy_forward: ACCEPT in cluster.fw for now, and restrict it once the firewall is enabled");
         }
     }
 

@@ -258,11 +258,11 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                         fail("HA cannot restart these guests on another member: %s", String.join("; ", all)),
                         ids.stream())
                 .expected(
-                        "for each HA guest, another member that has its disks, bridges and devices and that the HA rules allow")
+                        "each HA guest can move to another member that has its disks, bridges and devices and is allowed by the HA rules")
                 .actual(String.join("; ", all))
                 .evidence(evidence(views))
                 .remedy(Remedy.refused(
-                        "guest placement is an administrator's decision", advice.toArray(String[]::new))));
+                        "an administrator must decide where the guests run", advice.toArray(String[]::new))));
     }
 
     private static List<String> evidence(List<View> views) {

@@ -37,7 +37,8 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
 
     record Facts(Accounts accounts, KeyAccess access) {}
 
-    private static final String EXPECTED = "an account with the keys in host.admin_keys, and sudo without a password";
+    private static final String EXPECTED =
+            "an account that accepts the keys in host.admin_keys and has passwordless sudo";
     private static final String OTHER_NAME = "choose another name for host.admin_user in the policy";
 
     private final Function<Policy, Probe<KeyAccess>> keyAccess;
@@ -108,7 +109,7 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
             faults.add("does not accept %s of host.admin_keys".formatted(Plural.count(missing.size(), "key")));
         }
         if (!hasSudo) {
-            faults.add("cannot become root with sudo without a password");
+            faults.add("cannot become root with passwordless sudo");
         }
         if (faults.isEmpty()) {
             return pass("%s accepts the keys in host.admin_keys and can become root with sudo", user);
@@ -144,7 +145,7 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
             return Optional.of(refused(
                     "a key from host.admin_keys is listed for %s, but key options, file permissions or sshd's settings restrict it"
                             .formatted(user),
-                    "lift the restriction, or remove the key from host.admin_keys"));
+                    "remove the restriction, or remove the key from host.admin_keys"));
         }
         if (missing.size() == policy.host().adminKeys().size()) {
             // Without a login shell, the account accepts no key; that is the cause to report.
@@ -166,7 +167,7 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
         return hasSudo || unapproved.isEmpty()
                 ? Optional.empty()
                 : Optional.of(refused(
-                        "%s may be shared: sudo without a password would give root access to keys that the policy does not approve (%s)"
+                        "%s may be shared: passwordless sudo would give root access to keys that the policy does not approve (%s)"
                                 .formatted(user, String.join(", ", unapproved)),
                         OTHER_NAME,
                         "or remove those keys from the account, or add them to host.admin_keys"));

@@ -230,7 +230,7 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                                             .formatted(Clean.line(mount.device(), 80), place),
                                     Severity.HIGH,
                                     refused(
-                                            "holdfast cannot determine whether the device will return",
+                                            "holdfast cannot determine whether the device is only temporarily missing",
                                             "list the existing devices: lsblk -f",
                                             "remove the line from /etc/fstab, or add nofail to its options"))
                             : new BootFault(

@@ -119,7 +119,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
             return FaultId.addTo(
                             fail("%s", faults.getFirst().text()),
                             faults.stream().map(FaultMessage::id))
-                    .expected("running jails for all SSH and API ports that exempt members and admin networks")
+                    .expected("active jails for all SSH and API ports, with members and admin networks exempt")
                     .actual(faults.getFirst().text())
                     .evidence(faults.stream().map(FaultMessage::text).toList())
                     .remedy(setUp(facts, policy));

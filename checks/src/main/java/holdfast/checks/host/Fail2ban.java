@@ -112,9 +112,9 @@ public final class Fail2ban {
         Remedy.Steps steps = Remedy.steps(changes(state, jail).toArray(Change[]::new))
                 .guarded()
                 .noting(
-                        "five failed API logins within an hour ban an address for an hour; SSH keeps the node's own limits (by default, five failures within ten minutes ban an address for ten minutes)")
+                        "an address is banned for an hour after five failed API logins within an hour; SSH keeps the node's own limits (by default, a ten-minute ban after five failures within ten minutes)")
                 .noting(
-                        "no jail bans cluster members, firewall.admin_networks or this machine's address, and existing exemptions are preserved");
+                        "cluster members, firewall.admin_networks and this machine's address are never banned, and existing exemptions are preserved");
         return state.outdated().isEmpty()
                 ? steps
                 : steps.noting(

@@ -158,6 +158,6 @@ record Fail2banState(
 
     private static Sections.Section section(Sections sections, String name) {
         return sections.section(name)
-                .orElseThrow(() -> new IllegalArgumentException("the fail2ban output lacks the section " + name));
+                .orElseThrow(() -> new IllegalArgumentException("the fail2ban output is missing the section " + name));
     }
 }

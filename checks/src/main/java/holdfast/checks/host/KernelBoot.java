@@ -357,7 +357,7 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
                                 "GRUB boots %s, which is not a Proxmox VE kernel".formatted(name(entry)),
                                 severity,
                                 refused(
-                                        "removing packages is a manual step",
+                                        "packages must be removed manually",
                                         "remove Debian's kernels: apt remove linux-image-amd64 "
                                                 + Shell.word("linux-image-" + entry.kernel()),
                                         "update-grub"))

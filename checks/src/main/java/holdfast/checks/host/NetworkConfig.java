@@ -135,7 +135,7 @@ record NetworkConfig(
                 "/etc/network/interfaces: " + Clean.line(text, 200),
                 severity,
                 refused(
-                        "a wrong network change can lock you out",
+                        "an incorrect network change can lock you out",
                         "compare /etc/network/interfaces with the running interfaces: ip -br address"));
     }
 

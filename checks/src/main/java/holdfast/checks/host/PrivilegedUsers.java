@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 
 /** Checks that only accounts listed in the policy have a user id, group or sudo rule that is equivalent to root. */
 @CheckInfo(
-        title = "Only approved accounts have root access by UID, group or sudo",
+        title = "Only approved accounts have root access through UID 0, a group or sudo",
         problem = "Unapproved account with root access, or an empty or duplicate password",
         severity = Severity.HIGH,
         proxmoxOnly = false,
@@ -203,7 +203,8 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                             .toArray(String[]::new));
         }
         if (policy.host().rootUsers().isEmpty()) {
-            return manual("the policy does not list the accounts that may become root", violations, accounts);
+            return manual(
+                    "the policy does not list the accounts that are allowed to become root", violations, accounts);
         }
         for (Violation violation : violations) {
             Account account = violation.account();

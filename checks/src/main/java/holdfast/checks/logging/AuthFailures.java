@@ -110,7 +110,7 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
                                                             groups.get(1).description())
                                             : ""),
                             groups.stream().map(Group::id))
-                    .expected("at most %d from one address or for one user".formatted(limit))
+                    .expected("at most %d failed logins per address or user".formatted(limit))
                     .comparedOn("max-failed-logins", limit)
                     .actual("more than " + limit)
                     .evidence(groups.stream()
@@ -124,7 +124,7 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
         }
         return unread.isEmpty()
                 ? pass(
-                        "%s from any one address or for any one user in the last 24 hours (limit: %d)",
+                        "%s per address or user in the last 24 hours (limit: %d)",
                         all.isEmpty()
                                 ? "no failed logins"
                                 : "at most %s"

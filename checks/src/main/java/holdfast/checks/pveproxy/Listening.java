@@ -42,7 +42,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     private static final Set<String> WILDCARDS = Set.of("*", "0.0.0.0", "[::]");
 
     private static final Remedy LISTEN_IP = Remedy.refused(
-            "the API's listen address is an administrator's decision: changing it requires a restart, and clients and members may depend on it",
+            "an administrator must choose the API's listen address: changing it requires a restart, and clients and members may depend on it",
             "set or remove LISTEN_IP in /etc/default/pveproxy, or pveproxy.addresses in the policy",
             "then restart pveproxy (without quorum, the API is down for 93 seconds): systemctl restart pveproxy");
 

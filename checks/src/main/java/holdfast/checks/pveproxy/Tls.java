@@ -103,7 +103,7 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
                         .limit(1)
                         .anyMatch(served -> served.fingerprint().equals(disk.fingerprint())))) {
             return Remedy.refused(
-                    "a reload would load a different certificate from the one being served, which must be fixed first",
+                    "a reload would replace the certificate being served with a different one, so the certificate must be fixed first",
                     "see certificate.served");
         }
         List<Change> changes = new ArrayList<>();

@@ -156,7 +156,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                             fail("%s%s", all.getFirst().describe(), Plural.moreClauses(all.size(), 1)),
                             all.stream().map(FailingKey::id))
                     .severity(all.getFirst().severity())
-                    .expected("only members' keys, and strong keys listed in sshd.authorized_keys")
+                    .expected("only the keys of cluster members, and strong keys listed in sshd.authorized_keys")
                     .actual(all.size() == 1 ? "1 other key" : "%d other keys".formatted(all.size()))
                     .evidence(all.stream().map(FailingKey::describe).toList())
                     .remedy(remedy(facts.sshd(), membership, all, listed));
@@ -310,7 +310,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         if (steps.isEmpty()) {
             return removal(sshd, membership, others, listed);
         }
-        return Remedy.refused("the fix removes no keys while sshd.authorized_keys is empty")
+        return Remedy.refused("the fix does not remove any keys while sshd.authorized_keys is empty")
                 .advising(Stream.concat(
                                 steps.stream(),
                                 others.isEmpty()

@@ -160,7 +160,7 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
             return "";
         }
         if (include.isEmpty()) {
-            return "; the Include of sshd_config.d is missing, so drop-in files have no effect";
+            return "; sshd_config.d is not included, so drop-in files have no effect";
         }
         return include.get().number() > winner.number()
                 ? "; the Include on line %s comes later, so drop-in files cannot override it"

@@ -104,7 +104,7 @@ final class DropInFix {
                 .evaluatedFirst();
         return moved
                 ? steps.noting(
-                        "all other files in %s also take effect, because the Include moves to the top of sshd_config",
+                        "all other files in %s also take effect, because the Include line moves to the top of sshd_config",
                         DIRECTORY)
                 : steps;
     }

@@ -120,7 +120,7 @@ record EmergencyLogin(Account account, Sshd.Caller caller, LoginKeys keys, Accou
             uncertainties.add("RevokedKeys may list the user's keys");
         }
         if (usableKeys().findAny().isEmpty() && authorities().findAny().isEmpty()) {
-            uncertainties.add("the user's keys or principals come from a command");
+            uncertainties.add("sshd gets the user's keys or principals from an external command");
         }
         if (!needsOnlyKey()) {
             accounts.pam().stream()

@@ -178,7 +178,7 @@ record LoginKeys(
             }
         }
         if (!keys.isEmpty()) {
-            throw new IllegalArgumentException("the key list contains keys without a file");
+            throw new IllegalArgumentException("the key list contains keys that are not associated with a file");
         }
         return List.copyOf(files.reversed());
     }

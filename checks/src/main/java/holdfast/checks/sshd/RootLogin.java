@@ -246,7 +246,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                     if (policy.sshd().rootLogin() == holdfast.policy.RootLogin.NO
                             && policy.host().adminUser().isEmpty()) {
                         steps = steps.noting(
-                                "an inventory that logs in as root will stop working: set 'ansible_user: %s' and 'ansible_become: true' in it",
+                                "an inventory that logs in as root will stop working: update it to use 'ansible_user: %s' and 'ansible_become: true'",
                                 facts.login().user().equals("root")
                                         ? "USER"
                                         : facts.login().user());

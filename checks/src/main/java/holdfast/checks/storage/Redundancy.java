@@ -83,7 +83,7 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
                 .actual(Plural.count(faults.size(), "fault"))
                 .evidence(faults.stream().map(Fault::text).toList())
                 .remedy(Remedy.refused(
-                        "replacing a disk or deleting data is a manual step",
+                        "disks must be replaced and data deleted manually",
                         faults.stream()
                                 .flatMap(fault -> fault.advice().stream())
                                 .distinct()

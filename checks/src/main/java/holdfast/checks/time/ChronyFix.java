@@ -184,7 +184,7 @@ public final class ChronyFix {
                     new Sources(servers.stream().map(HostName::new).toList())));
         } else {
             notes.add(
-                    "the policy sets no time.servers, so chrony uses Debian's NTP pool, which requires UDP port 123 to the internet");
+                    "the policy sets no time.servers, so chrony uses Debian's NTP pool, which requires outbound internet access on UDP port 123");
         }
         changes.add(new Change.Run(
                         INSTALL_COMMAND,

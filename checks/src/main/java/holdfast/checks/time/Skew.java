@@ -106,7 +106,7 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
                             .toList())
                     .remedy(
                             Remedy.refused(
-                                    "aligning the clocks immediately requires a time step, which HA and Ceph treat as a fault",
+                                    "aligning the clocks immediately would make the time jump, which HA and Ceph treat as a fault",
                                     "fix time.synchronized on %s and %s, with the same time.servers for all members: holdfast fix --checks time.synchronized"
                                             .formatted(slow.node(), fast.node()),
                                     "wait for chrony to slew the clocks, then scan again; never step the clock of a running member"));

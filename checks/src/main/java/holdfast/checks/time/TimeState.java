@@ -209,7 +209,7 @@ record TimeState(
         boolean selected = sources.text().lines().anyMatch(line -> line.matches("[\\^=#],\\*,.*"));
         if (!selected) {
             return Reading.known(new DaemonStatus(
-                    "no-source", false, OptionalDouble.of(offset), source, "chrony has selected none of its sources"));
+                    "no-source", false, OptionalDouble.of(offset), source, "chrony has not selected a time source"));
         }
         double age = now - Double.parseDouble(fields[3]);
         double interval = Double.parseDouble(fields[12]);
@@ -312,7 +312,7 @@ record TimeState(
                     "ntpd reports the clock as unsynchronized (leap alarm)"));
         }
         if (peer.isEmpty() || peer.get().startsWith("127.127.1.") || peer.get().startsWith("LOCAL")) {
-            return Reading.known(new DaemonStatus("no-source", false, millis, "", "ntpd has selected no peer"));
+            return Reading.known(new DaemonStatus("no-source", false, millis, "", "ntpd has not selected a peer"));
         }
         return Reading.known(new DaemonStatus("synchronized", true, millis, peer.get(), "ntpq -c rv"));
     }

@@ -10,7 +10,7 @@ final class IneffectiveNoAccessTest {
     @Test
     void deeperGrantOverridesNoAccess() {
         withUsers(new IneffectiveNoAccess(), "acl:1:/vms:alice@pve:NoAccess:\nacl:1:/vms/100:alice@pve:PVEVMUser:\n")
-                .failsAs(Severity.MEDIUM, "ACL entry: NoAccess on /vms for alice@pve (alice@pve on /vms/100)")
+                .failsAs(Severity.MEDIUM, "for a specific user: NoAccess on /vms for alice@pve (alice@pve on /vms/100)")
                 .showing("alice@pve still has access to /vms/100: PVEVMUser on /vms/100 (user.cfg line 6)")
                 .showing("user.cfg line 5: NoAccess on /vms for alice@pve");
     }

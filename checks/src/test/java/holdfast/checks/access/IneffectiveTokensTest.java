@@ -19,7 +19,7 @@ final class IneffectiveTokensTest {
     @Test
     void tokenGrantRequiresSamePrivilegesForUser() {
         bench(new IneffectiveTokens(), compliant().source())
-                .passes("no API token has an ACL entry that its user's permissions cancel out");
+                .passes("no API token has an ACL entry that is ineffective because its user lacks the privileges");
         with("acl:0:/vms/100:alice@pve!run:PVEVMUser:\n")
                 .failsAs(
                         Severity.LOW,

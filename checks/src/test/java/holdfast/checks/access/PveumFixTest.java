@@ -225,7 +225,7 @@ final class PveumFixTest {
                 .fixedBy(
                         steps -> assertThat(steps.notes())
                                 .containsExactly(
-                                        "ci@pve!run keeps its current permissions through a copy of the ACL of ci@pve (2 entries); narrow them afterward"));
+                                        "ci@pve!run keeps its current permissions because the ACL entries of ci@pve are copied to it (2 entries); narrow them afterward"));
         // Running the command again changes nothing.
         assertThat(calls(runs.get(2).command(), OPEN.replace(":0:0:", ":0:1:"))).isEmpty();
     }
@@ -409,7 +409,7 @@ final class PveumFixTest {
                     token:ci@pve!xy:0:1:: | token ci@pve!xy requires a manual change: not in the access list
                     role:Other:VM.Audit: | role Other requires a manual change: not in the access list
                     user:ci@pve:0:0:::::: | user ci@pve requires a manual change: disabled, never expires instead of
-                    acl:1:/vms:gone@pve:PVEVMUser: | pveum cannot remove entries of a nonexistent user or group
+                    acl:1:/vms:gone@pve:PVEVMUser: | pveum cannot remove the entries of a user or group that does not exist
                     """)
     void differencesRequiringManualDecisionAreRefused(String line, String why) {
         bench(new ApprovedList(), with(CHANGED + line + "\n").source())

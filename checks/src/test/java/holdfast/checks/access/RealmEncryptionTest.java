@@ -26,7 +26,8 @@ final class RealmEncryptionTest {
                                         + (option.isEmpty() ? "" : "\t" + option + "\n"))
                                 .source())
                 .failsAs(
-                        Severity.HIGH, "realms open to password interception or forged directory responses: " + culprit)
+                        Severity.HIGH,
+                        "realms where an attacker could intercept passwords or forge directory responses: " + culprit)
                 .advising("pveum realm modify 'corp' --mode ")
                 .advising(
                         option.equals("mode ldap+starttls")

@@ -20,8 +20,7 @@ final class TokenSecretsTest {
                         Severity.MEDIUM,
                         "API tokens that are in only one of user.cfg and token.cfg: ci@pve!run (no secret), ci@pve!old (orphaned secret), gone@pve!x1")
                 .showing("user.cfg line 2: token ci@pve!run has no secret in token.cfg")
-                .showing(
-                        "token.cfg has a secret for gone@pve!x1, but the token is not in user.cfg, and neither is its user")
+                .showing("token.cfg has a secret for gone@pve!x1, but the token is not in user.cfg, nor is its user")
                 .advising("pveum user token add 'ci@pve' 'old' >/dev/null && pveum user token remove 'ci@pve' 'old'");
     }
 

@@ -15,7 +15,7 @@ final class UnknownPrivilegesTest {
                 .failsAs(
                         Severity.MEDIUM,
                         "roles with privileges that this Proxmox VE version does not support: Console (VM.Monitor)")
-                .showing("user.cfg line 5: role Console: unsupported: VM.Monitor; the role grants VM.Console")
+                .showing("user.cfg line 5: role Console has unsupported privileges (VM.Monitor) and grants VM.Console")
                 .advising("VM.GuestAgent.*")
                 .advising("pveum role modify 'Console' --privs 'VM.Console'");
         bench(

@@ -196,7 +196,7 @@ final class ClusterConfigTest {
                 .fails("backups are stored in /mnt/usb, but the policy requires " + REMOTE);
         CheckBench copied = Node.copied("/mnt/usb", Duration.ofHours(3)).bench();
         copied.under("backup: { to: /mnt/usb, keep: 30 }")
-                .fails("the number of retained backups is 14, but the policy requires 30");
+                .fails("the number of backups to retain is set to 14, but the policy requires 30");
         copied.under("backup: { to: /mnt/usb, recipients: [%s] }".formatted("A".repeat(40)))
                 .fails("backups are not encrypted");
     }

@@ -24,7 +24,7 @@ final class PmxcfsLogTest {
         holding("config.db\nconfig.db-shm (deleted)\nconfig.db-wal (deleted)")
                 .fails("config.db-shm, config.db-wal")
                 .advising("systemctl restart pve-cluster")
-                .refusesToFix("manual step");
+                .refusesToFix("must be done manually");
     }
 
     @Test

@@ -63,11 +63,11 @@ final class ExpiryTest {
     void autoRenewedCertificatePassesUntilRenewalIsOverdue() {
         on(node().node(Pem.node(in(13)))).passes("the next certificate to expire is pve-ssl.pem, in 13 days");
         on(node().node(Pem.node(in(12))))
-                .failsAs(Severity.LOW, "pveupdate should have renewed it with 14 days left")
+                .failsAs(Severity.LOW, "pveupdate should have renewed it 14 days before expiry")
                 .fixedBy(steps -> assertThat(steps.changes()).contains(UPDATECERTS));
         on(node().custom(Pem.node(in(29))).ordersFromAcme()).passes();
         on(node().custom(Pem.node(in(28))).ordersFromAcme())
-                .failsAs(Severity.LOW, "pveupdate should have renewed it with 30 days left");
+                .failsAs(Severity.LOW, "pveupdate should have renewed it 30 days before expiry");
     }
 
     @Test

@@ -69,7 +69,7 @@ final class RenewalTest {
                 .fails(
                         "the certificate has 40 days left, and the last ACME order failed: validating challenge 'https://acme.example/1' failed")
                 .advising("pvenode task log 'UPID:pve1:00000A1B:0000C3D4:6A000000:acmerenew::root@pam:'")
-                .refusesToFix("must be found first");
+                .refusesToFix("find out why the ACME order failed");
     }
 
     @Test

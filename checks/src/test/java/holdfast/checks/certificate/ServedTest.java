@@ -52,7 +52,7 @@ final class ServedTest {
     void otherProcessOnPortIsReported() {
         on(node().serves(Pem.node(in(20)))
                         .listener("LISTEN 0 511 0.0.0.0:8006 0.0.0.0:* users:((\"nginx\",pid=77,fd=6))"))
-                .fails("port 8006 serves the certificate of nginx, which listens there instead of pveproxy")
+                .fails("port 8006 serves the certificate of nginx, which is listening on that port instead of pveproxy")
                 .refusesToFix("reloading pveproxy would have no effect");
     }
 

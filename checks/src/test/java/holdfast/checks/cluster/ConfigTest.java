@@ -30,7 +30,7 @@ final class ConfigTest {
                         HEALTHY.source(),
                         HEALTHY.as(2).source(),
                         HEALTHY.as(3).source())
-                .passes("version 3 is loaded and in both files on every member that was checked")
+                .passes("version 3 is loaded and matches both files on every member that was checked")
                 .neverPassesUnread();
     }
 
@@ -46,7 +46,7 @@ final class ConfigTest {
                 "debian13/two-links", "debian13/device-lms", "debian13/last-man-standing"
             })
     void recordedRunningConfigurationMatchesFile(String state) {
-        bench(new Config(), in(state).source()).passes("is loaded and in both files");
+        bench(new Config(), in(state).source()).passes("is loaded and matches both files");
     }
 
     @Test
@@ -182,6 +182,6 @@ final class ConfigTest {
                         in("quorate").as(2).configured(without3, running).source(),
                         in("quorate").as(3).source())
                 .passesThoughUnread(
-                        "corosync.conf version 9 is loaded and in both files on every member that was checked; pve3 is not a member");
+                        "corosync.conf version 9 is loaded and matches both files on every member that was checked; pve3 is not a member");
     }
 }

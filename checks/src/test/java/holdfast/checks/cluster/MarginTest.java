@@ -112,7 +112,7 @@ final class MarginTest {
                 .failsAs(
                         Severity.MEDIUM,
                         "5 of 5 votes, 3 needed, but the cluster would lose quorum if pve1 (3 votes) alone failed: 2 of 5 votes would remain, 3 are needed")
-                .refusesToFix("the number of votes for each member is an administrator's decision");
+                .refusesToFix("an administrator must decide how many votes each member gets");
     }
 
     /** 4 members and an lms device with 3 votes; two members down: 2 + 3 of 7, and 4 are needed. */

@@ -179,7 +179,7 @@ final class QuorumTest {
         bench(new Quorum(), corosyncStopped())
                 .failsAs(
                         Severity.CRITICAL,
-                        "corosync is stopped on pve1: quorum is lost there and /etc/pve is read-only")
+                        "corosync is stopped on pve1, where quorum is lost and /etc/pve is read-only")
                 .refusesToFix("corosync must be running on pve1");
         bench(new Quorum(), quorate(), corosyncStopped(), corosyncStopped()).fails("corosync is stopped on pve2, pve3");
     }

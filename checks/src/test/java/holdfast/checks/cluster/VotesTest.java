@@ -134,7 +134,7 @@ final class VotesTest {
                         "corosync on pve1 expects 1 vote, but 3 are configured: 'pvecm expected' was used")
                 .advising("pvecm expected 3")
                 .refusesToFix(
-                        "3 votes are configured, and the expected votes can be raised again only when all are present");
+                        "3 votes are configured, and the expected vote count cannot be raised again until all of them are present");
     }
 
     @Test

@@ -326,8 +326,7 @@ final class EnabledTest {
             })
     void acceptAllRuleFailsRegardlessOfInputPolicy(String rules) {
         ipv4 = table("iptables", rules + "\n" + RULES);
-        node().fails("a firewall rule allows any address to reach every port (IPv4)")
-                .refusesToFix("which clients need it");
+        node().fails("a firewall rule opens every port to any address (IPv4)").refusesToFix("which clients need it");
     }
 
     @Test
@@ -355,7 +354,7 @@ final class EnabledTest {
     @ValueSource(strings = {"-p tcp -m tcp --sport 443 -j RETURN", "-p tcp -m tcp --dport 1:65535 -j RETURN"})
     void ruleThatLeavesEveryPortOpenFails(String rule) {
         ipv4 = table("iptables", "-A PVEFW-HOST-IN " + rule + "\n" + RULES);
-        node().fails("allows any address to reach every port");
+        node().fails("opens every port to any address");
     }
 
     @ParameterizedTest
@@ -423,8 +422,7 @@ final class EnabledTest {
                 "cluster-in {'jump': {'target': 'group-all-in'}}",
                 "cluster-in {'drop': null}",
                 "group-all-in {'match': {'op': '==', 'left': %s}}, {'accept': null}".formatted(protocols));
-        node().fails(
-                        "a firewall rule allows any address to reach every port (nftables): meta l4proto { tcp, udp } accept");
+        node().fails("a firewall rule opens every port to any address (nftables): meta l4proto { tcp, udp } accept");
         nftRules = nftRules.replace(
                 protocols.replace('\'', '"'),
                 "{\"payload\": {\"protocol\": \"tcp\", \"field\": \"dport\"}}, \"right\": 22");
@@ -1067,8 +1065,7 @@ final class EnabledTest {
     void fixIsRefusedIfSocketsCannotBeListed() {
         off();
         context = context.replaceFirst("(?s)#: sockets.*?#= 0", "#: sockets\nss: command not found\n#= 127");
-        node().refusesToFix(
-                        "the addresses that must keep access could not be determined: sockets: ss: command not found");
+        node().refusesToFix("could not determine which addresses must keep access: sockets: ss: command not found");
     }
 
     @Test
@@ -1090,7 +1087,7 @@ final class EnabledTest {
     void fixIsRefusedIfKernelRulesDifferFromFiles() {
         ipv4 = table("iptables", RULES.replace("-A PVEFW-HOST-IN -j DROP", "-A PVEFW-HOST-IN -j ACCEPT"));
         context = context("10.1.0.77 50122 10.1.0.11 22", SSHD);
-        node().refusesToFix("the kernel's rules differ");
+        node().refusesToFix("the rules loaded in the kernel do not match");
     }
 
     // ------------------------------------------------------------------ fix: validation

@@ -179,7 +179,7 @@ final class FencingTest {
     void guestOnLocalDiskCannotBeRecovered() {
         on("open\narmed\n", "local-lvm", "")
                 .fails("on another member: vm:100 (local-lvm) on pve1")
-                .refusesToFix("guest placement is an administrator's decision");
+                .refusesToFix("an administrator must decide where the guests run");
         on("open\narmed\n", "tank", "local: 101-0\n\ttarget pve3\n").fails("vm:100 (tank) on pve1");
     }
 

@@ -49,7 +49,7 @@ final class AdminAccountTest {
 
     @Test
     void laterRuleThatAsksForAPasswordFails() {
-        node(0, ALL + "\nrescue\troot\trescue\tshell\tALL").fails("without a password");
+        node(0, ALL + "\nrescue\troot\trescue\tshell\tALL").fails("passwordless sudo");
     }
 
     @Test

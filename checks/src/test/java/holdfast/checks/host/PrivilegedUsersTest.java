@@ -64,7 +64,7 @@ final class PrivilegedUsersTest {
     void fixIsRefusedWithoutApprovedUsers() {
         on(ROOT, OPS, ANNA)
                 .failsAs(Severity.MEDIUM, "anna can become root with sudo")
-                .refusesToFix("the policy does not list the accounts that may become root")
+                .refusesToFix("the policy does not list the accounts that are allowed to become root")
                 .advising("host: { root_users: [anna] }");
     }
 

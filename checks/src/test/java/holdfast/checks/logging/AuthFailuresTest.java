@@ -31,7 +31,7 @@ final class AuthFailuresTest {
     @Test
     void failuresWithinLimitPass() {
         bench(new AuthFailures(), member(row("ssh", "root", "192.0.2.7", 50), ""), member("", ""))
-                .passes("at most 50 failed logins from any one address or for any one user in the last 24 hours")
+                .passes("at most 50 failed logins per address or user in the last 24 hours")
                 .neverPassesUnread();
     }
 

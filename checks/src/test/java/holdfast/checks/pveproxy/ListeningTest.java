@@ -349,7 +349,7 @@ final class ListeningTest {
         on(api().http("500 Internal Server Error")).refusesToFix("the cause must be found first");
         on(api().listeners(ApiEndpointOutput.PVEPROXY.replace("*:8006", "127.0.0.1:8006"))
                         .settings("LISTEN_IP=127.0.0.1"))
-                .refusesToFix("an administrator's decision");
+                .refusesToFix("an administrator must choose");
     }
 
     @Test

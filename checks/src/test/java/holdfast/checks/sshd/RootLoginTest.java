@@ -176,7 +176,7 @@ final class RootLoginTest {
         on(node().setting("permitrootlogin", "yes")
                         .line(MAIN, 3, "PermitRootLogin yes")
                         .end(MAIN))
-                .fails("the Include of sshd_config.d is missing, so drop-in files have no effect");
+                .fails("sshd_config.d is not included, so drop-in files have no effect");
     }
 
     @Test

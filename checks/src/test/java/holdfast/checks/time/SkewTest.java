@@ -97,6 +97,6 @@ final class SkewTest {
 
     @Test
     void clocksAreNeverStepped() {
-        bench(new Skew(), at(0, 10), at(700, 10)).refusesToFix("requires a time step");
+        bench(new Skew(), at(0, 10), at(700, 10)).refusesToFix("would make the time jump");
     }
 }

@@ -103,9 +103,9 @@ final class SynchronizedTest {
 
     @Test
     void unselectedSourceDoesNotCount() {
-        on(chrony(TRACKING, SOURCES.replace("^,*", "^,x"))).fails("chrony has selected none of its sources");
-        on(chrony(TRACKING, SOURCES.replace("^,*", "^,?"))).fails("chrony has selected none of its sources");
-        on(chrony(TRACKING, "")).fails("chrony has selected none of its sources");
+        on(chrony(TRACKING, SOURCES.replace("^,*", "^,x"))).fails("chrony has not selected a time source");
+        on(chrony(TRACKING, SOURCES.replace("^,*", "^,?"))).fails("chrony has not selected a time source");
+        on(chrony(TRACKING, "")).fails("chrony has not selected a time source");
     }
 
     @Test
@@ -263,12 +263,12 @@ final class SynchronizedTest {
                         Set.of("ntpsec"),
                         section("ntp-rv", NTP_VARIABLES),
                         section("ntp-peers", NTP_PEERS.replace("*192", "-192"))))
-                .fails("ntpd has selected no peer");
+                .fails("ntpd has not selected a peer");
         on(node(
                         Set.of("ntpsec"),
                         section("ntp-rv", NTP_VARIABLES),
                         section("ntp-peers", NTP_PEERS.replace("*192.0.2.1  ", "*127.127.1.0"))))
-                .fails("ntpd has selected no peer");
+                .fails("ntpd has not selected a peer");
     }
 
     @Test

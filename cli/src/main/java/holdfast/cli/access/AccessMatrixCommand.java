@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "Without --path or --effective, the paths of the ACL entries are shown. A role also applies below its path unless the row is marked as not propagated.",
+            "Without --path or --effective, shows the paths that have ACL entries. A role also applies below its path unless the row is marked as not propagated.",
             "",
             "Examples:",
             "  holdfast access matrix -i fleet.yml -l prod",

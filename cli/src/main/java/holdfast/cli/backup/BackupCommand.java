@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 /** Groups the commands for configuration backups. */
 @Command(
         name = "backup",
-        description = "Verify the configuration backups that the fix for backup.cluster-config sets up.",
+        description = "Verify the configuration backups set up by the backup.cluster-config fix.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         subcommands = BackupCheckCommand.class,

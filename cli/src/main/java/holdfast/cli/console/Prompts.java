@@ -64,8 +64,8 @@ public record Prompts(Terminal terminal, boolean enabled) {
             // The end of the input must not accept a proposal.
             String answer = terminal.input()
                     .flatMap(input -> input.line(prompt))
-                    .orElseThrow(
-                            () -> new UsageError("the input ended at a prompt; run the command again to continue"));
+                    .orElseThrow(() -> new UsageError(
+                            "input ended before the prompt was completed; run the command again to continue"));
             try {
                 return parser.apply(answer.strip());
             } catch (UsageError e) {

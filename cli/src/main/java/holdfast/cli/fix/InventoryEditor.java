@@ -101,7 +101,7 @@ final class InventoryEditor implements InventoryLogins {
         Host host = inventory.host(name).orElseThrow(() -> new EditException("%s is not in the inventory", name));
         Path file = Path.of(host.where().file()).toAbsolutePath().normalize();
         if (host.where().line() == 0 || !Files.isRegularFile(file) || Files.isExecutable(file)) {
-            throw new EditException("%s comes from a host list or an executable file", name);
+            throw new EditException("%s is defined in a host list or an inventory script", name);
         }
         requireNoOverride(host);
         try {
@@ -143,6 +143,6 @@ final class InventoryEditor implements InventoryLogins {
     }
 
     private static EditException unsupported(Path file, String host) {
-        return new EditException("the entry of %s in %s has a layout that holdfast does not edit", host, file);
+        return new EditException("the entry for %s in %s uses a format that holdfast cannot edit", host, file);
     }
 }

@@ -164,7 +164,7 @@ final class PlanSteps {
 
     private static String verification(TargetPlan target) {
         List<String> steps = new ArrayList<>();
-        steps.add("new login as this run's user");
+        steps.add("new login as the current SSH user");
         if (target.guarded()) {
             List<String> breakGlassUsers = target.verifiedOn().stream()
                     .flatMap(node -> node.policy().sshd().breakGlass().stream())

@@ -125,7 +125,7 @@ public final class UndoCommand implements Callable<Integer> {
         inventory.chosen().forEach(notices);
         loaded.notices(hosts).forEach(facts);
         if (wanted.equals(RunLookup.LAST)) {
-            notices.accept("the latest run that changed something is %s (%s by %s)"
+            notices.accept("the latest run that made changes is %s (%s by %s)"
                     .formatted(
                             recorded.id(),
                             recorded.started().command(),

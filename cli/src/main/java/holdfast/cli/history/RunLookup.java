@@ -106,7 +106,7 @@ public final class RunLookup {
             case LAST ->
                 before(run)
                         .orElseThrow(() -> new UsageError(
-                                "no scan of the same hosts and checks precedes run %s".formatted(run.id())));
+                                "no scan of the same hosts and checks was stored before run %s".formatted(run.id())));
             case APPROVED -> reference(wanted, run.context().series()).orElseThrow();
             default -> new ReferenceRun(run(wanted), "");
         };

@@ -46,10 +46,10 @@ public final class MailOptions {
         }
         if (mails != (smtp != null)) {
             throw new UsageError(
-                    "--mail and --notify-smtp require each other, because a scheduled scan cannot use sendmail");
+                    "--mail and --notify-smtp must be used together, because a scheduled scan cannot use sendmail");
         }
         if (logsIn != (passwordFile != null)) {
-            throw new UsageError("a USER in --notify-smtp and --notify-password FILE require each other");
+            throw new UsageError("a user name in --notify-smtp and --notify-password FILE must be specified together");
         }
     }
 
