@@ -215,12 +215,12 @@ public record Votes(
                     needed,
                     quorate
                             ? "no votes would be lost: the selected members are already absent"
-                            : "the cluster already has no quorum",
+                            : "the cluster has already lost quorum",
                     false);
         }
         if (!quorate) {
             return new Forecast(
-                    false, own(left) + deviceVotes(left), needed, "the cluster already has no quorum", false);
+                    false, own(left) + deviceVotes(left), needed, "the cluster has already lost quorum", false);
         }
         if (left.isEmpty()) {
             return new Forecast(false, 0, needed, "no member would remain", false);

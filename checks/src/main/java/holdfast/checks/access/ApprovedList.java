@@ -196,7 +196,7 @@ public final class ApprovedList implements AccessCheck {
     /** Returns why an entry that is not in the list must not be removed. */
     private static Optional<String> removalBlocker(UserConfig config, AccessList list, Grant grant) {
         if (list.acl().isEmpty()) {
-            return Optional.of("the access list has no ACL entries");
+            return Optional.of("the access list grants no permissions");
         }
         if (!config.exists(grant.subject())) {
             return Optional.of(

@@ -75,7 +75,7 @@ public final class ScriptedPasswords implements AccessCheck {
         }
         return switch (access.log()) {
             case Reading.Unknown<AccessLog>(var why) -> access.unknown(why);
-            case Reading.Known<AccessLog> log -> pass("no repeated password logins outside the web interface");
+            case Reading.Known<AccessLog> log -> pass("no scripts that log in with a password");
         };
     }
 

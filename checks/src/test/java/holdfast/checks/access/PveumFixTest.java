@@ -440,7 +440,7 @@ final class PveumFixTest {
                                 .source())
                 .under("access: { lists: [ { users: [ { id: ci@pve } ] } ] }")
                 .refusesToFix(
-                        "PVEVMUser on /vms for ci@pve is not in the access list but cannot be removed: the access list has no ACL entries");
+                        "PVEVMUser on /vms for ci@pve is not in the access list but cannot be removed: the access list grants no permissions");
     }
 
     @Test
