@@ -328,6 +328,11 @@ final class InitCommand implements Callable<Integer> {
             println("baseline not approved: %s could not be read, and a baseline must cover every node"
                     .formatted(String.join(", ", unreadableNodes)));
             println("next: resolve the errors above, then run init again to continue");
+            println("  If this machine cannot reach a node's address:");
+            println("  1. In %s, set the node's ansible_host to an address that this machine can reach."
+                    .formatted(project.inventory()));
+            println(
+                    "  2. Add that address's host key to known_hosts: connect once with ssh and verify the fingerprint.");
             return 3;
         }
         List<String> approve = new ArrayList<>(List.of("approve", run.id(), "--why", why));

@@ -80,7 +80,7 @@ final class LoginSwitch {
                         "a new login as %s failed: %s".formatted(wanted.login(), Clean.line(problem.get(), 500)));
             }
             inventory.write(target.name(), wanted);
-            return new Outcome(plan, State.APPLIED, "now logs in as " + wanted.login());
+            return new Outcome(plan, State.APPLIED, "the inventory now uses " + wanted.login());
         } catch (EditException e) {
             return new Outcome(plan, State.REFUSED, Clean.line(e.why(), 900));
         } catch (InterruptedException e) {

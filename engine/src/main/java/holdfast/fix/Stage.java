@@ -20,7 +20,7 @@ public enum Stage {
     }
 
     /** Returns the user of an {@link #ACCOUNT} target. */
-    static Optional<String> user(String target) {
+    public static Optional<String> user(String target) {
         return target.startsWith("account ") ? Optional.of(target.split(" ", 3)[1]) : Optional.empty();
     }
 

@@ -362,7 +362,9 @@ public final class Undoer {
             if (!command.undo().isBlank()) {
                 commands.add(new PlannedCommand(
                         /* command= */ command.undo(),
-                        "undo: " + command.purpose(),
+                        Stage.user(entry.target())
+                                .map(user -> AccountSteps.reverse(command.purpose(), user))
+                                .orElse("undo: " + command.purpose()),
                         // A recreated token would have a new secret that no client knows.
                         /* undo= */ run.started().command().startsWith("token ") ? "" : command.command(),
                         List.of(),

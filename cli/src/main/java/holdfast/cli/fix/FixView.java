@@ -3,6 +3,7 @@ package holdfast.cli.fix;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.options.RunOptions;
 import holdfast.fix.Outcome;
+import holdfast.fix.Stage;
 import holdfast.journal.Entry.State;
 import holdfast.run.Alias;
 import holdfast.text.Clean;
@@ -11,6 +12,7 @@ import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Prints the outcome for each target, then a summary: what changed, what did not, and how to undo it. */
@@ -48,27 +50,45 @@ final class FixView {
                 .collect(Collectors.groupingBy(
                         outcome -> outcome.state() + describe(outcome), LinkedHashMap::new, Collectors.toList()));
         for (List<Outcome> group : same.values()) {
-            String names = Plural.list(group.stream().map(this::name).toList(), NAMES);
+            String names = Plural.list(group.stream().map(this::shortName).toList(), NAMES);
             out.println("%s %-12s %s".formatted(mark(group.getFirst().state()), names, describe(group.getFirst())));
         }
         out.println();
-        out.println((undoing ? "undone:      " : "changed:     ") + names(outcomes, State.APPLIED));
+        out.println((undoing ? "undone:      " : "changed:     ") + changed(outcomes));
         out.println((undoing ? "not undone:  " : "not changed: ") + unchanged(outcomes));
         out.println((undoing ? "to redo:     " : "to undo:     ") + undo(run, outcomes));
     }
 
     /** Returns the target's name with its aliases, so that a search for any of them finds the outcome. */
     private String name(Outcome outcome) {
-        String target = outcome.plan().target();
+        return withAliases(outcome.plan().target());
+    }
+
+    /** Like {@link #name}, but an account or an inventory entry has the name of its node. */
+    private String shortName(Outcome outcome) {
+        return switch (outcome.plan().stage()) {
+            case ACCOUNT, INVENTORY ->
+                withAliases(outcome.plan().executor().target().name());
+            case NODE, CLUSTER -> name(outcome);
+        };
+    }
+
+    private String withAliases(String target) {
         List<String> also = aliasesByTarget.getOrDefault(target, List.of());
         return Clean.line(target, 60)
                 + (also.isEmpty() ? "" : " (also %s)".formatted(Clean.line(String.join(" ", also), 120)));
     }
 
-    private String names(List<Outcome> outcomes, State state) {
+    /** Names each node once. If only some of its stages were applied, it names those stages instead. */
+    private String changed(List<Outcome> outcomes) {
+        Set<String> incomplete = outcomes.stream()
+                .filter(outcome -> outcome.state() != State.APPLIED)
+                .map(this::shortName)
+                .collect(Collectors.toSet());
         String names = outcomes.stream()
-                .filter(outcome -> outcome.state() == state)
-                .map(this::name)
+                .filter(outcome -> outcome.state() == State.APPLIED)
+                .map(outcome -> incomplete.contains(shortName(outcome)) ? name(outcome) : shortName(outcome))
+                .distinct()
                 .collect(Collectors.joining(", "));
         return names.isEmpty() ? "nothing" : names;
     }
@@ -99,6 +119,17 @@ final class FixView {
     }
 
     private static String describe(Outcome outcome) {
+        return switch (outcome.plan().stage()) {
+            case ACCOUNT ->
+                "administrator account %s: %s"
+                        .formatted(
+                                Clean.line(Stage.user(outcome.plan().target()).orElse("")), result(outcome));
+            case INVENTORY -> (outcome.state() == State.APPLIED ? "" : "inventory entry: ") + result(outcome);
+            case NODE, CLUSTER -> result(outcome);
+        };
+    }
+
+    private static String result(Outcome outcome) {
         // Part of the message may come from the node.
         String message = Clean.line(outcome.message());
         return switch (outcome.state()) {

@@ -156,7 +156,9 @@ public final class PolicyOptions {
         if (!found.errors().isEmpty()) {
             out.println("No keys or users are proposed because some nodes could not be read.");
         }
-        out.println("Root access to the nodes (excluding access between cluster members):");
+        if (!found.keys().isEmpty() || !found.users().isEmpty()) {
+            out.println("Keys and accounts with root access (not counting the members' own keys):");
+        }
         for (RootAccess.Key key : found.keys()) {
             out.println("  SSH key        "
                     + Clean.line(

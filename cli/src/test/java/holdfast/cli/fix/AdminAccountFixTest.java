@@ -93,6 +93,10 @@ final class AdminAccountFixTest {
 
         Invocation fixed = fix();
         assertExits(0, fixed);
+        assertThat(fixed.out())
+                .contains("changed:     pve1\n")
+                .containsPattern("pve1 +administrator account admin: changed, verified and confirmed")
+                .containsPattern("pve1 +the inventory now uses admin");
         assertThat(FixBench.journal(fixed).targets())
                 .containsExactly("account admin on pve1", "inventory entry pve1", "pve1");
         assertThat(inventory()).startsWith("# Our nodes\n").contains("ansible_user: admin", "ansible_become: true");
@@ -101,6 +105,12 @@ final class AdminAccountFixTest {
 
         Invocation undone = undo("last");
         assertExits(0, undone);
+        assertThat(undone.out().replaceAll("\\s+", " "))
+                .contains(
+                        "remove the account admin",
+                        "remove sudo only if the fix installed it",
+                        "undone: pve1 not undone:")
+                .doesNotContain("undo: ");
         assertThat(inventory()).isEqualTo(before);
         assertThat(FixBench.configuration(node)).isEqualTo(files);
         assertThat(node.has("/home/admin")).isFalse();

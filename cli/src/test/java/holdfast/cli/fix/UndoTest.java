@@ -295,9 +295,7 @@ final class UndoTest extends OwnState {
                                     : one.policy.replace("LOGIN_KEY", AdminAccountFixTest.loginKey(cluster)))
                             + "\n");
             Invocation fixed = run(cluster, "fix", "--yes", "--checks", one.check, "--policy", policy.toString());
-            String target = isBetweenMembers
-                    ? "cluster practice on pve1"
-                    : one == Case.ADMIN_ACCOUNT ? "account admin on pve1" : "pve1";
+            String target = isBetweenMembers ? "cluster practice on pve1" : "pve1";
             if (fixed.code() != 0 || !fixed.out().contains("changed:     " + target)) {
                 return List.of("%s was not fixed: %s%s".formatted(one, fixed.out(), fixed.err()));
             }
