@@ -99,7 +99,8 @@ public record Notice(
                         && event.severity().filter(Severity.CRITICAL::equals).isPresent())
                 .count();
         List<String> parts = new ArrayList<>();
-        counted.forEach((label, count) -> parts.add(count + " " + label));
+        counted.forEach((label, count) -> parts.add(
+                (label.endsWith(" failing") ? Plural.count(count, "check") : String.valueOf(count)) + " " + label));
         if (events.size() == 1 && events.get(0).kind() == Condition.Kind.RUN_FAILED) {
             return "holdfast: " + events.get(0).description();
         }
