@@ -53,13 +53,13 @@ final class AccessFailuresTest {
             cluster.node(1).file("/state/journal", journal.toString());
             Invocation failures = run(cluster, "access", "failures");
             assertThat(failures.code()).as(failures.out() + failures.err()).isZero();
-            assertThat(failures.out())
+            assertThat(failures.out().replaceAll(" +", " "))
                     .contains(
-                            "203.0.113.9              (unknown user)       SSH",
-                            "2001:db8::9              (unknown user)       SSH",
-                            "203.0.113.10             ops                  SSH",
-                            "203.0.113.11             root@pam             web interface and API",
-                            "?                        (unknown user)       API token")
+                            "203.0.113.9 (unknown user) SSH",
+                            "2001:db8::9 (unknown user) SSH",
+                            "203.0.113.10 ops SSH",
+                            "203.0.113.11 root@pam web interface and API",
+                            "? (unknown user) API token")
                     .doesNotContain("hunter2", "s3cret", "admin", "198.51.100.1", "192.0.2.7");
             Invocation json = run(cluster, "access", "failures", "--format", "json", "--since", "90m");
             assertThat(JsonSchemas.errors(FailedLoginsReport.SCHEMA_RESOURCE, json.out()))

@@ -54,7 +54,7 @@ final class NodeDirectoryTest {
                 "poweroff",
                 "pkill",
                 "passwd",
-                "useradd",
+                "groupadd",
                 "usermod",
                 "chpasswd",
                 "iptables",
@@ -71,7 +71,7 @@ final class NodeDirectoryTest {
                 "scp",
                 "su",
                 "python3",
-                "chown"
+                "chgrp"
             })
     void commandWithoutStandInDoesNotExist(String command) throws IOException, InterruptedException {
         // Only look the command up, so that a failure of this test never runs it.
@@ -89,7 +89,7 @@ final class NodeDirectoryTest {
                 .isEqualTo(new ScriptOutcome(0, "2"));
         assertThat(run("perl -e 'print `uname -r`'")).isEqualTo(new ScriptOutcome(0, "6.8.12-11-pve\n"));
         // Only a lookup, as above.
-        assertThat(run("perl -e 'print `command -v useradd || echo none`'")).isEqualTo(new ScriptOutcome(0, "none\n"));
+        assertThat(run("perl -e 'print `command -v groupadd || echo none`'")).isEqualTo(new ScriptOutcome(0, "none\n"));
         for (String harm : new String[] {"unlink(q(/etc/kept))", "rename(q(/etc/kept), q(x))"}) {
             assertThat(run("perl -e '" + harm + "'")).as(harm).satisfies(ran -> {
                 assertThat(ran.exit()).isNotZero();
