@@ -60,8 +60,8 @@ final class HtmlSummary {
         int waived = run.counts().of(Finding.Status.WAIVED);
         int exempted = ExemptedCheck.of(run).size();
         return Html.format(
-                        "%,d of %s %s no failed or unknown checks, including those of their cluster.",
-                        compliant, Plural.count(run.nodes().size(), "node"), Plural.of(compliant, "has", "have"))
+                        "%,d of %s %s with the policy.",
+                        compliant, Plural.count(run.nodes().size(), "node"), Plural.of(compliant, "complies", "comply"))
                 + (waived == 0
                         ? ""
                         : " %s accepted for a limited time."
@@ -151,7 +151,7 @@ final class HtmlSummary {
         String problem = Optional.ofNullable(report.checks().get(worst.check()))
                 .map(CheckPage::problem)
                 .orElse("Requirement not met: " + worst.title());
-        return "%s (%s severity, on %s).%s"
+        return "Resolve: %s (%s severity, on %s).%s"
                 .formatted(
                         problem,
                         worst.severity().label(),

@@ -64,12 +64,15 @@ public record Advice(String instruction, String command) {
             "ssh-keygen",
             "ssh-keyscan",
             "sshd",
+            "su",
             "systemctl",
             "test",
             "timedatectl",
             "timeout",
             "update-grub",
             "update-initramfs",
+            "useradd",
+            "visudo",
             "zfs",
             "zpool");
 
@@ -104,7 +107,8 @@ public record Advice(String instruction, String command) {
     private static boolean startsProgram(String part) {
         // Quoted text is a value, regardless of its content.
         String bare = QUOTED.matcher(part).replaceAll("x");
-        List<String> words = List.of(bare.replaceFirst("^[{(!\\s]+", "").split("[\\s)]+"));
+        List<String> words = List.of(
+                bare.replaceFirst("^[{(!\\s]*(?:[A-Z_]+=\\S+ +(?=\\S))*", "").split("[\\s)]+"));
         String first = words.get(0);
         return first.isEmpty()
                 || first.equals("}")

@@ -2,6 +2,7 @@ package holdfast.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,5 +31,11 @@ final class AdviceTest {
         Advice advice = Advice.of(step);
         assertThat(advice.instruction()).isEqualTo(prose);
         assertThat(advice.command()).isEqualTo(copy);
+    }
+
+    @Test
+    void commandWithEnvironmentVariableIsKeptOnOneLine() {
+        String command = "useradd -m sam && echo 'a b' | EDITOR=tee visudo -f /etc/sudoers.d/sam";
+        assertThat(Advice.of(command)).isEqualTo(new Advice("", command));
     }
 }

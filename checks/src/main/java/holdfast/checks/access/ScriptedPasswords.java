@@ -75,7 +75,7 @@ public final class ScriptedPasswords implements AccessCheck {
         }
         return switch (access.log()) {
             case Reading.Unknown<AccessLog>(var why) -> access.unknown(why);
-            case Reading.Known<AccessLog> log -> pass("no scripts that log in with a password");
+            case Reading.Known<AccessLog> log -> pass("the API log shows no scripts that log in with a password");
         };
     }
 

@@ -59,7 +59,7 @@ final class ScriptedPasswordsTest {
     @Test
     void interactiveLoginsPass() {
         after("carol@pve 18 1 0 08:00", "carol@pve 19 2 0 08:02,17:30", "carol@pve 20 4 0 08:04")
-                .passes("no repeated password logins");
+                .passes("no scripts that log in with a password");
         after("carol@pve 20 9 1 08:00").passes();
         after("gone@pve 20 9 0 08:00").passes();
     }

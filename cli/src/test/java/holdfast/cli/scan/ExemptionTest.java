@@ -71,9 +71,7 @@ final class ExemptionTest {
         String summary =
                 page.substring(page.indexOf("<div class=\"summary\">"), page.indexOf("<ul class=\"numbers\">"));
         assertThat(summary)
-                .contains(
-                        "1 of 3 nodes has no failed or unknown checks",
-                        "5 open failures, up from 0 in the previous scan")
+                .contains("1 of 3 nodes complies with the policy", "5 open failures, up from 0 in the previous scan")
                 .contains(
                         "The firewall is disabled",
                         "holdfast can fix this",
