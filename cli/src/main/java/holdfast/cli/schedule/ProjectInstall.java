@@ -195,7 +195,7 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         return errors;
     }
 
-    /** Whoever can change the programs of root's timer can run commands as root. */
+    /** A user who can modify the programs of root's timer can run commands as root. */
     private static void requireRootOwned(Schedule schedule) {
         for (Path program : Stream.concat(
                         Stream.of(schedule.program()),
