@@ -26,6 +26,7 @@
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <commons-net.version>3.13.0</commons-net.version>
+    <re2j.version>1.8</re2j.version>
     <diffutils.version>4.18</diffutils.version>
     <errorprone.version>2.50.0</errorprone.version>
     <freemarker.version>2.3.35</freemarker.version>
@@ -58,6 +59,11 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.github.java-diff-utils</groupId>
         <artifactId>java-diff-utils</artifactId>

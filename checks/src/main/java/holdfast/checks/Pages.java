@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Locale;
 
 /** Builds a check's page from its class and its Markdown file, for the docs and for {@code holdfast checks ID}. */
@@ -33,11 +32,11 @@ public final class Pages {
 
                 %s
                 """.formatted(
-                check.info().title(),
+                check.definition().title(),
                 check.id(),
-                check.info().severity().label(),
+                check.definition().severity().label(),
                 check instanceof Check.OfCluster ? "cluster" : "node",
-                String.join(", ", check.info().tags()),
+                String.join(", ", check.definition().tags()),
                 explanation(check).strip(),
                 check.probe(Policies.builtIn().base())
                         .commands()
@@ -46,7 +45,7 @@ public final class Pages {
                         .distinct()
                         .collect(joining("\n"))
                         .transform(lines -> lines.isEmpty() ? "- the node's clock, while the other probes run" : lines),
-                List.of(check.info().references()).stream()
+                check.definition().references().stream()
                         .map(reference -> "- " + reference)
                         .collect(joining("\n")));
     }

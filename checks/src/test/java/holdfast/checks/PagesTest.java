@@ -36,8 +36,8 @@ final class PagesTest {
                 .map(check -> "| [`%1$s`](%1$s.md) | %2$s | %3$s | %4$s |"
                         .formatted(
                                 check.id(),
-                                check.info().title(),
-                                check.info().severity().label(),
+                                check.definition().title(),
+                                check.definition().severity().label(),
                                 check instanceof Check.OfCluster ? "cluster" : "node"))
                 .collect(joining("\n"));
         compare(DOCS.resolve("README.md"), GENERATED.formatted("holdfast/checks/Catalogue.java") + """

@@ -45,9 +45,9 @@ final class ChecksCommand implements Callable<Integer> {
                                 .formatted(
                                         check.id(),
                                         " ".repeat(width - check.id().length()),
-                                        check.info().severity().label(),
+                                        check.definition().severity().label(),
                                         check instanceof Check.OfCluster ? "cluster" : "node",
-                                        check.info().title()));
+                                        check.definition().title()));
             }
             return 0;
         }

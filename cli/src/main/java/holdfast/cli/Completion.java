@@ -250,7 +250,7 @@ record Completion(String kind, Map<String, String> words) {
 
     private static Map<String, String> checks() {
         Map<String, String> checks = new LinkedHashMap<>();
-        Catalogue.ALL.forEach(check -> checks.put(check.id(), check.info().title()));
+        Catalogue.ALL.forEach(check -> checks.put(check.id(), check.definition().title()));
         return checks;
     }
 

@@ -331,15 +331,18 @@ final class ArchitectureTest {
     static void every_check_has_page_with_required_sections(JavaClasses all) {
         assertThat(Catalogue.ALL)
                 .allSatisfy(check -> assertThat(Pages.text(check))
-                        .contains("# " + check.info().title(), "## Why", "## When not", "## References"));
+                        .contains("# " + check.definition().title(), "## Why", "## When not", "## References"));
     }
 
     @ArchTest
     static void every_check_has_valid_id_title_and_references(JavaClasses all) {
         assertThat(Catalogue.ALL).allSatisfy(check -> {
             assertThat(check.id()).matches("[a-z]+\\.[a-z]+(-[a-z]+)*");
-            assertThat(check.info().title()).isNotBlank().doesNotEndWith(".").doesNotStartWithIgnoringCase("ensure");
-            assertThat(check.info().references()).isNotEmpty();
+            assertThat(check.definition().title())
+                    .isNotBlank()
+                    .doesNotEndWith(".")
+                    .doesNotStartWithIgnoringCase("ensure");
+            assertThat(check.definition().references()).isNotEmpty();
         });
     }
 }

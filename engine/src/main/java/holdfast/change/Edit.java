@@ -18,4 +18,9 @@ public interface Edit {
 
     /** Describes the edit in one imperative sentence without a final period. */
     String purpose();
+
+    /** The octal mode of the file if the edit creates it. */
+    default String mode() {
+        return "0644";
+    }
 }

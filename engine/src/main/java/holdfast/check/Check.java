@@ -4,7 +4,6 @@ import holdfast.change.Remedy;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * A check of a node or a cluster. Evaluation is pure: the same facts give the same result.
@@ -65,33 +64,11 @@ public sealed interface Check<F> {
         }
     }
 
-    /** Cached, because IDs are looked up very often. */
-    ClassValue<String> IDS = new ClassValue<>() {
-        @Override
-        protected String computeValue(Class<?> type) {
-            return idOf(type);
-        }
-    };
+    default CheckDefinition definition() {
+        return CheckDefinition.of(getClass());
+    }
 
     default String id() {
-        return IDS.get(getClass());
-    }
-
-    default CheckInfo info() {
-        CheckInfo info = getClass().getAnnotation(CheckInfo.class);
-        if (info == null) {
-            throw new IllegalStateException(getClass() + " has no @CheckInfo");
-        }
-        return info;
-    }
-
-    /**
-     * Derives the ID from the class name, so that they cannot diverge: {@code holdfast.checks.sshd.RootLogin} is
-     * {@code sshd.root-login}.
-     */
-    static String idOf(Class<?> type) {
-        String area = type.getPackageName().substring(type.getPackageName().lastIndexOf('.') + 1);
-        String subject = type.getSimpleName().replaceAll("(?<=[a-z0-9])(?=[A-Z])", "-");
-        return area + "." + subject.toLowerCase(Locale.ROOT);
+        return definition().id();
     }
 }

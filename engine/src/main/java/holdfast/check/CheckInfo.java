@@ -5,10 +5,13 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** The metadata of a check. The ID is derived from the class name. */
+/** The {@link CheckDefinition} of a check that is written in Java. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface CheckInfo {
+
+    /** The permanent ID, {@code AREA.NAME}. */
+    String id();
 
     /** The desired state as a statement, without "ensure" or a final period. */
     String title();

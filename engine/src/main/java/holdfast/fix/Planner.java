@@ -266,7 +266,10 @@ public final class Planner {
                                 .formatted(path, withdrawn.get().harm()),
                         "your template is based on a withdrawn version: remove it, or base it on the current version");
             }
-            return new PlannedFile(look.real(), path, look.text(), staged, text, look.digest(), "0644", false);
+            String mode = changes.getFirst() instanceof Change.EditFile first
+                    ? first.edit().mode()
+                    : "0644";
+            return new PlannedFile(look.real(), path, look.text(), staged, text, look.digest(), mode, false);
         } catch (EditException e) {
             throw new PlanException("%s cannot be edited: %s".formatted(path, e.why()), "inspect %s".formatted(path));
         }

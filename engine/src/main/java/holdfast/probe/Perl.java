@@ -1,6 +1,7 @@
 package holdfast.probe;
 
 import holdfast.text.Shell;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,5 +41,12 @@ public final class Perl {
         return command.startsWith(START)
                 ? Optional.of(command.substring(START.length()).stripTrailing())
                 : Optional.empty();
+    }
+
+    /** Appends arguments to a result of {@link #command}. */
+    static String withArguments(String command, Collection<String> arguments) {
+        return arguments.stream()
+                .map(Shell::quote)
+                .collect(Collectors.joining(" ", command.stripTrailing() + " ", "\n"));
     }
 }

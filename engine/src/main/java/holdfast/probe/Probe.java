@@ -71,6 +71,44 @@ public sealed interface Probe<T> {
         }
     }
 
+    /**
+     * A share in a Perl command that reads the subjects of all checks at once; see {@link ProbeCommand#merge}.
+     *
+     * @param all the same instance for all shares, so that its output is parsed once
+     */
+    record Batch<T>(Command<T> all, List<String> subjects) implements Probe<T> {
+        public Batch {
+            subjects = List.copyOf(subjects);
+        }
+
+        @Override
+        public Reading<T> read(Source source) {
+            return all.read(source);
+        }
+
+        @Override
+        public Stream<ProbeCommand> commands() {
+            return Stream.of(all.command().reading(subjects));
+        }
+    }
+
+    /** Any number of probes. The value is the source to read them from, so each can be unknown on its own. */
+    record Several(List<Probe<?>> parts) implements Probe<Source> {
+        public Several {
+            parts = List.copyOf(parts);
+        }
+
+        @Override
+        public Reading<Source> read(Source source) {
+            return Reading.known(source);
+        }
+
+        @Override
+        public Stream<ProbeCommand> commands() {
+            return parts.stream().flatMap(Probe::commands).distinct();
+        }
+    }
+
     /** Two probes combined; unknown if either is. */
     record Both<A, B, T>(Probe<A> first, Probe<B> second, BiFunction<A, B, T> combine) implements Probe<T> {
         @Override

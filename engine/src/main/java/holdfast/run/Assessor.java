@@ -137,7 +137,7 @@ final class Assessor {
     }
 
     private static Optional<Verdict> notProxmox(Check<?> check, ScannedNode node) {
-        return check.info().proxmoxOnly()
+        return check.definition().proxmoxOnly()
                         && node.facts instanceof Reading.Known<NodeFacts>(var facts)
                         && !facts.isProxmox()
                 ? Optional.of(Verdict.notApplicable("not a Proxmox VE node: the pve-manager package is not installed"))

@@ -2,7 +2,7 @@ package holdfast.run;
 
 import holdfast.change.Remedy;
 import holdfast.check.Check;
-import holdfast.check.CheckInfo;
+import holdfast.check.CheckDefinition;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
@@ -89,10 +89,10 @@ final class Findings {
                 waiver.filter(accepted -> !accepted.expiredOn(today())).isPresent()
                         ? Finding.Status.WAIVED
                         : Finding.Status.FAIL;
-        Severity severity = fail.severity().orElse(key.check().info().severity());
+        Severity severity = fail.severity().orElse(key.check().definition().severity());
         return new Finding(
                 key.check().id(),
-                key.check().info().title(),
+                key.check().definition().title(),
                 severity,
                 status,
                 message(key),
@@ -130,7 +130,7 @@ final class Findings {
     }
 
     private Finding withoutAdvice(FindingKey key, Finding.Status status, String message, Optional<Waiver> waiver) {
-        CheckInfo info = key.check().info();
+        CheckDefinition info = key.check().definition();
         return new Finding(
                 key.check().id(),
                 info.title(),

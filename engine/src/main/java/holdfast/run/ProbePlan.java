@@ -8,8 +8,8 @@ import holdfast.proxmox.Certificates;
 import holdfast.proxmox.Membership;
 import holdfast.proxmox.NodeFacts;
 import holdfast.proxmox.Quorum;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +23,7 @@ final class ProbePlan {
 
     private final Map<Check<?>, Probe<?>> probes = new HashMap<>();
     private final Map<Check<?>, List<String>> names = new HashMap<>();
-    private final Map<String, ProbeCommand> commands = new LinkedHashMap<>();
+    private final List<ProbeCommand> commands = new ArrayList<>();
     private final List<ProbeCommand> all;
     private final Policy policy;
 
@@ -40,7 +40,7 @@ final class ProbePlan {
             probes.put(check, probe);
             names.put(check, add(probe));
         }
-        all = List.copyOf(commands.values());
+        all = ProbeCommand.merge(commands);
     }
 
     /** Parsed results are cached by probe identity, so equal probes from different checks must share one instance. */
@@ -59,12 +59,8 @@ final class ProbePlan {
     /** Adds a probe and returns the names of its commands. */
     private List<String> add(Probe<?> probe) {
         List<ProbeCommand> own = probe.commands().toList();
-        for (ProbeCommand command : own) {
-            if (!commands.computeIfAbsent(command.name(), name -> command).equals(command)) {
-                throw new IllegalStateException("two commands share the probe name " + command.name());
-            }
-        }
-        return own.stream().map(ProbeCommand::name).sorted().toList();
+        commands.addAll(own);
+        return own.stream().map(ProbeCommand::name).distinct().sorted().toList();
     }
 
     Policy policy() {

@@ -62,7 +62,7 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
     }
 
     static CollectScript of(Collection<ProbeCommand> commands) {
-        return new CollectScript(RootSession.nonce(), List.copyOf(commands));
+        return new CollectScript(RootSession.nonce(), ProbeCommand.merge(commands));
     }
 
     /** The first bytes of the script's output. Their arrival time is used to measure the node's clock offset. */

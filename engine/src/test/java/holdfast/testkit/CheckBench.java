@@ -124,8 +124,8 @@ public final class CheckBench {
         assertThat(evaluated())
                 .isInstanceOfSatisfying(
                         Verdict.Fail.class,
-                        failed -> assertThat(
-                                        failed.severity().orElse(check.info().severity()))
+                        failed -> assertThat(failed.severity()
+                                        .orElse(check.definition().severity()))
                                 .isEqualTo(severity));
         return this;
     }

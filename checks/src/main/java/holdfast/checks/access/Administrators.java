@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 
 /** Permissions.Modify, Sys.Modify or Realm.Allocate on {@code /} is enough to obtain all privileges. */
 @CheckInfo(
+        id = "access.administrators",
         title = "Only approved accounts have administrator privileges",
         problem = "Unapproved accounts have administrator privileges",
         severity = Severity.HIGH,

@@ -36,6 +36,7 @@ import java.util.TreeSet;
 
 /** Reports what was added, removed or changed compared with the approved access list in the policy. */
 @CheckInfo(
+        id = "access.approved-list",
         title = "Users, tokens, roles and permissions match the access list",
         problem = "Users, tokens, roles or permissions differ from the access list",
         severity = Severity.MEDIUM,

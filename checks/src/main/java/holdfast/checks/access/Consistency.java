@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
  * permission.
  */
 @CheckInfo(
+        id = "access.consistency",
         title = "All cluster members have the same users and permissions",
         problem = "Users and permissions differ between cluster members",
         severity = Severity.HIGH,

@@ -44,6 +44,7 @@ import java.util.stream.Stream;
 
 /** Limits what a compromised account can delete or stop; see {@link GuestReach}. */
 @CheckInfo(
+        id = "access.destructive-reach",
         title = "Only approved administrators can delete or stop all guests, or prune backups",
         problem = "Unapproved accounts can delete or stop guests, or prune backups",
         severity = Severity.HIGH,

@@ -16,6 +16,7 @@ import java.util.List;
 
 /** Proxmox VE ignores input that it cannot parse, logs a warning, and drops it with the next change. */
 @CheckInfo(
+        id = "access.dropped-lines",
         title = "user.cfg contains no invalid lines",
         problem = "Proxmox VE ignores invalid lines in user.cfg",
         severity = Severity.LOW,

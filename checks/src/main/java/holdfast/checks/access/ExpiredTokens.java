@@ -29,6 +29,7 @@ import java.util.Optional;
 
 /** An expired token keeps its secret and ACL entries, so it works again as soon as its expiry date is extended. */
 @CheckInfo(
+        id = "access.expired-tokens",
         title = "No expired API tokens remain",
         problem = "Expired API tokens have not been removed",
         severity = Severity.LOW,

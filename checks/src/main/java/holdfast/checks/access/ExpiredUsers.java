@@ -26,6 +26,7 @@ import java.util.Optional;
 
 /** Re-enabling a user restores all remaining permissions and tokens. */
 @CheckInfo(
+        id = "access.expired-users",
         title = "Disabled and expired users have no permissions",
         problem = "Disabled or expired users still have permissions",
         severity = Severity.LOW,

@@ -20,6 +20,7 @@ import java.util.List;
 
 /** Clients stop working when their token expires, and Proxmox VE gives no warning. */
 @CheckInfo(
+        id = "access.expiring-tokens",
         title = "No API token is about to expire",
         problem = "An API token is about to expire",
         severity = Severity.LOW,

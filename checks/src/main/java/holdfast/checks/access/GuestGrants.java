@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 
 /** Per-guest entries are easily forgotten when guests are added or removed. A pool needs only one entry. */
 @CheckInfo(
+        id = "access.guest-grants",
         title = "Guest permissions are assigned through pools",
         problem = "Permissions are assigned on individual guests",
         severity = Severity.LOW,

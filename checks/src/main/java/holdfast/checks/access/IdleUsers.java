@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 
 /** An account without permissions can still log in and list some users and resources. */
 @CheckInfo(
+        id = "access.idle-users",
         title = "Every enabled user has at least one permission",
         problem = "An enabled user has no permissions",
         severity = Severity.LOW,

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * NoAccess is overridden by an entry on a deeper path. A group's NoAccess is also overridden by a member's own entry.
  */
 @CheckInfo(
+        id = "access.ineffective-no-access",
         title = "NoAccess entries are not overridden",
         problem = "A NoAccess entry is overridden by another ACL entry",
         severity = Severity.MEDIUM,

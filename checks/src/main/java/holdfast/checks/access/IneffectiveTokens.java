@@ -31,6 +31,7 @@ import java.util.TreeMap;
  * effect.
  */
 @CheckInfo(
+        id = "access.ineffective-tokens",
         title = "API token permissions are also granted to the token's user",
         problem = "An API token's ACL entry has no effect because its user lacks the privileges",
         severity = Severity.LOW,

@@ -22,6 +22,7 @@ import java.util.List;
 
 /** Proxmox VE locks second factors after too many wrong codes, and prompts for a code only after a correct password. */
 @CheckInfo(
+        id = "access.locked-second-factor",
         title = "No user is locked out of two-factor authentication",
         problem = "A user is locked out of two-factor authentication",
         severity = Severity.MEDIUM,

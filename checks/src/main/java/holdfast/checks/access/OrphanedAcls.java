@@ -30,6 +30,7 @@ import java.util.SortedSet;
 
 /** An object that is later created with the same name inherits the orphaned permissions. */
 @CheckInfo(
+        id = "access.orphaned-acls",
         title = "No orphaned ACL entries or group memberships",
         problem = "ACL entries or group memberships refer to nonexistent objects",
         severity = Severity.LOW,

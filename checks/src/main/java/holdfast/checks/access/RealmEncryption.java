@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 
 /** Without verified TLS, an attacker between a node and its directory server can read passwords or forge logins. */
 @CheckInfo(
+        id = "access.realm-encryption",
         title = "LDAP and AD realms use TLS with certificate verification",
         problem = "An LDAP or AD realm does not use TLS with certificate verification",
         severity = Severity.HIGH,

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 
 /** If a realm enforces two-factor authentication, none of its users can skip it. */
 @CheckInfo(
+        id = "access.realm-second-factor",
         title = "Realms listed in the policy enforce two-factor authentication",
         problem = "A realm does not enforce two-factor authentication",
         severity = Severity.MEDIUM,

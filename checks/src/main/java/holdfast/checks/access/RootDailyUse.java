@@ -22,6 +22,7 @@ import java.util.TreeSet;
 
 /** Actions of root@pam cannot be attributed to a person; those of personal accounts can. */
 @CheckInfo(
+        id = "access.root-daily-use",
         title = "root@pam is not used for daily work in the web interface or API",
         problem = "root@pam is used for daily work",
         severity = Severity.LOW,

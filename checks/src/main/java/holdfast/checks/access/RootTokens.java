@@ -18,6 +18,7 @@ import java.util.List;
 
 /** A {@code root@pam} token without privilege separation gives full access to every node, without a second factor. */
 @CheckInfo(
+        id = "access.root-tokens",
         title = "No API token belongs to root@pam",
         problem = "root@pam has API tokens",
         severity = Severity.CRITICAL,

@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
 
 /** A password stored in a script gives all of the user's permissions and cannot be revoked for that script alone. */
 @CheckInfo(
+        id = "access.scripted-passwords",
         title = "The API log shows no repeated password logins by scripts",
         problem = "A script logs in with a password",
         severity = Severity.MEDIUM,

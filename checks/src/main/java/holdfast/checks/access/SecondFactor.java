@@ -31,6 +31,7 @@ import java.util.SortedSet;
 
 /** Without a second factor, a password alone gives full use of the account from anywhere that can reach port 8006. */
 @CheckInfo(
+        id = "access.second-factor",
         title = "Two-factor authentication is set up for all users who require it",
         problem = "A user lacks the required two-factor authentication",
         severity = Severity.HIGH,

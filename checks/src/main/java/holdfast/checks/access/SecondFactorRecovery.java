@@ -24,6 +24,7 @@ import java.util.List;
 
 /** After losing a second factor, an administrator needs recovery keys or help from another administrator. */
 @CheckInfo(
+        id = "access.second-factor-recovery",
         title = "A lost second factor does not lock out the only administrator",
         problem = "An administrator has too few recovery keys",
         severity = Severity.MEDIUM,

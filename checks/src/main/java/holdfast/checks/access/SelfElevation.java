@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
  * {@link PrivilegeEscalation}.
  */
 @CheckInfo(
+        id = "access.self-elevation",
         title = "Delegated administrators cannot escalate their privileges",
         problem = "A delegated administrator can escalate privileges",
         severity = Severity.HIGH,

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 
 /** With a shared password, actions cannot be attributed and one person's access cannot be revoked. */
 @CheckInfo(
+        id = "access.shared-accounts",
         title = "No account appears to be shared",
         problem = "An account appears to be shared by several people",
         severity = Severity.LOW,

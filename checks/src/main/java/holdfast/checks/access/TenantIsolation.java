@@ -34,6 +34,7 @@ import java.util.TreeSet;
 
 /** Compares every effective permission of a tenant's members with the tenant's resources in the policy. */
 @CheckInfo(
+        id = "access.tenant-isolation",
         title = "Tenants can access only their own resources",
         problem = "A tenant can access resources that are not assigned to it",
         severity = Severity.HIGH,

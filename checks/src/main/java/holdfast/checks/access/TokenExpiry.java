@@ -25,6 +25,7 @@ import java.util.List;
 
 /** A token that never expires stays valid long after its purpose is forgotten. */
 @CheckInfo(
+        id = "access.token-expiry",
         title = "Every API token expires within the policy's limit",
         problem = "An API token is valid for longer than the policy allows",
         severity = Severity.MEDIUM,

@@ -27,6 +27,7 @@ import java.util.Optional;
 
 /** A token with an unknown purpose is never revoked. */
 @CheckInfo(
+        id = "access.token-ownership",
         title = "Every API token has an owner and a purpose",
         problem = "An API token has no owner or no purpose",
         severity = Severity.LOW,

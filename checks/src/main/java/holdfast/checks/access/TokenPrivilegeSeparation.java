@@ -36,6 +36,7 @@ import java.util.stream.Collectors;
 
 /** Without privilege separation, a token has all current and future permissions of its user. */
 @CheckInfo(
+        id = "access.token-privilege-separation",
         title = "Every API token has privilege separation",
         problem = "An API token inherits all of its user's permissions",
         severity = Severity.HIGH,

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 
 /** Proxmox VE does not record the age of a secret, so it must come from the access list or the token's comment. */
 @CheckInfo(
+        id = "access.token-rotation",
         title = "API token secrets are rotated within the policy's limit",
         problem = "An API token's secret is too old or of unknown age",
         severity = Severity.MEDIUM,

@@ -22,6 +22,7 @@ import java.util.SortedSet;
 
 /** An orphaned secret becomes valid when a token of that name reappears. A token without a secret can never be used. */
 @CheckInfo(
+        id = "access.token-secrets",
         title = "user.cfg and token.cfg have the same API tokens",
         problem = "user.cfg and token.cfg have different API tokens",
         severity = Severity.MEDIUM,

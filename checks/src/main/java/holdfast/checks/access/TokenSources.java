@@ -36,6 +36,7 @@ import java.util.stream.Collectors;
 
 /** A token works from any address, so use from an unexpected one may indicate a stolen secret. */
 @CheckInfo(
+        id = "access.token-sources",
         title = "API tokens are used only from their expected addresses",
         problem = "An API token is used from an unexpected address",
         severity = Severity.MEDIUM,

@@ -19,6 +19,7 @@ import java.util.Optional;
 
 /** Proxmox VE ignores a privilege that it does not know, so the role grants less than intended. */
 @CheckInfo(
+        id = "access.unknown-privileges",
         title = "Roles contain only privileges that this Proxmox VE version supports",
         problem = "A role contains privileges that this Proxmox VE version does not support",
         severity = Severity.MEDIUM,

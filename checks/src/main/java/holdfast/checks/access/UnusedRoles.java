@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 
 /** An unused role may later be assigned by an administrator who does not know why it was created. */
 @CheckInfo(
+        id = "access.unused-roles",
         title = "Every custom role is in use",
         problem = "A custom role is not in use",
         severity = Severity.LOW,

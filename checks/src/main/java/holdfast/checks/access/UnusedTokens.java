@@ -13,6 +13,7 @@ import java.util.SortedSet;
 
 /** The theft of an unused token is likely to go unnoticed. */
 @CheckInfo(
+        id = "access.unused-tokens",
         title = "Every API token was used recently",
         problem = "An API token was not used recently",
         severity = Severity.LOW,

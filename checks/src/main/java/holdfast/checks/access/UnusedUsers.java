@@ -13,6 +13,7 @@ import java.util.List;
  * Proxmox VE does not record the last login. The access log covers about a week, and stored scans extend that history.
  */
 @CheckInfo(
+        id = "access.unused-users",
         title = "Every enabled user has used the API recently",
         problem = "An enabled user has not used the API recently",
         severity = Severity.LOW,

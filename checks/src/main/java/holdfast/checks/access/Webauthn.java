@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
  * name.
  */
 @CheckInfo(
+        id = "access.webauthn",
         title = "The WebAuthn settings match the members' certificates",
         problem = "The WebAuthn settings do not match the web interface's host name",
         severity = Severity.MEDIUM,

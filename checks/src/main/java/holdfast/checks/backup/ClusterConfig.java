@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  * machine.
  */
 @CheckInfo(
+        id = "backup.cluster-config",
         title = "The node configuration is backed up to another disk or machine",
         problem = "No recent configuration backup on another disk or machine",
         severity = Severity.MEDIUM,

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 
 /** Checks that off-site backups are encrypted, and can still be decrypted after the loss of the cluster. */
 @CheckInfo(
+        id = "backup.encryption",
         title = "Off-site guest backups are encrypted, with a master key or a recorded copy of the key",
         problem = "Off-site guest backups are not encrypted, or their key is not backed up",
         severity = Severity.MEDIUM,

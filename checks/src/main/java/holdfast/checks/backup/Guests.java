@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * accident.
  */
 @CheckInfo(
+        id = "backup.guests",
         title = "Every guest has a recent backup on another machine",
         problem = "Guests have no recent, complete backup on another machine",
         severity = Severity.HIGH,

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 
 /** Checks that every certificate that the node uses is readable and stays valid beyond the policy's limits. */
 @CheckInfo(
+        id = "certificate.expiry",
         title = "No API or cluster CA certificate has expired or expires soon",
         problem = "A certificate has expired, expires soon or cannot be used",
         severity = Severity.HIGH,

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * trust it.
  */
 @CheckInfo(
+        id = "certificate.names",
         title = "The API certificate covers the node's host names",
         problem = "The API certificate has a host name mismatch or an incomplete chain",
         severity = Severity.MEDIUM,

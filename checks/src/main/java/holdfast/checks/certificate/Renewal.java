@@ -29,6 +29,7 @@ import java.util.Optional;
 
 /** Checks that an ACME certificate is renewed automatically: the timer runs, and the last order succeeded. */
 @CheckInfo(
+        id = "certificate.renewal",
         title = "ACME certificate renewal is set up and not overdue",
         problem = "The ACME certificate will not be renewed",
         severity = Severity.MEDIUM,

@@ -19,6 +19,7 @@ import java.util.List;
 
 /** Checks that port 8006 serves the certificate on disk, and that its CA is of the kind that the policy requires. */
 @CheckInfo(
+        id = "certificate.served",
         title = "The web interface serves the certificate that is on disk",
         problem = "The web interface serves the wrong certificate",
         severity = Severity.MEDIUM,

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 
 /** Checks that every member runs corosync with the cluster's configuration, and would use it again after a restart. */
 @CheckInfo(
+        id = "cluster.config",
         title = "All members use the same corosync.conf",
         problem = "corosync.conf differs between cluster members",
         severity = Severity.HIGH,

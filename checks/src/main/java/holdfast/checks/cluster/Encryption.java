@@ -23,6 +23,7 @@ import java.util.Optional;
 
 /** Checks that the running corosync encrypts and authenticates the traffic between members. */
 @CheckInfo(
+        id = "cluster.encryption",
         title = "Corosync traffic is encrypted",
         problem = "Corosync traffic is not encrypted",
         severity = Severity.HIGH,

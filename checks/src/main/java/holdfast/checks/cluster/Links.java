@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  * Checks that every link between online members is up, and that each member has as many links as the policy requires.
  */
 @CheckInfo(
+        id = "cluster.links",
         title = "All corosync links between the online members are up",
         problem = "A corosync link between members is down or missing",
         severity = Severity.HIGH,

@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
  * Checks that the cluster can lose as many votes as the policy requires, and survives the failure of any single voter.
  */
 @CheckInfo(
+        id = "cluster.margin",
         title = "The cluster stays quorate when a member fails",
         problem = "The cluster has too few spare votes to keep quorum",
         severity = Severity.MEDIUM,

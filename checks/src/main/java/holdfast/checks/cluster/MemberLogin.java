@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 
 /** Checks that root on each member can log in to every other member with a key, as Proxmox VE does. */
 @CheckInfo(
+        id = "cluster.member-login",
         title = "Online cluster members can log in to each other over SSH",
         problem = "SSH login between cluster members fails",
         severity = Severity.HIGH,

@@ -21,6 +21,7 @@ import java.util.Optional;
 
 /** Checks that all members see the same membership, so that no member is cut off and the cluster is not split. */
 @CheckInfo(
+        id = "cluster.partition",
         title = "All members see the same cluster membership",
         problem = "The cluster is split into partitions",
         severity = Severity.CRITICAL,

@@ -24,6 +24,7 @@ import java.util.Optional;
 
 /** Checks that both corosync and pmxcfs report quorum on every member. */
 @CheckInfo(
+        id = "cluster.quorum",
         title = "The cluster is quorate",
         problem = "Not every member is quorate",
         severity = Severity.CRITICAL,

@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
 
 /** Checks that all members have the same QEMU release, so that a running guest can migrate between any two. */
 @CheckInfo(
+        id = "cluster.versions",
         title = "All members have the same QEMU release",
         problem = "Running guests cannot migrate to members with an older QEMU",
         severity = Severity.LOW,

@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
  * lowered.
  */
 @CheckInfo(
+        id = "cluster.votes",
         title = "All configured quorum votes are present",
         problem = "Configured quorum votes are missing",
         severity = Severity.HIGH,

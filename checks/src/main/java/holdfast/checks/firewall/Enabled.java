@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * loaded.
  */
 @CheckInfo(
+        id = "firewall.enabled",
         title = "The firewall is enabled and its rules are loaded",
         problem = "The firewall is disabled, in trial mode, or too permissive",
         severity = Severity.HIGH,

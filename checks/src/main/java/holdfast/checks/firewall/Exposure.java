@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 
 /** Checks that only approved networks can connect to the node's services, according to the rules in the kernel. */
 @CheckInfo(
+        id = "firewall.exposure",
         title = "Node services are not reachable from untrusted networks",
         problem = "Node services are reachable from untrusted networks",
         severity = Severity.HIGH,

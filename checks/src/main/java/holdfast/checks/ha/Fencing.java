@@ -40,6 +40,7 @@ import java.util.TreeSet;
  * another member can reach each guest's disks.
  */
 @CheckInfo(
+        id = "ha.fencing",
         title = "HA is active and can restart its running guests on another member",
         problem = "HA is not active, cannot fence a member, or cannot restart a guest",
         severity = Severity.HIGH,

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 
 /** Checks the configuration for the next boot for known faults that would keep the node from starting. */
 @CheckInfo(
+        id = "host.boots",
         title = "Kernel, host name, mounts, network and services are set up for the next boot",
         problem = "The node may fail to start after a reboot",
         severity = Severity.HIGH,

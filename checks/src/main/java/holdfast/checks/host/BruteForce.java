@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 
 /** Checks that password guessing is stopped. It evaluates the effect, regardless of the mechanism. */
 @CheckInfo(
+        id = "host.brute-force",
         title = "Brute-force login attempts in the last 24 hours were blocked",
         problem = "Brute-force login attempts are not blocked",
         severity = Severity.MEDIUM,

@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
 
 /** Checks that only accounts listed in the policy have a user id, group or sudo rule that is equivalent to root. */
 @CheckInfo(
+        id = "host.privileged-users",
         title = "Only approved accounts have root access through UID 0, a group or sudo",
         problem = "Unapproved account with root access, or an empty or duplicate password",
         severity = Severity.HIGH,

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 
 /** Checks the journal for guessed passwords or tokens, and for a guess that may have succeeded. */
 @CheckInfo(
+        id = "logging.auth-failures",
         title = "The journal shows few failed logins",
         problem = "Passwords or tokens are being guessed",
         severity = Severity.MEDIUM,

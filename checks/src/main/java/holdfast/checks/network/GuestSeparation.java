@@ -34,6 +34,7 @@ import java.util.function.Function;
 
 /** Checks that a compromised guest cannot connect to SSH, the API, corosync or storage services. */
 @CheckInfo(
+        id = "network.guest-separation",
         title = "Running guests cannot reach management and storage services",
         problem = "Guests can reach management or storage services",
         severity = Severity.MEDIUM,

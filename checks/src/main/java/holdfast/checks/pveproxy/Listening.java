@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * TLS.
  */
 @CheckInfo(
+        id = "pveproxy.listening",
         title = "The API responds on its port",
         problem = "The API is down or listens on the wrong address",
         severity = Severity.HIGH,

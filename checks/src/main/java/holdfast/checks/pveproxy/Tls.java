@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 
 /** Checks that the API port rejects protocols older than TLS 1.2, and cipher suites without forward secrecy. */
 @CheckInfo(
+        id = "pveproxy.tls",
         title = "The API requires TLS 1.2 or newer, with forward secrecy",
         problem = "The API accepts outdated TLS versions or cipher suites",
         severity = Severity.MEDIUM,

@@ -40,6 +40,7 @@ import java.util.stream.Stream;
 
 /** Checks that root, and every account that can become root, accepts only approved and strong keys. */
 @CheckInfo(
+        id = "sshd.authorized-keys",
         title = "Accounts with root access accept only approved, strong SSH keys",
         problem = "Unapproved or weak SSH key with root access",
         severity = Severity.HIGH,

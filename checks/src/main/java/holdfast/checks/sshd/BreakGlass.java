@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * depend on /etc/pve.
  */
 @CheckInfo(
+        id = "sshd.break-glass",
         title = "The break-glass users can log in and become root",
         problem = "A break-glass user cannot log in or become root",
         severity = Severity.HIGH,

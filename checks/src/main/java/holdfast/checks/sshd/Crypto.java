@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 
 /** Checks that sshd offers only strong algorithms in a key exchange, regardless of what a client would accept. */
 @CheckInfo(
+        id = "sshd.crypto",
         title = "SSH offers only strong algorithms and host keys",
         problem = "SSH offers weak algorithms or a weak host key",
         severity = Severity.MEDIUM,

@@ -19,6 +19,7 @@ import java.util.List;
 
 /** Checks that sshd closes a connection after a few failed password or key attempts. */
 @CheckInfo(
+        id = "sshd.max-auth-tries",
         title = "SSH limits login attempts per connection",
         problem = "SSH allows too many login attempts per connection",
         severity = Severity.LOW,

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 
 /** Checks that SSH accepts no password logins, including those through PAM's keyboard-interactive method. */
 @CheckInfo(
+        id = "sshd.password-authentication",
         title = "SSH password authentication is disabled",
         problem = "SSH password authentication is enabled",
         severity = Severity.HIGH,

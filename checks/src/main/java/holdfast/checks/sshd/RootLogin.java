@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * to each other.
  */
 @CheckInfo(
+        id = "sshd.root-login",
         title = "SSH root login complies with the policy",
         problem = "SSH root login does not comply with the policy",
         severity = Severity.HIGH,

@@ -22,6 +22,7 @@ import java.util.Set;
 
 /** Checks that no array has lost a disk, no disk predicts its failure, and no storage is full. Ceph is not examined. */
 @CheckInfo(
+        id = "storage.redundancy",
         title = "Local disks, RAID arrays and file systems report no faults and have free space",
         problem = "A disk, array, pool or storage is failing, degraded or full",
         severity = Severity.HIGH,

@@ -22,6 +22,7 @@ import java.util.List;
 
 /** Checks that the members of a cluster agree on the time, measured against the controller's clock. */
 @CheckInfo(
+        id = "time.skew",
         title = "The clocks of the cluster members agree",
         problem = "Clock skew between cluster members",
         severity = Severity.HIGH,

@@ -19,6 +19,7 @@ import java.util.List;
  * offset.
  */
 @CheckInfo(
+        id = "time.synchronized",
         title = "The clock is synchronized to a time source",
         problem = "The clock is not properly synchronized",
         severity = Severity.MEDIUM,

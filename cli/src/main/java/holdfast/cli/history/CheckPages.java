@@ -7,7 +7,6 @@ import holdfast.cli.options.CheckSelection;
 import holdfast.report.CheckPage;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Provides the check descriptions for reports. */
@@ -24,12 +23,12 @@ final class CheckPages {
                         check.id(),
                         new CheckPage(
                                 check.id(),
-                                check.info().title(),
-                                check.info().problem(),
-                                check.info().severity(),
+                                check.definition().title(),
+                                check.definition().problem(),
+                                check.definition().severity(),
                                 check instanceof Check.OfCluster,
                                 CheckSelection.tagsOf(check),
-                                List.of(check.info().references()),
+                                check.definition().references(),
                                 Pages.explanation(check)));
             }
         }

@@ -107,7 +107,7 @@ public final class CheckSelection {
     public static List<String> tagsOf(Check<?> check) {
         List<String> all = new ArrayList<>();
         all.add(check.id().substring(0, check.id().indexOf('.')));
-        all.addAll(List.of(check.info().tags()));
+        all.addAll(check.definition().tags());
         return all;
     }
 }

@@ -200,7 +200,7 @@ final class Overview {
         return Catalogue.ALL.stream()
                 .filter(check -> check.id().equals(id))
                 .findFirst()
-                .map(Check::info)
+                .map(Check::definition)
                 .map(info -> info.problem())
                 .orElseGet(() ->
                         Clean.line(reasons.get(0).finding().message(), 200).replaceFirst(": .*", ""));

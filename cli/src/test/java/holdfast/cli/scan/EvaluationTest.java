@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 final class EvaluationTest {
 
     @CheckInfo(
+            id = "scan.blocking-check",
             title = "Collection continues during evaluation",
             problem = "Collection waits for evaluation",
             severity = Severity.LOW,

@@ -1,0 +1,46 @@
+package holdfast.check;
+
+import java.util.List;
+
+/**
+ * The identity and metadata of a check, whether it is written in Java or loaded from a file. {@link CheckInfo}
+ * describes the components.
+ */
+public record CheckDefinition(
+        String id,
+        String title,
+        String problem,
+        Severity severity,
+        List<String> tags,
+        List<String> references,
+        boolean proxmoxOnly) {
+
+    /** Cached, because definitions are looked up very often. */
+    private static final ClassValue<CheckDefinition> ANNOTATED = new ClassValue<>() {
+        @Override
+        protected CheckDefinition computeValue(Class<?> type) {
+            CheckInfo info = type.getAnnotation(CheckInfo.class);
+            if (info == null) {
+                throw new IllegalStateException(type + " has no @CheckInfo");
+            }
+            return new CheckDefinition(
+                    info.id(),
+                    info.title(),
+                    info.problem(),
+                    info.severity(),
+                    List.of(info.tags()),
+                    List.of(info.references()),
+                    info.proxmoxOnly());
+        }
+    };
+
+    public CheckDefinition {
+        tags = List.copyOf(tags);
+        references = List.copyOf(references);
+    }
+
+    /** Returns the definition in a class's {@link CheckInfo}. */
+    public static CheckDefinition of(Class<?> type) {
+        return ANNOTATED.get(type);
+    }
+}
