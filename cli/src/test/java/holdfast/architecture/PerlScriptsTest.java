@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class PerlScriptsTest {
 
     private static final Path COMMON = Path.of("../engine/src/main/java/holdfast/probe/sections.pl");
+    private static final Path ROWS = Path.of("../engine/src/main/java/holdfast/fact/rows.pl");
     private static final Path FILES = Path.of("../engine/src/main/java/holdfast/proxmox/etc-pve.pl");
 
     /** Scripts that are older than the Perl::Critic profile. Do not add to this list. */
@@ -79,7 +80,8 @@ final class PerlScriptsTest {
     private String assembled(Path script) throws IOException {
         // keys.pl continues effective.pl, so it is sent after it.
         String before = script.endsWith("sshd/keys.pl") ? read(script.resolveSibling("effective.pl")) : "";
-        String text = read(COMMON) + read(FILES) + before + "#line 1 \"" + script + "\"\n" + read(script);
+        String rows = script.endsWith("rows.pl") || !read(script).contains("subject(") ? "" : read(ROWS);
+        String text = read(COMMON) + read(FILES) + rows + before + "#line 1 \"" + script + "\"\n" + read(script);
         return Files.writeString(directory.resolve("assembled"), text).toString();
     }
 

@@ -108,6 +108,22 @@ public final class Condition {
         };
     }
 
+    /** The condition as a phrase, such as "mode at most 0600". The name of a main attribute is left out. */
+    public String phrase(boolean isMain) {
+        if (attribute.type() == ValueType.BOOLEAN) {
+            return (test("true").orElse(false) ? "" : "not ") + attribute.words();
+        }
+        String shown = values.stream().map(this::show).collect(Collectors.joining(", "));
+        return (isMain ? "" : attribute.words() + " ")
+                + switch (matcher) {
+                    case CONTAINS -> "contains " + shown;
+                    case NOT_CONTAINS -> "does not contain " + shown;
+                    case MATCHES -> "matches " + shown;
+                    case NOT_MATCHES -> "does not match " + shown;
+                    default -> expected();
+                };
+    }
+
     /** Describes a value that violates the condition. */
     public String describe(String label, String value) {
         return switch (attribute.type()) {

@@ -45,6 +45,12 @@ public interface Fact<S> {
         return "%s %s was not found".formatted(schema().name(), query.subject());
     }
 
+    /** Describes an item that must not exist. */
+    default String describePresent(Query query, Observation found) {
+        return "%s %s exists".formatted(schema().name(), found.label())
+                + (found.origin().isEmpty() ? "" : " (" + found.origin() + ")");
+    }
+
     /**
      * Returns the fix for {@code fix: auto}. It corrects all deviations or is a refusal, and every command has an undo
      * that restores the observed state.
@@ -58,6 +64,21 @@ public interface Fact<S> {
     /** Returns the manual steps for deviations that have no fix. */
     default List<String> advice(Query query, List<Deviation> deviations) {
         return List.of();
+    }
+
+    /** The attributes that {@code same_on_all_members} compares. */
+    default List<Attribute> compared() {
+        return List.of(schema().main());
+    }
+
+    /** Whether the subject is shell text, in which variables are shell variables and are never substituted. */
+    default boolean takesShell() {
+        return false;
+    }
+
+    /** Interprets an item that a test case gives in place of a node's output. */
+    default Reading<List<Observation>> given(Query query, Observation item) {
+        return Reading.known(List.of(item));
     }
 
     /** Returns the observations as a probe, for checks that are written in Java. */

@@ -2,6 +2,7 @@ package holdfast.fact;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 
 /** Compiles the patterns of check files. RE2/J matches in linear time, whatever a node sends. */
@@ -50,5 +51,16 @@ public final class Patterns {
             }
         }
         return groups * single;
+    }
+
+    /** Returns a pattern that matches the text literally. */
+    public static String quote(String text) {
+        return Pattern.quote(text);
+    }
+
+    /** Returns a test for whether a text has a match. */
+    public static Predicate<String> finder(String pattern) {
+        Pattern compiled = compile(pattern);
+        return text -> compiled.matcher(text).find();
     }
 }

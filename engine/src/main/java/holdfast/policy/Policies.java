@@ -162,6 +162,7 @@ public final class Policies {
     private static String digested(Policy policy) {
         return canonical(policy).stream()
                 .filter(line -> !line.equals("host.admin_user: \"\"") && !line.equals("host.admin_keys: []"))
+                .filter(line -> !line.equals("vars: {}"))
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 

@@ -7,6 +7,7 @@ import holdfast.text.Cidr;
 import holdfast.text.PublicKeyLine;
 import holdfast.text.Recipient;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -26,10 +27,12 @@ public record Policy(
         Cluster cluster,
         Access access,
         Backup backup,
-        List<Waiver> waivers) {
+        List<Waiver> waivers,
+        Map<String, List<String>> vars) {
 
     public Policy {
         waivers = List.copyOf(waivers);
+        vars = Map.copyOf(vars);
     }
 
     /** Returns the users whose logins are examined: the break-glass users and the administrator account. */
@@ -60,7 +63,8 @@ public record Policy(
                 cluster,
                 access,
                 backup,
-                waivers);
+                waivers,
+                vars);
     }
 
     /** Returns a copy that also allows this run to remove tokens that an access list marks as in use. */
@@ -77,7 +81,8 @@ public record Policy(
                 cluster,
                 access.revokingInUse(),
                 backup,
-                waivers);
+                waivers,
+                vars);
     }
 
     /**

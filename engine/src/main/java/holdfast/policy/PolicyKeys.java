@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -89,6 +90,14 @@ public final class PolicyKeys {
             @Override
             public String expected() {
                 return "a list of maps with " + fields.stream().map(Field::name).collect(Collectors.joining(", "));
+            }
+        }
+
+        /** The variables of check files. */
+        record Variables() implements Type {
+            @Override
+            public String expected() {
+                return "a map of names to values or lists of values";
             }
         }
 
@@ -606,6 +615,11 @@ public final class PolicyKeys {
                     new Type.ListOf(Item.BACKUP_KEY),
                     p -> p.backup().keptKeys(),
                     "The fingerprints of the backup encryption keys that you have also stored outside the cluster, for example on paper."),
+            new Key(
+                    "vars",
+                    new Type.Variables(),
+                    p -> new TreeMap<>(p.vars()),
+                    "Values for the variables of custom checks. Each one overrides the default in the check file. They appear in reports, so do not use them for secrets."),
             new Key(
                     "waivers",
                     new Type.Waivers(),

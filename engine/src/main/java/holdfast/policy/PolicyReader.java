@@ -44,6 +44,8 @@ final class PolicyReader {
     private static final Pattern NODE = Pattern.compile("[A-Za-z0-9_*?][A-Za-z0-9_.:*?-]{0,252}");
     private static final Pattern DATE = Pattern.compile("\\d{4}-\\d{2}-\\d{2}");
 
+    private static final String VARIABLE = "vars.";
+
     private final String prefix;
     private final Problems problems;
 
@@ -126,8 +128,14 @@ final class PolicyReader {
 
     private void setting(PolicyKeys.Key key, Entry entry, Map<String, Setting> settings) {
         Value value = entry.value();
-        read(key.path(), key.type(), value)
-                .ifPresent(right -> settings.put(key.path(), new Setting(right, value.where())));
+        read(key.path(), key.type(), value).ifPresent(right -> {
+            if (key.type() instanceof PolicyKeys.Type.Variables && right instanceof Map<?, ?> variables) {
+                // One setting for each variable, so that a layer overrides only the ones that it names.
+                variables.forEach((name, values) -> settings.put(VARIABLE + name, new Setting(values, value.where())));
+            } else {
+                settings.put(key.path(), new Setting(right, value.where()));
+            }
+        });
     }
 
     /** Returns the value if it is valid; otherwise reports the error. */
@@ -157,6 +165,8 @@ final class PolicyReader {
             }
             case PolicyKeys.Type.ListOf(Item item) -> list(path, type, item, value);
             case PolicyKeys.Type.Maps maps -> maps(path, maps, value);
+            case PolicyKeys.Type.Variables() ->
+                value instanceof Mapping map ? Optional.of(PolicyVariables.read(map, problems)) : Optional.empty();
             case PolicyKeys.Type.Waivers() -> waivers(value);
         };
         if (read.isEmpty() && (value instanceof Scalar || !(isList(type) && value instanceof Sequence))) {
@@ -409,7 +419,10 @@ final class PolicyReader {
                         texts(s, "backup.guests_without"),
                         texts(s, "backup.offsite"),
                         texts(s, "backup.kept_keys")),
-                list(s, "waivers").stream().map(Waiver.class::cast).toList());
+                list(s, "waivers").stream().map(Waiver.class::cast).toList(),
+                s.keySet().stream()
+                        .filter(path -> path.startsWith(VARIABLE))
+                        .collect(Collectors.toMap(path -> path.substring(VARIABLE.length()), path -> texts(s, path))));
     }
 
     private static Policy.Access access(Map<String, Setting> s) {

@@ -92,15 +92,15 @@ public sealed interface Probe<T> {
         }
     }
 
-    /** Any number of probes. The value is the source to read them from, so each can be unknown on its own. */
-    record Several(List<Probe<?>> parts) implements Probe<Source> {
+    /** Any number of probes, which {@code value} reads as it needs them, so that each can be unknown on its own. */
+    record Several<T>(List<Probe<?>> parts, Function<Source, T> value) implements Probe<T> {
         public Several {
             parts = List.copyOf(parts);
         }
 
         @Override
-        public Reading<Source> read(Source source) {
-            return Reading.known(source);
+        public Reading<T> read(Source source) {
+            return Reading.known(value.apply(source));
         }
 
         @Override

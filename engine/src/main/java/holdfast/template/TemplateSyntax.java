@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
  *
  * @param uses every variable reference, with its position
  * @param violations the violations
+ * @param loopDepth the deepest nesting of loops
  */
-record TemplateSyntax(List<Use> uses, List<Violation> violations) {
+record TemplateSyntax(List<Use> uses, List<Violation> violations, int loopDepth) {
 
     /** A reference to a variable other than an enclosing loop variable. */
     record Use(String name, int line, int column) {}
@@ -26,14 +27,14 @@ record TemplateSyntax(List<Use> uses, List<Violation> violations) {
 
     private static final Pattern START = Pattern.compile("<#--|</?[#@]|[$#]\\{");
     private static final Pattern LIST =
-            Pattern.compile("<#list\\s+([a-z][A-Za-z0-9]*)\\s+as\\s+([a-z][A-Za-z0-9]*)\\s*>");
+            Pattern.compile("<#list\\s+([a-z][A-Za-z0-9_]*)\\s+as\\s+([a-z][A-Za-z0-9_]*)\\s*>");
     private static final Pattern CONDITION = Pattern.compile("<#(?:if|elseif)\\s([^<>{}]*)>");
     private static final Pattern BARE = Pattern.compile("<#(?:else|sep)\\s*>");
     private static final Pattern CLOSING = Pattern.compile("</#(if|list|sep)\\s*>");
     private static final Pattern INTERPOLATION = Pattern.compile("\\$\\{([^<>{}]*)\\}");
     private static final Pattern NAME = Pattern.compile("</?[#@][A-Za-z_.]*");
     private static final Pattern TOKEN = Pattern.compile(
-            "\\s*(?:(?<name>[a-z][A-Za-z0-9]*)|\\?(?<question>[A-Za-z_]+)|(?<number>\\d{1,9})|(?<text>\"[A-Za-z0-9 _:/-]*\")"
+            "\\s*(?:(?<name>[a-z][A-Za-z0-9_]*)|\\?(?<question>[A-Za-z_]+)|(?<number>\\d{1,9})|(?<text>\"[A-Za-z0-9 _:/$-]*\")"
                     + "|(?<not>!(?!=))|(?<operator>==|!=|&&|\\|\\|)|(?<open>\\()|(?<close>\\)))\\s*");
     /** Marks an if block. It cannot be a variable name. */
     private static final String IF = "<#if>";
@@ -55,6 +56,8 @@ record TemplateSyntax(List<Use> uses, List<Violation> violations) {
         /** The enclosing blocks, innermost first: the loop variable for a list, {@link #IF} for an if. */
         private final Deque<String> blocks = new ArrayDeque<>();
 
+        private int loopDepth;
+
         Reader(String source) {
             this.source = source;
         }
@@ -65,7 +68,7 @@ record TemplateSyntax(List<Use> uses, List<Violation> violations) {
             while (start.find(from)) {
                 from = piece(start.start(), start.group());
             }
-            return new TemplateSyntax(List.copyOf(uses), List.copyOf(violations));
+            return new TemplateSyntax(List.copyOf(uses), List.copyOf(violations), loopDepth);
         }
 
         /** Validates one construct and returns the position after it. */
@@ -79,6 +82,8 @@ record TemplateSyntax(List<Use> uses, List<Violation> violations) {
             if (list.lookingAt()) {
                 use(list.group(1), list.start(1));
                 blocks.push(list.group(2));
+                loopDepth = Math.max(loopDepth, (int)
+                        blocks.stream().filter(block -> !block.equals(IF)).count());
                 return list.end();
             }
             Matcher condition = at(CONDITION, at);

@@ -74,7 +74,7 @@ public final class Templates {
         return configuration;
     }
 
-    private static Configuration strict() {
+    static Configuration strict() {
         Configuration configuration = new Configuration(Configuration.VERSION_2_3_34);
         // Templates are passed as text. Without a loader, one template cannot include another.
         configuration.setTemplateLoader(null);

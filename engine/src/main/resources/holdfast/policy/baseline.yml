@@ -57,4 +57,5 @@ backup:
   guests_without: []
   offsite: []
   kept_keys: []
+vars: {}
 waivers: []

@@ -97,6 +97,11 @@ final class PolicyPages {
                 items.put("pattern", item.pattern);
                 schema.put("items", items);
             }
+            case PolicyKeys.Type.Variables() -> {
+                schema.put("type", "object");
+                schema.put("propertyNames", Map.of("pattern", "^" + PolicyVariables.NAME + "$"));
+                schema.put("additionalProperties", Map.of("not", Map.of("type", "object")));
+            }
             case PolicyKeys.Type.Waivers() -> {
                 Map<String, Object> text = new LinkedHashMap<>();
                 text.put("type", "string");

@@ -2,6 +2,7 @@ package holdfast.checks.sshd;
 
 import holdfast.change.Change;
 import holdfast.change.Remedy;
+import holdfast.change.SshdService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -92,12 +93,8 @@ final class DropInFix {
         if (moved) {
             changes.add(new Change.EditFile(MAIN, new IncludeFirst(), false));
         }
-        changes.add(new Change.Validate("sshd -t", "the complete sshd configuration"));
-        // Decided on the node, since an undo repeats this command later.
-        changes.add(new Change.Reload(
-                        "if systemctl is-active --quiet ssh.socket; then systemctl try-restart ssh.service; else systemctl reload ssh.service; fi",
-                        "reload sshd (existing sessions stay open)")
-                .manual(facts.reloadCommand()));
+        changes.add(SshdService.VALIDATE);
+        changes.add(SshdService.RELOAD.manual(facts.reloadCommand()));
         Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new))
                 .guarded()
                 .needing(Remedy.Need.BREAK_GLASS)

@@ -1,0 +1,80 @@
+package holdfast.checkfile;
+
+import holdfast.change.Remedy;
+import holdfast.check.Verdict;
+import holdfast.fact.Deviation;
+import holdfast.fact.Observation;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.probe.Source;
+import holdfast.proxmox.NodeFacts;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** A check's rules together with one node's output. */
+final class NodeView implements Observer {
+
+    /** A requirement with its probe. */
+    private record Reader<S>(Requirement<S> requirement, Probe<S> probe) {
+
+        static <S> Reader<S> of(Requirement<S> requirement, Policy policy) {
+            return new Reader<>(requirement, requirement.fact().probe(requirement.query(), policy));
+        }
+
+        Reading<List<Observation>> observe(Source source) {
+            return probe.read(source).then(state -> requirement.fact().observe(state, requirement.query()));
+        }
+
+        Optional<Remedy> fix(Source source, List<Deviation> deviations) {
+            return probe.read(source) instanceof Reading.Known<S>(var state)
+                    ? requirement.fact().fix(state, requirement.query(), deviations)
+                    : Optional.empty();
+        }
+    }
+
+    private final Rules rules;
+    private final Platform platform;
+    private final Map<Requirement<?>, Reader<?>> readers;
+    private final Source source;
+
+    private NodeView(Rules rules, Platform platform, Map<Requirement<?>, Reader<?>> readers, Source source) {
+        this.rules = rules;
+        this.platform = platform;
+        this.readers = readers;
+        this.source = source;
+    }
+
+    static Probe<NodeView> probe(Rules rules, Platform platform, Policy policy) {
+        Map<Requirement<?>, Reader<?>> readers = new LinkedHashMap<>();
+        rules.requirements().forEach(requirement -> readers.put(requirement, Reader.of(requirement, policy)));
+        List<Probe<?>> parts = new ArrayList<>();
+        readers.values().forEach(reader -> parts.add(reader.probe()));
+        if (!platform.equals(Platform.ANY)) {
+            parts.add(NodeFacts.PROBE);
+        }
+        return new Probe.Several<>(parts, source -> new NodeView(rules, platform, readers, source));
+    }
+
+    Rules rules() {
+        return rules;
+    }
+
+    Optional<Verdict> inapplicable() {
+        return platform.inapplicable(source).or(() -> rules.inapplicable(this));
+    }
+
+    @Override
+    public Reading<List<Observation>> observe(Requirement<?> requirement) {
+        return Objects.requireNonNull(readers.get(requirement)).observe(source);
+    }
+
+    @Override
+    public Optional<Remedy> fix(Requirement<?> requirement, List<Deviation> deviations) {
+        return Objects.requireNonNull(readers.get(requirement)).fix(source, deviations);
+    }
+}

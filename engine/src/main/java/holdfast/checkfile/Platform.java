@@ -1,0 +1,66 @@
+package holdfast.checkfile;
+
+import holdfast.check.Verdict;
+import holdfast.probe.Reading;
+import holdfast.probe.Source;
+import holdfast.proxmox.NodeFacts;
+import holdfast.yaml.Value.Mapping;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The systems that a check applies to.
+ *
+ * @param proxmox whether Proxmox VE must be installed, or must not be
+ * @param debian the major releases; empty for any system
+ */
+record Platform(Optional<Boolean> proxmox, List<String> debian) {
+
+    static final Platform ANY = new Platform(Optional.empty(), List.of());
+
+    private static final Pattern RELEASE = Pattern.compile("Debian GNU/Linux (\\d+).*");
+
+    static Platform read(Mapping map, Fields fields) {
+        fields.allowOnly(map, List.of("proxmox", "debian", "when"), "'applies_to'");
+        List<String> debian = map.get("debian")
+                .flatMap(value -> fields.texts(value, "debian"))
+                .orElse(List.of());
+        if (!debian.stream().allMatch(release -> release.matches("[1-9]\\d?"))) {
+            fields.problems.add(
+                    map.get("debian").orElseThrow().where(), "debian must list release numbers, such as [12, 13]");
+        }
+        return new Platform(map.get("proxmox").flatMap(value -> fields.flag(value, "proxmox")), debian);
+    }
+
+    /** Returns the result if the check does not apply to the node, or if it is unknown whether it does. */
+    Optional<Verdict> inapplicable(Source source) {
+        if (equals(ANY)) {
+            return Optional.empty();
+        }
+        return switch (NodeFacts.PROBE.read(source)) {
+            case Reading.Unknown<NodeFacts>(var why) -> Optional.of(new Verdict.Unknown(why));
+            case Reading.Known<NodeFacts>(var node) -> inapplicable(node);
+        };
+    }
+
+    private Optional<Verdict> inapplicable(NodeFacts node) {
+        if (proxmox.isPresent() && proxmox.get() != node.isProxmox()) {
+            return Optional.of(new Verdict.NotApplicable(
+                    node.isProxmox()
+                            ? "does not apply to Proxmox VE nodes"
+                            : "not a Proxmox VE node: the pve-manager package is not installed"));
+        }
+        if (debian.isEmpty()) {
+            return Optional.empty();
+        }
+        if (node.os().isEmpty()) {
+            return Optional.of(Verdict.unknown("the Debian release is unknown: /etc/os-release could not be read"));
+        }
+        java.util.regex.Matcher release = RELEASE.matcher(node.os());
+        return release.matches() && debian.contains(release.group(1))
+                ? Optional.empty()
+                : Optional.of(new Verdict.NotApplicable(
+                        "applies to Debian " + String.join(", ", debian) + " only, and this node runs " + node.os()));
+    }
+}

@@ -1,0 +1,270 @@
+package holdfast.checkfile;
+
+import holdfast.check.FaultId;
+import holdfast.fact.Attribute;
+import holdfast.fact.Condition;
+import holdfast.fact.Deviation;
+import holdfast.fact.Fact;
+import holdfast.fact.Observation;
+import holdfast.fact.Query;
+import holdfast.probe.Reading;
+import holdfast.text.Clean;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Conditions on the items that one query finds. Every item must satisfy every condition. */
+final class Requirement<S> implements Rule {
+
+    /** Whether the items must exist. */
+    enum Presence {
+        /** {@code exists: true}. */
+        REQUIRED,
+        /** {@code exists: false}. */
+        FORBIDDEN,
+        /** The values of {@code if_missing}, which {@code not:} does not invert. */
+        FAIL,
+        PASS,
+        SKIP
+    }
+
+    /**
+     * What is required of the items.
+     *
+     * @param filter selects the items that the rest applies to
+     * @param isCompared whether the items must be the same on all cluster members
+     */
+    record Terms(
+            List<Condition> filter,
+            List<Condition> conditions,
+            Presence presence,
+            boolean isNegated,
+            boolean isCompared) {}
+
+    private final Fact<S> fact;
+    private final Query query;
+    private final Terms terms;
+    private final String summary;
+
+    Requirement(Fact<S> fact, Query query, Terms terms) {
+        this.fact = fact;
+        this.query = query;
+        this.terms = terms;
+        List<String> parts = new ArrayList<>(phrases(terms.conditions()));
+        if (parts.isEmpty()) {
+            parts.add(terms.presence() == Presence.FORBIDDEN ? "absent" : "present");
+        }
+        summary = (terms.isNegated() ? "not " : "") + subject() + filterText() + ": " + String.join(", ", parts)
+                + (terms.isCompared() ? ", the same on all members" : "");
+    }
+
+    String filterText() {
+        return terms.filter().isEmpty() ? "" : " with " + String.join(", ", phrases(terms.filter()));
+    }
+
+    private List<String> phrases(List<Condition> conditions) {
+        return conditions.stream()
+                .map(one -> one.phrase(one.attribute().equals(fact.schema().main())))
+                .toList();
+    }
+
+    Fact<S> fact() {
+        return fact;
+    }
+
+    Query query() {
+        return query;
+    }
+
+    Terms terms() {
+        return terms;
+    }
+
+    /** The kind and subject, for messages. */
+    String subject() {
+        return fact.schema().name() + " " + Clean.line(query.subject().replace('\n', ' '), 100);
+    }
+
+    @Override
+    public String summary() {
+        return summary;
+    }
+
+    @Override
+    public Stream<Requirement<?>> requirements() {
+        return Stream.of(this);
+    }
+
+    /** Returns the items that pass the filter. One that cannot be tested makes the selection unknown. */
+    Reading<List<Observation>> selected(Observer observer) {
+        Reading<List<Observation>> all = observer.observe(this);
+        if (terms.filter().isEmpty() || !(all instanceof Reading.Known<List<Observation>>(var items))) {
+            return all;
+        }
+        List<Observation> selected = new ArrayList<>();
+        for (Observation item : items) {
+            List<String> unknown = new ArrayList<>();
+            if (violated(item, terms.filter(), unknown).isEmpty()) {
+                if (!unknown.isEmpty()) {
+                    return new Reading.Unknown<>(unknown.getFirst());
+                }
+                selected.add(item);
+            }
+        }
+        return Reading.known(selected);
+    }
+
+    Reading<String> value(Observation item, Attribute attribute) {
+        return item.value(attribute.name())
+                .then(value -> Reading.known(fact.canonical(query, attribute.name(), value)));
+    }
+
+    @Override
+    public Result evaluate(Observer observer) {
+        return switch (selected(observer)) {
+            case Reading.Unknown<List<Observation>>(var why) ->
+                Result.of(Result.Status.UNKNOWN, subject() + " could not be read: " + why);
+            case Reading.Known<List<Observation>>(var items) -> {
+                Result result = items.isEmpty() ? missing(observer) : present(items, observer);
+                boolean isExplicit = terms.presence() == Presence.REQUIRED || terms.presence() == Presence.FORBIDDEN;
+                yield terms.isNegated() && (isExplicit || !items.isEmpty()) ? inverted(result) : result;
+            }
+        };
+    }
+
+    private Result missing(Observer observer) {
+        if (terms.presence() == Presence.FORBIDDEN) {
+            return Result.PASS;
+        }
+        String message =
+                terms.filter().isEmpty() ? fact.describeMissing(query) : subject() + " has no item" + filterText();
+        if (terms.presence() == Presence.PASS || terms.presence() == Presence.SKIP) {
+            return Result.of(terms.presence() == Presence.PASS ? Result.Status.PASS : Result.Status.SKIP, message);
+        }
+        Set<String> attributes = new HashSet<>(Set.of(Deviation.EXISTS));
+        Map<String, String> wanted = targets(terms.conditions(), Optional.empty(), attributes);
+        wanted.put(Deviation.EXISTS, "true");
+        return failure(
+                List.of(message),
+                "missing",
+                List.of(FaultId.of("missing", fact.schema().name(), query.subject())),
+                List.of(new Deviation(Optional.empty(), attributes, wanted)),
+                observer);
+    }
+
+    private Result present(List<Observation> items, Observer observer) {
+        if (terms.presence() == Presence.FORBIDDEN) {
+            return failure(
+                    items.stream()
+                            .map(item -> fact.describePresent(query, item))
+                            .toList(),
+                    items.getFirst().label(),
+                    items.stream()
+                            .map(item -> FaultId.of("present", fact.schema().name(), item.name()))
+                            .toList(),
+                    items.stream()
+                            .map(item -> new Deviation(
+                                    Optional.of(item), Set.of(Deviation.EXISTS), Map.of(Deviation.EXISTS, "false")))
+                            .toList(),
+                    observer);
+        }
+        List<String> unknown = new ArrayList<>();
+        List<String> messages = new ArrayList<>();
+        List<FaultId> ids = new ArrayList<>();
+        List<Deviation> deviations = new ArrayList<>();
+        String actual = "";
+        for (Observation item : items) {
+            List<Violation> violations = violated(item, terms.conditions(), unknown);
+            for (Violation violation : violations) {
+                Attribute attribute = violation.condition().attribute();
+                messages.add(fact.describe(item, violation.condition(), violation.value()));
+                String stable = attribute.type().isStable() ? violation.value() : "";
+                ids.add(FaultId.of("deviation", fact.schema().name(), item.name(), attribute.name(), stable));
+                actual = actual.isEmpty() ? Trace.shown(attribute, violation.value()) : actual;
+            }
+            if (!violations.isEmpty()) {
+                Set<String> attributes = new HashSet<>();
+                Map<String, String> wanted =
+                        targets(violations.stream().map(Violation::condition).toList(), Optional.of(item), attributes);
+                deviations.add(new Deviation(Optional.of(item), attributes, wanted));
+            }
+        }
+        if (!deviations.isEmpty()) {
+            return failure(messages, actual, ids, deviations, observer);
+        }
+        return unknown.isEmpty() ? Result.PASS : new Result(Result.Status.UNKNOWN, unknown, List.of(), Optional::empty);
+    }
+
+    private record Violation(Condition condition, String value) {}
+
+    /** Returns the violated conditions, and adds the reasons why others could not be tested to {@code unknown}. */
+    private List<Violation> violated(Observation item, List<Condition> conditions, List<String> unknown) {
+        List<Violation> violations = new ArrayList<>(0);
+        for (Condition condition : conditions) {
+            String words = condition.attribute().name();
+            switch (value(item, condition.attribute())) {
+                case Reading.Unknown<String>(var why) ->
+                    unknown.add("the %s of %s is unknown: %s".formatted(words, item.label(), why));
+                case Reading.Known<String>(var value) -> {
+                    Optional<Boolean> holds = condition.test(value);
+                    if (holds.isEmpty()) {
+                        unknown.add("the %s of %s is not a number: %s"
+                                .formatted(words, item.label(), Clean.line(value, 100)));
+                    } else if (!holds.get()) {
+                        violations.add(new Violation(condition, value));
+                    }
+                }
+            }
+        }
+        return violations;
+    }
+
+    /** Returns a target value for the attributes of the violated conditions, and adds their names to the set. */
+    private Map<String, String> targets(List<Condition> violated, Optional<Observation> item, Set<String> attributes) {
+        Map<String, String> wanted = new HashMap<>();
+        for (Condition one : violated) {
+            Attribute attribute = one.attribute();
+            if (attributes.add(attribute.name())) {
+                Condition.target(
+                                terms.conditions().stream()
+                                        .filter(other -> other.attribute().equals(attribute))
+                                        .toList(),
+                                item.map(found -> value(found, attribute) instanceof Reading.Known<String>(var value)
+                                        ? value
+                                        : null))
+                        .ifPresent(value -> wanted.put(attribute.name(), value));
+            }
+        }
+        return wanted;
+    }
+
+    private Result failure(
+            List<String> messages, String actual, List<FaultId> ids, List<Deviation> deviations, Observer observer) {
+        return new Result(
+                Result.Status.FAIL,
+                messages,
+                List.of(new Result.Fault(summary, actual, ids, fact.advice(query, deviations))),
+                () -> terms.isNegated() ? Optional.empty() : observer.fix(this, deviations));
+    }
+
+    private Result inverted(Result result) {
+        return switch (result.status()) {
+            case FAIL -> Result.PASS;
+            case UNKNOWN, SKIP -> result;
+            case PASS -> {
+                String found = summary.substring("not ".length());
+                FaultId id = FaultId.of("forbidden", fact.schema().name(), query.subject());
+                yield new Result(
+                        Result.Status.FAIL,
+                        List.of("the node has a state that is not allowed: " + found),
+                        List.of(new Result.Fault(summary, found, List.of(id), List.of())),
+                        Optional::empty);
+            }
+        };
+    }
+}

@@ -1,0 +1,144 @@
+package holdfast.checkfile;
+
+import holdfast.change.Remedy;
+import holdfast.check.FaultId;
+import holdfast.check.Verdict;
+import holdfast.fact.Fact;
+import holdfast.text.Clean;
+import holdfast.text.Plural;
+import holdfast.yaml.Value;
+import holdfast.yaml.Value.Mapping;
+import holdfast.yaml.Value.Scalar;
+import holdfast.yaml.Value.Sequence;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a check requires and how it is fixed, for one set of variables.
+ *
+ * @param when the rules that decide whether the check applies
+ * @param steps the explicit fix
+ * @param unset the variables that need a value before the check can be evaluated
+ */
+record Rules(
+        Optional<Rule.Group> when,
+        Rule.Group require,
+        boolean fixesAutomatically,
+        Optional<Remedy.Steps> steps,
+        List<String> advice,
+        Set<String> unset,
+        Verdict.Pass pass) {
+
+    private static final int SHOWN = 3;
+
+    /** Reads the parts of a check that can contain variables. */
+    static Rules read(Mapping check, Map<String, Fact<?>> facts, Fields fields) {
+        boolean comparesAll = check.get(RuleReader.SAME)
+                .flatMap(value -> fields.flag(value, RuleReader.SAME))
+                .orElse(false);
+        Optional<Rule.Group> when = check.get("applies_to")
+                .flatMap(value -> value instanceof Mapping map ? map.get("when") : Optional.empty())
+                .map(list -> new RuleReader(facts, fields, false).read(list, "when"));
+        Rule.Group require = fields.required(check, "require")
+                .map(list -> new RuleReader(facts, fields, comparesAll).read(list, "require"))
+                .orElse(new Rule.Group(false, List.of()));
+        Optional<Value> fix = check.get("fix");
+        boolean isAuto =
+                fix.orElse(null) instanceof Scalar scalar && scalar.text().equals("auto");
+        if (!isAuto && fix.isPresent() && !(fix.get() instanceof Sequence)) {
+            fields.problems.add(fix.get().where(), "fix must be 'auto' or a list of steps");
+        }
+        if (isAuto
+                && fields.unset().isEmpty()
+                && require.requirements().findAny().isPresent()
+                && require.requirements()
+                        .noneMatch(one ->
+                                one.fact().schema().fixable() && !one.terms().isNegated())) {
+            fields.problems.add(
+                    fix.orElseThrow().where(),
+                    "none of these requirements has an automatic fix: give a list of steps, or remove 'fix'");
+        }
+        return new Rules(
+                when,
+                require,
+                isAuto,
+                fix.filter(Sequence.class::isInstance).map(list -> new StepReader(fields).read(list)),
+                check.get("advice")
+                        .flatMap(value -> fields.texts(value, "advice"))
+                        .orElse(List.of()),
+                Set.copyOf(fields.unset()),
+                new Verdict.Pass("as required: " + Clean.line(require.summary(), 300)));
+    }
+
+    /** The requirements to read; none while a variable is unset. */
+    Stream<Requirement<?>> requirements() {
+        return unset.isEmpty()
+                ? Stream.concat(when.stream().flatMap(Rule::requirements), require.requirements())
+                : Stream.empty();
+    }
+
+    /** Returns the result if the check does not apply, or if it is unknown whether it does. */
+    Optional<Verdict> inapplicable(Observer observer) {
+        if (!unset.isEmpty()) {
+            return Optional.of(Verdict.notApplicable(
+                    "not configured: set %s in the policy",
+                    unset.stream().sorted().map("vars."::concat).collect(Collectors.joining(", "))));
+        }
+        return when.map(rules -> rules.evaluate(observer)).flatMap(result -> switch (result.status()) {
+            case PASS -> Optional.empty();
+            case UNKNOWN -> Optional.of(unknown(result));
+            case FAIL, SKIP ->
+                Optional.of(Verdict.notApplicable(
+                        "does not apply: %s", result.messages().getFirst()));
+        });
+    }
+
+    Verdict verdict(Result result) {
+        return switch (result.status()) {
+            case PASS ->
+                result.messages().isEmpty()
+                        ? pass
+                        : Verdict.pass("%s, which the check allows", sentence(result.messages()));
+            case SKIP -> new Verdict.NotApplicable(sentence(result.messages()));
+            case UNKNOWN -> unknown(result);
+            case FAIL -> failure(result);
+        };
+    }
+
+    private Verdict failure(Result result) {
+        List<String> messages = result.messages().stream().distinct().toList();
+        Result.Fault first = result.faults().getFirst();
+        // A command or file can affect logins in ways that its text does not show, so every fix is guarded.
+        Optional<Remedy> remedy = (fixesAutomatically ? result.remedy().get() : steps.map(Remedy.class::cast))
+                .map(fix -> fix instanceof Remedy.Steps changes ? changes.guarded() : fix);
+        Verdict.Fail fail = new Verdict.Fail(
+                sentence(messages),
+                first.expected(),
+                first.actual(),
+                messages.size() > 1 ? messages : List.of(),
+                Optional.empty(),
+                advice.isEmpty()
+                        ? result.faults().stream()
+                                .flatMap(fault -> fault.advice().stream())
+                                .distinct()
+                                .toList()
+                        : advice,
+                remedy,
+                List.of());
+        return FaultId.addTo(fail, result.faults().stream().flatMap(fault -> fault.ids().stream()));
+    }
+
+    private static Verdict unknown(Result result) {
+        List<String> messages = result.messages();
+        return new Verdict.Unknown(sentence(messages), messages.size() > 1 ? messages : List.of());
+    }
+
+    private static String sentence(List<String> messages) {
+        return String.join("; ", messages.subList(0, Math.min(SHOWN, messages.size())))
+                + Plural.moreClauses(messages.size(), SHOWN);
+    }
+}

@@ -1,0 +1,46 @@
+package holdfast.checkfile;
+
+import holdfast.change.Edit;
+import holdfast.fact.Patterns;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Makes sure that a file contains a line. It takes the place of the lines that match the pattern, or is appended.
+ *
+ * @param replaces a valid pattern
+ */
+record SetLine(String line, Optional<String> replaces, String mode) implements Edit {
+
+    @Override
+    public String apply(Optional<String> current) {
+        String text = current.orElse("");
+        List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
+        if (lines.getLast().isEmpty()) {
+            lines.removeLast();
+        }
+        Predicate<String> isReplaced =
+                replaces.map(Patterns::finder).orElse(other -> false).or(line::equals);
+        List<String> edited = new ArrayList<>();
+        boolean isSet = false;
+        for (String old : lines) {
+            if (!isReplaced.test(old)) {
+                edited.add(old);
+            } else if (!isSet) {
+                edited.add(line);
+                isSet = true;
+            }
+        }
+        if (!isSet) {
+            edited.add(line);
+        }
+        return edited.equals(lines) ? text : String.join("\n", edited) + "\n";
+    }
+
+    @Override
+    public String purpose() {
+        return "set the line '%s'".formatted(line);
+    }
+}

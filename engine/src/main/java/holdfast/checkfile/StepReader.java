@@ -1,0 +1,167 @@
+package holdfast.checkfile;
+
+import holdfast.change.Change;
+import holdfast.change.Remedy;
+import holdfast.fact.Patterns;
+import holdfast.fact.ValueType;
+import holdfast.fact.linux.FileWrites;
+import holdfast.fact.linux.ReplaceContent;
+import holdfast.text.Clean;
+import holdfast.text.Shell;
+import holdfast.yaml.Value;
+import holdfast.yaml.Value.Mapping;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads the explicit steps under {@code fix:}. */
+final class StepReader {
+
+    private static final int MAX_SECONDS = 300;
+
+    /** The kinds of steps. The engine runs the phases in order, so a file must list its steps in that order. */
+    private enum Kind {
+        WRITE(0, "template", "mode"),
+        LINE(0, "in", "replaces", "mode"),
+        VALIDATE(1),
+        RUN(2, "undo", "timeout"),
+        RELOAD(3);
+
+        final int phase;
+        final String others;
+
+        Kind(int phase, String... others) {
+            this.phase = phase;
+            this.others = String.join(" ", others);
+        }
+
+        String key() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    private final Fields fields;
+    private boolean reloads;
+
+    StepReader(Fields fields) {
+        this.fields = fields;
+    }
+
+    Remedy.Steps read(Value list) {
+        List<Value> items = fields.items(list, "fix");
+        reloads = items.stream()
+                .anyMatch(
+                        item -> item instanceof Mapping map && map.get("reload").isPresent());
+        List<Change> changes = new ArrayList<>();
+        int phase = 0;
+        for (Value item : items) {
+            Optional<Mapping> map = fields.map(item, "a step");
+            Optional<Kind> kind = map.flatMap(this::kind);
+            if (kind.isEmpty()) {
+                continue;
+            }
+            if (kind.get().phase < phase) {
+                fields.problems.add(
+                        item.where(),
+                        "move this step up: steps run in the order write and line, validate, run, reload");
+            }
+            phase = Math.max(phase, kind.get().phase);
+            changes.addAll(step(kind.get(), map.orElseThrow()));
+        }
+        return Remedy.steps(changes.stream().distinct().toArray(Change[]::new));
+    }
+
+    private Optional<Kind> kind(Mapping map) {
+        Optional<Kind> kind = Stream.of(Kind.values())
+                .filter(one -> map.get(one.key()).isPresent())
+                .findFirst();
+        kind.ifPresent(one ->
+                fields.allowOnly(map, ValueType.words(one.key() + " " + one.others), "the step '" + one.key() + "'"));
+        return kind.or(
+                () -> fields.error(map.where(), "a step must have one of the keys write, line, validate, run, reload"));
+    }
+
+    private List<Change> step(Kind kind, Mapping map) {
+        Value value = map.get(kind.key()).orElseThrow();
+        Optional<List<Change>> changes = switch (kind) {
+            case WRITE -> {
+                Optional<String> content = fields.required(map, "template").flatMap(fields::template);
+                yield path(value, "write")
+                        .flatMap(path -> content.map(
+                                text -> FileWrites.changes(path, new ReplaceContent(text, mode(map, path)))));
+            }
+            case LINE -> line(map, value);
+            case VALIDATE ->
+                fields.shell(value, "validate").map(command -> List.of(new Change.Validate(command, brief(command))));
+            case RUN -> run(map, value);
+            case RELOAD ->
+                // The reloads share one script, which an exit or a comment in a command must not affect.
+                fields.shell(value, "reload")
+                        .map(command -> List.of(new Change.Reload(
+                                command.matches("[a-z][A-Za-z0-9 ._@/=-]*") && !command.matches("ex(it|ec)\\b.*")
+                                        ? command
+                                        : "sh -c " + Shell.quote(command),
+                                brief(command),
+                                command)));
+        };
+        return changes.orElse(List.of());
+    }
+
+    private Optional<List<Change>> line(Mapping map, Value value) {
+        Optional<String> line = fields.text(value, "line")
+                .flatMap(text -> text.isBlank() || text.contains("\n") || text.contains("\r")
+                        ? fields.error(value.where(), "line must be one line of text: use 'write' for more")
+                        : Optional.of(text));
+        Optional<String> replaces = map.get("replaces")
+                .flatMap(pattern -> fields.pattern(pattern, "replaces").flatMap(text -> {
+                    try {
+                        return Patterns.finder(text).test("")
+                                ? fields.error(
+                                        pattern.where(), "this pattern matches an empty line: make it more specific")
+                                : Optional.of(text);
+                    } catch (IllegalArgumentException e) {
+                        return fields.error(pattern.where(), String.valueOf(e.getMessage()));
+                    }
+                }));
+        return fields.required(map, "in")
+                .flatMap(file -> path(file, "in"))
+                .flatMap(path ->
+                        line.map(text -> FileWrites.changes(path, new SetLine(text, replaces, mode(map, path)))));
+    }
+
+    private Optional<List<Change>> run(Mapping map, Value value) {
+        Optional<String> undo = map.get("undo")
+                .or(() -> fields.error(map.where(), "a 'run' step needs 'undo:', the command that reverses it"))
+                .flatMap(command -> fields.shell(command, "undo"));
+        long seconds = map.get("timeout")
+                .flatMap(limit -> fields.typed(limit, "timeout", ValueType.DURATION))
+                .map(Long::valueOf)
+                .orElse(30L);
+        if (seconds < 1 || seconds > MAX_SECONDS) {
+            fields.problems.add(map.where(), "timeout must be from 1s to %ds".formatted(MAX_SECONDS));
+        }
+        return fields.shell(value, "run")
+                .flatMap(command -> undo.map(reverse -> List.of(
+                        new Change.Run(command, brief(command), reverse, List.of(), Duration.ofSeconds(seconds)))));
+    }
+
+    private Optional<String> path(Value value, String key) {
+        return fields.text(value, key).flatMap(path -> {
+            Optional<String> problem = FileWrites.problem(path, reloads);
+            return problem.isPresent() ? fields.error(value.where(), problem.get()) : Optional.of(path);
+        });
+    }
+
+    private String mode(Mapping map, String path) {
+        return map.get("mode")
+                .flatMap(mode -> fields.typed(mode, "mode", ValueType.MODE))
+                .orElse(FileWrites.defaultMode(path));
+    }
+
+    private static String brief(String command) {
+        return Clean.line(command.replace('\n', ' '), 200);
+    }
+}

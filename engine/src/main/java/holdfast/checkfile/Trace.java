@@ -1,0 +1,68 @@
+package holdfast.checkfile;
+
+import holdfast.fact.Attribute;
+import holdfast.fact.Observation;
+import holdfast.fact.ValueType;
+import holdfast.probe.Reading;
+import holdfast.text.Clean;
+import holdfast.text.Digests;
+import holdfast.text.Plural;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Shows the values that a check reads, for its author. */
+final class Trace {
+
+    private static final int ITEMS = 20;
+
+    private Trace() {}
+
+    static List<String> lines(Rules rules, Observer observer) {
+        List<String> lines = new ArrayList<>();
+        rules.requirements().forEach(requirement -> {
+            String status = requirement.evaluate(observer).status().name().toLowerCase(Locale.ROOT);
+            lines.add("%-8s%s".formatted(status, requirement.summary()));
+            found(requirement, observer).forEach(line -> lines.add(" ".repeat(10) + line));
+        });
+        return lines.stream().map(line -> Clean.line(line, 400)).toList();
+    }
+
+    private static List<String> found(Requirement<?> requirement, Observer observer) {
+        return switch (requirement.selected(observer)) {
+            case Reading.Unknown<List<Observation>>(var why) -> List.of(why);
+            case Reading.Known<List<Observation>>(var items) ->
+                items.isEmpty()
+                        ? List.of("nothing found")
+                        : Stream.concat(
+                                        items.stream().limit(ITEMS).map(item -> line(requirement, item)),
+                                        Stream.of(
+                                                Plural.more(items.size(), ITEMS).strip()))
+                                .filter(line -> !line.isEmpty())
+                                .toList();
+        };
+    }
+
+    private static String line(Requirement<?> requirement, Observation item) {
+        String values = requirement.fact().schema().attributes().stream()
+                .filter(attribute -> requirement.query().attributes().contains(attribute.name()))
+                .map(attribute -> attribute.name() + " = "
+                        + switch (requirement.value(item, attribute)) {
+                            case Reading.Known<String>(var value) -> shown(attribute, value);
+                            case Reading.Unknown<String>(var why) -> "unknown (" + why + ")";
+                        })
+                .collect(Collectors.joining(", "));
+        return item.label()
+                + (values.isEmpty() ? "" : ": " + values)
+                + (item.origin().isEmpty() ? "" : " (" + item.origin() + ")");
+    }
+
+    /** Returns a value for display. The content of a file is shown only as its digest. */
+    static String shown(Attribute attribute, String value) {
+        return attribute.type() == ValueType.CONTENT
+                ? "content with SHA-256 " + Digests.sha256(value).substring(0, 12)
+                : attribute.type().show(value);
+    }
+}

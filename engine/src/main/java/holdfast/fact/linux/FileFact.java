@@ -1,0 +1,181 @@
+package holdfast.fact.linux;
+
+import holdfast.change.Change;
+import holdfast.change.Remedy;
+import holdfast.fact.Attribute;
+import holdfast.fact.Deviation;
+import holdfast.fact.Fact;
+import holdfast.fact.FactProbe;
+import holdfast.fact.FactSchema;
+import holdfast.fact.Observation;
+import holdfast.fact.Query;
+import holdfast.fact.Rows;
+import holdfast.fact.ValueType;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.probe.ScriptFile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Files by path or glob: their type, ownership, mode, age and content. */
+public final class FileFact implements Fact<Rows> {
+
+    /** The option whose value the reader of a check file renders. */
+    public static final String TEMPLATE = "template";
+
+    private static final FactSchema SCHEMA = new FactSchema(
+            "file",
+            "An absolute path, which may contain *, ?, [a-z] and **",
+            new Attribute("content", ValueType.CONTENT, "The text of the file"),
+            List.of(
+                    new Attribute("type", ValueType.TEXT, "file, directory, socket, fifo, device, or link if broken"),
+                    new Attribute("owner", ValueType.TEXT, "The owner's name"),
+                    new Attribute("group", ValueType.TEXT, "The group's name"),
+                    new Attribute("uid", ValueType.NUMBER, "The owner's ID"),
+                    new Attribute("gid", ValueType.NUMBER, "The group's ID"),
+                    new Attribute("mode", ValueType.MODE, "The permissions, in octal"),
+                    new Attribute("age", ValueType.DURATION, "The time since the last modification"),
+                    new Attribute("size", ValueType.NUMBER, "The size in bytes"),
+                    new Attribute("link_target", ValueType.TEXT, "The target of a symbolic link; otherwise empty")),
+            List.of(new FactSchema.Option(TEMPLATE, "The content that 'fix: auto' writes")),
+            true);
+
+    private static final FactProbe<Rows> PROBE = new FactProbe<>(
+            "file",
+            "our $secret_paths = qr{" + FileWrites.SECRET_PATHS + "};\n" + ScriptFile.beside(FileFact.class, "file.pl"),
+            Duration.ofSeconds(20),
+            rows -> rows);
+
+    private static final Set<String> TYPES = Set.of("file", "directory", "link", "socket", "fifo", "device");
+    private static final Set<String> FIXABLE =
+            Set.of(Deviation.EXISTS, "content", "mode", "owner", "group", "uid", "gid");
+    private static final String BEHIND_LINK = "behind_link";
+
+    @Override
+    public FactSchema schema() {
+        return SCHEMA;
+    }
+
+    @Override
+    public Optional<String> problem(Query query) {
+        String path = query.subject();
+        if (!path.startsWith("/") || (path + "/").matches(".*/\\.\\.?/.*") || path.length() > 1000) {
+            return Optional.of("'%s' must be an absolute path without '.' or '..'".formatted(path));
+        }
+        if (path.matches(".*\\{.*,.*}.*")) {
+            return Optional.of("braces are not expanded in '%s': give a list of paths".formatted(path));
+        }
+        return query.option(TEMPLATE).flatMap(template -> FileWrites.problem(path, false));
+    }
+
+    @Override
+    public Probe<Rows> probe(Query query, Policy policy) {
+        return PROBE.reading(subject(query));
+    }
+
+    private static String subject(Query query) {
+        return (query.attributes().contains("content") ? "+" : "-").concat(query.subject());
+    }
+
+    @Override
+    public Reading<List<Observation>> observe(Rows state, Query query) {
+        return state.of(subject(query)).then(rows -> {
+            List<Observation> files = new ArrayList<>(rows.size());
+            for (List<String> row : rows) {
+                if (row.size() != 12 || !TYPES.contains(row.get(1))) {
+                    return Reading.unknown("unrecognized output");
+                }
+                files.add(file(row));
+            }
+            return Reading.known(files);
+        });
+    }
+
+    private static Observation file(List<String> row) {
+        long age = Long.parseLong(row.get(7));
+        String content = row.get(11);
+        return new Observation(
+                row.get(0),
+                "",
+                "",
+                Map.ofEntries(
+                        known("type", row.get(1)),
+                        known("mode", ValueType.mode(Integer.parseInt(row.get(2)))),
+                        known("uid", row.get(3)),
+                        known("gid", row.get(4)),
+                        known("owner", row.get(5)),
+                        known("group", row.get(6)),
+                        // A file that was written during the scan can be a moment ahead.
+                        age < -60
+                                ? Map.entry("age", new Reading.Unknown<>("its modification time is in the future"))
+                                : known("age", Long.toString(Math.max(0, age))),
+                        known("size", row.get(8)),
+                        known("link_target", row.get(9)),
+                        known(BEHIND_LINK, row.get(10)),
+                        content.startsWith("=")
+                                ? known("content", content.substring(1))
+                                : Map.entry("content", new Reading.Unknown<>(content.substring(1)))));
+    }
+
+    private static Map.Entry<String, Reading<String>> known(String attribute, String value) {
+        return Map.entry(attribute, Reading.known(value));
+    }
+
+    @Override
+    public String describeMissing(Query query) {
+        return isGlob(query) ? "no file matches " + query.subject() : query.subject() + " does not exist";
+    }
+
+    private static boolean isGlob(Query query) {
+        return query.subject().chars().anyMatch(one -> one == '*' || one == '?' || one == '[');
+    }
+
+    @Override
+    public Optional<Remedy> fix(Rows state, Query query, List<Deviation> deviations) {
+        List<Change> changes = new ArrayList<>();
+        FilePermissions permissions = new FilePermissions();
+        for (Deviation deviation : deviations) {
+            Optional<String> content = query.option(TEMPLATE)
+                    .or(() -> deviation.wanted("content").map(text -> text.stripTrailing() + "\n"));
+            boolean writes =
+                    deviation.found().isEmpty() || deviation.attributes().contains("content");
+            if (!isFixable(deviation) || (writes && (content.isEmpty() || isGlob(query)))) {
+                return Optional.empty();
+            }
+            String path = deviation.found().map(Observation::name).orElse(query.subject());
+            Optional<String> refusal = writes ? FileWrites.problem(path, false) : Optional.empty();
+            if (deviation.found().isPresent()
+                    && !deviation.found().get().value(BEHIND_LINK).equals(Reading.known("0"))) {
+                // Whoever can replace the link could direct the change at any file.
+                refusal = Optional.of(path + " is a symbolic link, or is below one");
+            }
+            refusal = refusal.isPresent() ? refusal : permissions.add(path, deviation);
+            if (refusal.isPresent()) {
+                return Optional.of(Remedy.refused(refusal.get(), "change the file manually"));
+            }
+            if (writes) {
+                String mode = deviation.wanted("mode").orElse(FileWrites.defaultMode(path));
+                changes.addAll(FileWrites.changes(path, new ReplaceContent(content.orElseThrow(), mode)));
+            }
+        }
+        permissions.change().ifPresent(changes::add);
+        return Optional.of(Remedy.steps(changes.toArray(Change[]::new)));
+    }
+
+    /** A file is created, but never removed. */
+    private static boolean isFixable(Deviation deviation) {
+        if (deviation.found().isEmpty()) {
+            return deviation.wanted("type").orElse("file").equals("file");
+        }
+        return !deviation.attributes().contains(Deviation.EXISTS)
+                && deviation.attributes().stream()
+                        .allMatch(attribute -> FIXABLE.contains(attribute)
+                                && (attribute.equals("content")
+                                        || deviation.wanted(attribute).isPresent()));
+    }
+}

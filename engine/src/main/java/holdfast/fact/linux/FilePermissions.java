@@ -1,0 +1,108 @@
+package holdfast.fact.linux;
+
+import holdfast.change.Change;
+import holdfast.fact.Deviation;
+import holdfast.fact.Observation;
+import holdfast.fact.ValueType;
+import holdfast.probe.Reading;
+import holdfast.text.Clean;
+import holdfast.text.Plural;
+import holdfast.text.Shell;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Collects changes to the modes and owners of files, and builds one command for them and one to undo them. */
+final class FilePermissions {
+
+    private static final int MAX_FILES = 500;
+
+    /**
+     * Arguments for each file: path, the mode bits to keep, the bits to set, owner and group. chown(1) and chmod(1)
+     * would follow a link that a user has put into the path since the scan. 010000000 is O_PATH.
+     */
+    private static final String SCRIPT = "perl -e " + Shell.quote("""
+            while (my ($path, $keep, $set, $user, $group) = splice @ARGV, 0, 5) {
+                sysopen(my $handle, $path, 010000000) or ($! == 2 ? next : die "$path: $!\\n");
+                my $file = "/proc/self/fd/" . fileno $handle;
+                readlink($file) eq $path or die "$path has become a symbolic link\\n";
+                $user = getpwnam($user) // die "no such user: $user\\n" if $user !~ /^-?\\d+$/;
+                $group = getgrnam($group) // die "no such group: $group\\n" if $group !~ /^-?\\d+$/;
+                chown($user, $group, $file) or die "$path: $!\\n" if $user >= 0 || $group >= 0;
+                chmod((stat $handle)[2] & oct($keep) | oct($set), $file) or die "$path: $!\\n";
+            }""") + " --";
+
+    private static final String UNCHANGED = "-1";
+
+    private final StringBuilder apply = new StringBuilder(SCRIPT);
+    private final StringBuilder undo = new StringBuilder(SCRIPT);
+    private final List<String> manual = new ArrayList<>();
+    private final List<String> changed = new ArrayList<>();
+    private boolean restores;
+
+    /** Adds what a deviation needs, or returns why that is not possible. */
+    Optional<String> add(String path, Deviation deviation) {
+        Optional<String> owner = deviation.wanted("owner").or(() -> deviation.wanted("uid"));
+        Optional<String> group = deviation.wanted("group").or(() -> deviation.wanted("gid"));
+        // A new file is created with its mode.
+        Optional<String> mode = deviation.found().flatMap(file -> deviation.wanted("mode"));
+        if (owner.isEmpty() && group.isEmpty() && mode.isEmpty()) {
+            return Optional.empty();
+        }
+        if ((path + "/").matches("/(etc/pve|proc|sys)/.*")) {
+            return Optional.of("the file system sets the owner and mode of " + path);
+        }
+        if (!path.equals(Clean.line(path)) || path.indexOf('\uFFFD') >= 0) {
+            return Optional.of("the name of %s is not printable UTF-8 text".formatted(path));
+        }
+        if (changed.size() >= MAX_FILES) {
+            return Optional.of("more than %d files would be changed".formatted(MAX_FILES));
+        }
+        int before = deviation
+                .found()
+                .map(file -> Integer.parseInt(value(file, "mode"), 8))
+                .orElse(0);
+        int after = mode.map(wanted -> Integer.parseInt(wanted, 8)).orElse(before);
+        // Only the bits that differ are changed, so that the fixes of several checks add up.
+        append(apply, path, ~(before & ~after), after & ~before, owner, group);
+        deviation.found().ifPresent(file -> {
+            restores = true;
+            append(undo, path, 0, before, owner.map(any -> value(file, "uid")), group.map(any -> value(file, "gid")));
+        });
+        owner.ifPresent(name -> manual.add("chown %s %s".formatted(Shell.word(name), Shell.word(path))));
+        group.ifPresent(name -> manual.add("chgrp %s %s".formatted(Shell.word(name), Shell.word(path))));
+        mode.ifPresent(bits -> manual.add("chmod %s %s".formatted(bits, Shell.word(path))));
+        changed.add(Stream.of(owner.map("owner "::concat), group.map("group "::concat), mode.map("mode "::concat))
+                .flatMap(Optional::stream)
+                .collect(Collectors.joining(" and ", "", " on " + path)));
+        return Optional.empty();
+    }
+
+    Optional<Change> change() {
+        return changed.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Change.Run(
+                        apply.toString(),
+                        "set " + Plural.list(changed, 5),
+                        restores ? undo.toString() : "",
+                        List.of(),
+                        Duration.ofSeconds(10),
+                        String.join(" && ", manual)));
+    }
+
+    private static void append(
+            StringBuilder command, String path, int keep, int set, Optional<String> owner, Optional<String> group) {
+        Stream.of(path, ValueType.mode(keep), ValueType.mode(set), owner.orElse(UNCHANGED), group.orElse(UNCHANGED))
+                .forEach(word -> command.append(' ').append(Shell.word(word)));
+    }
+
+    private static String value(Observation file, String attribute) {
+        if (file.value(attribute) instanceof Reading.Known<String>(var value)) {
+            return value;
+        }
+        throw new IllegalArgumentException("the %s of %s is unknown".formatted(attribute, file.name()));
+    }
+}

@@ -1,0 +1,80 @@
+package holdfast.fact.linux;
+
+import holdfast.probe.Reading;
+import holdfast.problem.Problems;
+import holdfast.yaml.Json;
+import holdfast.yaml.Value;
+import holdfast.yaml.Value.Mapping;
+import holdfast.yaml.Value.Scalar;
+import holdfast.yaml.Value.Sequence;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Selects values in a JSON document by a path of keys, list indexes and {@code *}. The path "." is the document. */
+final class JsonPath {
+
+    private JsonPath() {}
+
+    static boolean isValid(String path) {
+        return path.equals(".") || (path.length() <= 200 && path.matches("\\.?[^.\\[\\]$]+(\\.[^.\\[\\]]+)*"));
+    }
+
+    /** Returns the values by their paths. A list at the end of the path counts as its items. */
+    static Reading<Map<String, Reading<String>>> find(String json, String path) {
+        Problems problems = new Problems();
+        Optional<Value> document = Json.read("output", json, problems);
+        if (document.isEmpty()) {
+            // The parser's message would quote the output.
+            return Reading.unknown("the output is not valid JSON");
+        }
+        Map<String, Reading<String>> found = new LinkedHashMap<>();
+        List<String> steps =
+                Stream.of(path.split("\\.")).filter(step -> !step.isEmpty()).toList();
+        walk(document.get(), "", steps, false, found);
+        return Reading.known(found);
+    }
+
+    /**
+     * Adds the values below one value.
+     *
+     * @param isOneOfMany whether a missing value is unknown, because the values of its siblings would hide it
+     */
+    private static void walk(
+            @Nullable Value value,
+            String at,
+            List<String> steps,
+            boolean isOneOfMany,
+            Map<String, Reading<String>> found) {
+        if (value == null || value.isNull() || (value instanceof Scalar && !steps.isEmpty())) {
+            if (isOneOfMany) {
+                found.put(at, new Reading.Unknown<>("there is no such value"));
+            }
+        } else if (value instanceof Scalar scalar) {
+            found.put(at.isEmpty() ? "." : at, Reading.known(scalar.text()));
+        } else if (steps.isEmpty() && value instanceof Mapping) {
+            found.put(at.isEmpty() ? "." : at, new Reading.Unknown<>("it is an object: add a key or * to the path"));
+        } else {
+            String step = steps.isEmpty() ? "*" : steps.getFirst();
+            List<String> rest = steps.subList(Math.min(1, steps.size()), steps.size());
+            Map<String, Value> children = children(value);
+            for (String key : step.equals("*") ? children.keySet() : Set.of(step)) {
+                walk(children.get(key), at + "." + key, rest, isOneOfMany || step.equals("*"), found);
+            }
+        }
+    }
+
+    private static Map<String, Value> children(Value value) {
+        Map<String, Value> children = new LinkedHashMap<>();
+        if (value instanceof Mapping map) {
+            map.entries().forEach((key, entry) -> children.put(key, entry.value()));
+        } else if (value instanceof Sequence list) {
+            list.items().forEach(item -> children.put(Integer.toString(children.size()), item));
+        }
+        return children;
+    }
+}

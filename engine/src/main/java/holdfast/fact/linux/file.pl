@@ -1,0 +1,104 @@
+# Reads files. Each subject is "+" (with content) or "-" (without), then an absolute path or glob.
+# Row: path, type, mode, uid, gid, owner, group, age, size, link target, whether the path has a link, content or reason.
+# Given: $secret_paths.
+our $secret_paths;
+my (%user, %group, %linked, $visited);
+my %types = (8 => "file", 4 => "directory", 10 => "link", 12 => "socket", 1 => "fifo", 2 => "device", 6 => "device");
+
+# ENOENT and ENOTDIR. The module Errno would have to be loaded.
+sub is_missing { return $! == 2 || $! == 20 }
+
+sub entries {
+    my ($folder) = @_;
+    opendir(my $all, "$folder/") or return is_missing() ? () : die "$folder/: $!\n";
+    my @names = sort grep { !/^\.\.?\z/ } readdir $all;
+    die "the pattern covers more than 20000 directory entries\n" if ($visited += @names) > 20_000;
+    return @names;
+}
+
+# A directory and everything below it, without following links or entering other file systems.
+sub tree {
+    my ($folder, $device) = @_;
+    my @all = ($folder);
+    for (my $i = 0; $i < @all; $i++) {
+        my @at = $i ? lstat $all[$i] : stat "$folder/";
+        $device //= $at[0];
+        push @all, map { "$all[$i]/$_" } entries($all[$i]) if @at && -d _ && $at[0] == $device;
+    }
+    return @all;
+}
+
+sub name_pattern {
+    my ($glob) = @_;
+    my %wild = ("*" => ".*", "?" => ".");
+    my $regex = join "", map { $wild{$_} // (/^\[(!?)(.+)\]\z/ ? "[" . ($1 ? "^" : "") . "$2]" : quotemeta) }
+        $glob =~ /(\[!?[A-Za-z0-9_.-]+\]|.)/gs;
+    return $glob =~ /^\./ ? qr/^$regex\z/s : qr/^(?!\.)$regex\z/s;
+}
+
+sub expand {
+    my ($glob) = @_;
+    my @found = ("");
+    my @names = grep { length } split m{/}, $glob;
+    while (defined(my $name = shift @names)) {
+        if ($name eq "**") {
+            @found = map { @names ? grep { !-l && -d } tree($_) : splice @{[tree($_)]}, 1 } @found;
+        } elsif ($name =~ /[*?[]/) {
+            my $pattern = name_pattern($name);
+            my @deeper;
+            for my $folder (@found) { push @deeper, map { "$folder/$_" } grep { $_ =~ $pattern } entries($folder) }
+            @found = @deeper;
+        } else {
+            $_ .= "/$name" for @found;
+        }
+    }
+    return map { length ? $_ : "/" } @found;
+}
+
+sub has_link {
+    my ($path) = @_;
+    return 0 unless length $path;
+    return $linked{$path} //= -l $path || has_link($path =~ s{/[^/]*\z}{}r) ? 1 : 0;
+}
+
+# "=" and the content, or "!" and the reason why it stays on the node. O_PATH (2**21) resolves the path without opening
+# a device, and O_NONBLOCK (2**11) keeps files in /proc from blocking.
+sub content_of {
+    my ($path) = @_;
+    sysopen(my $place, $path, 2**21) or return "!$!";
+    return "!it is not a regular file" unless -f $place;
+    my $handle = "/proc/self/fd/" . fileno $place;
+    my $real = readlink($handle) // return "!$!";
+    return "!it holds secrets, which never leave the node" if grep { /$secret_paths/ } $path, $real;
+    sysopen(my $in, $handle, 2**11) or return "!$!";
+    my $text = "";
+    while (sysread($in, $text, 65_536, length $text) // return "!$!") {
+        return "!it is larger than 256 KiB" if length $text > 262_144;
+    }
+    return "!it holds a private key or password hash, which never leave the node"
+        if $text =~ /PRIVATE KEY-----|AGE-SECRET-KEY-|\$(?:g?y|[1567]|2[aby]|apr1)\$[^\s:]{20}/;
+    return "=$text";
+}
+
+sub file_row {
+    my ($path, $with_content) = @_;
+    my @at = lstat $path or return is_missing() ? () : die "$path: $!\n";
+    my $target = -l _ ? readlink $path : "";
+    if (length $target) {
+        my @behind = stat $path;
+        die "$path: $!\n" if !@behind && !is_missing();
+        @at = @behind if @behind;
+    }
+    my ($mode, $uid, $gid, $size, $modified) = @at[2, 4, 5, 7, 9];
+    return row(
+        $path, $types{$mode >> 12}, $mode & 4095, $uid, $gid,
+        $user{$uid} //= getpwuid($uid) // $uid, $group{$gid} //= getgrgid($gid) // $gid,
+        time - $modified, $size, $target, has_link($path), $with_content ? content_of($path) : "!it was not read"
+    );
+}
+
+each_subject(sub {
+    my ($flag, $glob) = unpack "a a*", $_[0];
+    $visited = 0;
+    file_row($_, $flag eq "+") for expand($glob);
+});
