@@ -103,7 +103,7 @@ public final class CommandFact implements Fact<Rows> {
     public Reading<List<Observation>> given(Query query, Observation item) {
         return result(
                 query,
-                item.value(EXIT_CODE) instanceof Reading.Known<String>(var code) ? Integer.parseInt(code) : 0,
+                item.value(EXIT_CODE) instanceof Reading.Known<String>(var code) ? exitCode(code) : 0,
                 item.value(OUTPUT) instanceof Reading.Known<String>(var output) ? output : "",
                 "");
     }
@@ -144,5 +144,10 @@ public final class CommandFact implements Fact<Rows> {
     public String describeMissing(Query query) {
         return "the output of %s has no value at %s"
                 .formatted(name(query), query.option("json").orElse("."));
+    }
+
+    /** A number that no program can return counts as a program that was killed. */
+    private static int exitCode(String number) {
+        return number.matches("\\d{1,3}") ? Integer.parseInt(number) : 255;
     }
 }

@@ -47,7 +47,7 @@ public final class FileFact implements Fact<Rows> {
 
     private static final FactProbe<Rows> PROBE = new FactProbe<>(
             "file",
-            "our $secret_paths = qr{" + FileWrites.SECRET_PATHS + "};\n" + ScriptFile.beside(FileFact.class, "file.pl"),
+            "sub secret_paths { qr'" + FileWrites.SECRET_PATHS + "' }\n" + ScriptFile.beside(FileFact.class, "file.pl"),
             Duration.ofSeconds(20),
             rows -> rows);
 

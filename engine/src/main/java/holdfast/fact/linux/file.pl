@@ -1,7 +1,6 @@
 # Reads files. Each subject is "+" (with content) or "-" (without), then an absolute path or glob.
 # Row: path, type, mode, uid, gid, owner, group, age, size, link target, whether the path has a link, content or reason.
-# Given: $secret_paths.
-our $secret_paths;
+# Given: secret_paths.
 my (%user, %group, %linked, $visited);
 my %types = (8 => "file", 4 => "directory", 10 => "link", 12 => "socket", 1 => "fifo", 2 => "device", 6 => "device");
 
@@ -69,14 +68,14 @@ sub content_of {
     return "!it is not a regular file" unless -f $place;
     my $handle = "/proc/self/fd/" . fileno $place;
     my $real = readlink($handle) // return "!$!";
-    return "!it holds secrets, which never leave the node" if grep { /$secret_paths/ } $path, $real;
+    return "!it holds secrets, which never leave the node" if grep { $_ =~ secret_paths() } $path, $real;
     sysopen(my $in, $handle, 2**11) or return "!$!";
     my $text = "";
     while (sysread($in, $text, 65_536, length $text) // return "!$!") {
         return "!it is larger than 256 KiB" if length $text > 262_144;
     }
     return "!it holds a private key or password hash, which never leave the node"
-        if $text =~ /PRIVATE KEY-----|AGE-SECRET-KEY-|\$(?:g?y|[1567]|2[aby]|apr1)\$[^\s:]{20}/;
+        if $text =~ /PRIVATE KEY-----|AGE-SECRET-KEY-/ || $text =~ /\$(?:g?y|[1567]|2[aby]|apr1)\$[^\s:]{20}/;
     return "=$text";
 }
 

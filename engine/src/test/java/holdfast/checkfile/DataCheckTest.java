@@ -1,0 +1,210 @@
+package holdfast.checkfile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.change.Change;
+import holdfast.change.EditException;
+import holdfast.change.FixRisk;
+import holdfast.change.Remedy;
+import holdfast.check.Verdict;
+import holdfast.fact.linux.CommandFact;
+import holdfast.fact.linux.FileFact;
+import holdfast.policy.Policies;
+import holdfast.policy.Policy;
+import holdfast.probe.ProbeCommand;
+import holdfast.problem.Problems;
+import holdfast.testkit.FactBench;
+import holdfast.testkit.FakeSource;
+import holdfast.testkit.ScriptNode;
+import holdfast.yaml.Yaml;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class DataCheckTest {
+
+    private final FactBench bench = new FactBench(new FileFact(), new CommandFact());
+
+    @TempDir
+    private Path root;
+
+    private static Policy policy(String... layers) {
+        Problems problems = new Problems();
+        Policies policies =
+                Policies.of(Yaml.read("policy.yml", layers[0], problems).orElseThrow(), problems);
+        Policy policy = layers.length == 1
+                ? policies.base()
+                : policies.merge(Yaml.read("hosts.yml", layers[1], problems).orElseThrow(), problems);
+        problems.throwIfAny();
+        return policy;
+    }
+
+    private Verdict run(DataCheck check, Policy policy) {
+        return FactBench.evaluate(check, FactBench.collect(check, policy, new ScriptNode(root)::run), policy);
+    }
+
+    @Test
+    void inventoryOverridesOnlyTheVariablesThatItNames() {
+        DataCheck check = bench.load("vars: {a: 1, b: 1, c: 1}\nrequire: [{command: echo $a$b$c, equals: 123}]");
+        assertThat(run(check, policy("vars: {b: 2, c: 2}", "vars: {c: 3}"))).isInstanceOf(Verdict.Pass.class);
+    }
+
+    @Test
+    void variableReachesTheShellOnlyAsData() {
+        DataCheck check =
+                bench.load("vars: {text: }\nrequire:\n  - command: printf %s \"${text}\"\n    equals: ${text}");
+        Path marker = root.resolve("marker");
+        String hostile = "'; touch %1$s; '\\\" $(touch %1$s) `touch %1$s`".formatted(marker);
+        assertThat(run(check, policy("vars: {text: \"" + hostile + "\"}"))).isInstanceOf(Verdict.Pass.class);
+        assertThat(marker).doesNotExist();
+    }
+
+    @Test
+    void unsetVariableSkipsTheCheckAndRunsNothing() {
+        DataCheck check = bench.load("vars: {server: }\nrequire: [{command: ping $server, exit_code: 0}]");
+        assertThat(FactBench.commands(check, FactBench.POLICY)).isEmpty();
+        assertThat(run(check, FactBench.POLICY))
+                .isEqualTo(new Verdict.NotApplicable("not configured: set vars.server in the policy"));
+    }
+
+    @Test
+    void invalidPolicyValueIsAnErrorAndNeverAPass() {
+        DataCheck check = bench.load("vars: {limit: 5}\nrequire:\n  - command: echo 1\n    at_most: ${limit}");
+        Problems problems = new Problems();
+        check.validate(policy("vars: {limit: many}"), problems);
+        assertThat(problems.list()).singleElement().asString().contains("test.yml:7:14: at_most needs a number");
+        assertThat(run(check, policy("vars: {limit: many}"))).isInstanceOf(Verdict.Unknown.class);
+    }
+
+    @Test
+    void variableWithALineBreakIsRejected() {
+        Problems problems = new Problems();
+        Policies.of(Yaml.read("policy.yml", "vars: {a: \"x\\ny\"}", problems).orElseThrow(), problems);
+        assertThat(problems.list()).singleElement().asString().contains("must be one line");
+    }
+
+    @Test
+    void variablesChangeThePolicyDigest() {
+        assertThat(Policies.digest(Map.of("a", policy("vars: {}"))))
+                .isEqualTo(Policies.digest(Map.of("a", FactBench.POLICY)));
+        assertThat(Policies.digest(Map.of("a", policy("vars: {a: 1}"))))
+                .isNotEqualTo(Policies.digest(Map.of("a", policy("vars: {a: 2}"))));
+    }
+
+    @Test
+    void allChecksShareOneCommandForEachKind() {
+        List<ProbeCommand> commands = ProbeCommand.merge(Stream.of("/a", "/b", "/a")
+                .flatMap(path -> bench.requiring("{file: %s, uid: 0}".formatted(path))
+                        .check()
+                        .probe(FactBench.POLICY)
+                        .commands())
+                .toList());
+        assertThat(commands)
+                .singleElement()
+                .extracting(ProbeCommand::command)
+                .asString()
+                .endsWith("-- '-/a' '-/b'\n");
+    }
+
+    @Test
+    void explicitStepsAreGuardedAndRenderTheirTemplates() throws EditException {
+        DataCheck check = bench.load("""
+                vars: {servers: [a], site: FRA}
+                require: [{command: "false", exit_code: 0}]
+                fix:
+                  - write: /etc/site.conf
+                    template: |
+                      <#list servers as server>
+                      server ${server}
+                      </#list>
+                      site old
+                  - line: site ${site}
+                    in: /etc/site.conf
+                    replaces: '^site '
+                  - run: register "$site"
+                    undo: unregister "$site"
+                  - reload: "kill -HUP $(pidof site) # reload"
+                """);
+        Verdict verdict = run(check, policy("vars: {servers: [x, y]}"));
+        assertThat(FactBench.edited(verdict, Optional.empty())).isEqualTo("server x\nserver y\nsite FRA\n");
+        assertThat(FactBench.changes(verdict, Change.Run.class).getFirst().undo())
+                .isEqualTo("site='FRA'; unregister \"$site\"");
+        assertThat(FactBench.changes(verdict, Change.Reload.class).getFirst().command())
+                .startsWith("sh -c '");
+        assertThat(((Remedy.Steps) ((Verdict.Fail) verdict).remedy().orElseThrow()).risk())
+                .isEqualTo(FixRisk.GUARDED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/etc/ssh/sshd_config.d/a.conf, sshd -t", "/etc/sudoers.d/a, visudo -c"})
+    void loginConfigurationIsValidatedWhateverTheFileSays(String path, String validation) {
+        DataCheck check =
+                bench.load("require: [{command: 'false', exit_code: 0}]\nfix: [{line: a, in: %s}]".formatted(path));
+        assertThat(FactBench.changes(run(check, FactBench.POLICY), Change.Validate.class))
+                .extracting(Change.Validate::command)
+                .containsExactly(validation);
+    }
+
+    @Test
+    void lineReplacesAllMatchesAndIsIdempotent() {
+        SetLine edit = new SetLine("a=2", Optional.of("^a="), "0644");
+        assertThat(edit.apply(Optional.of("# a=0\na=1\nb=1\na=3"))).isEqualTo("# a=0\na=2\nb=1\n");
+        assertThat(edit.apply(Optional.of("b=1\na=2"))).isEqualTo("b=1\na=2");
+        assertThat(edit.apply(Optional.empty())).isEqualTo("a=2\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {debian: [12, 13]} | Debian GNU/Linux 13 (trixie) | Pass
+            {debian: 12}       | Debian GNU/Linux 13 (trixie) | NotApplicable
+            {debian: 12}       | ''                           | Unknown
+            {proxmox: true}    | Debian GNU/Linux 13 (trixie) | NotApplicable
+            {proxmox: false}   | Debian GNU/Linux 13 (trixie) | Pass
+            """)
+    void platformDecidesWhetherTheCheckApplies(String appliesTo, String system, String result) {
+        DataCheck check = bench.load("applies_to: %s\nrequire: [{command: c, equals: a}]".formatted(appliesTo));
+        FakeSource node = new FakeSource()
+                .outputs("fact.command", ">10 c\n\t0\ta\t\n=\n")
+                .outputs(
+                        "node.facts", "#: os-release\nPRETTY_NAME=\"%s\"\n#= 0\n#: packages\n#= 1\n".formatted(system));
+        assertThat(FactBench.evaluate(check, node, FactBench.POLICY).getClass().getSimpleName())
+                .isEqualTo(result);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                ">10 c\n\t0\ta\t\n",
+                ">10 c\n\t0\ta\n=\n",
+                ">10 c\n\tx\ta\t\n=\n",
+                "noise\n>10 c\n\t0\ta\t\n=\n",
+                ">10 c\n=\n"
+            })
+    void incompleteOutputIsUnknown(String output) {
+        assertThat(bench.evaluate("{command: c, equals: a}", new FakeSource().outputs("fact.command", output)))
+                .isInstanceOf(Verdict.Unknown.class);
+    }
+
+    @Test
+    void traceShowsValuesButNoFileContent() throws IOException {
+        Path file = Files.writeString(root.resolve("conf"), "password=hunter2\n");
+        DataCheck check = bench.load("require: [{file: %s, contains: user, min_size: 1}]".formatted(file));
+        assertThat(String.join(
+                        "\n",
+                        check.trace(
+                                FactBench.collect(check, FactBench.POLICY, new ScriptNode(root)::run),
+                                FactBench.POLICY)))
+                .contains("fail", "size = 17", "SHA-256")
+                .doesNotContain("hunter2");
+    }
+}

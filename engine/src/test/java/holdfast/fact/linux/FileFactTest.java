@@ -1,0 +1,172 @@
+package holdfast.fact.linux;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.change.Change;
+import holdfast.change.EditException;
+import holdfast.change.Remedy;
+import holdfast.check.Verdict;
+import holdfast.checkfile.DataCheck;
+import holdfast.probe.Output;
+import holdfast.probe.ProbeCommand;
+import holdfast.testkit.FactBench;
+import holdfast.testkit.ScriptNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class FileFactTest {
+
+    private final FactBench bench = new FactBench(new FileFact());
+
+    @TempDir
+    private Path root;
+
+    private Path file(String name, String mode, String content) throws IOException {
+        Path file = root.resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, content);
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
+    }
+
+    private Verdict run(String item) {
+        return bench.run(item.replace("@", root.toString()), new ScriptNode(root)::run);
+    }
+
+    private Output shell(String command) {
+        return new ScriptNode(root).run(new ProbeCommand("fix", command, Duration.ofSeconds(5)));
+    }
+
+    private static String mode(Path file) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+
+    @Test
+    void globsMatchAsInTheShell() throws IOException {
+        for (String name : List.of("d/a.conf", "d/b.conf", "d/.hidden.conf", "d/sub/c.conf", "d/a.txt")) {
+            file(name, "rw-r--r--", "");
+        }
+        Files.createSymbolicLink(root.resolve("d/loop"), root.resolve("d"));
+        assertThat(names("@/d/*.conf")).containsExactly("a.conf", "b.conf");
+        assertThat(names("@/d/.*")).containsExactly(".hidden.conf");
+        assertThat(names("@/d/[!a].con?")).containsExactly("b.conf");
+        assertThat(names("@/d/**/*.conf")).containsExactly("a.conf", "b.conf", "sub/c.conf");
+        assertThat(names("@/d/**"))
+                .containsExactly(".hidden.conf", "a.conf", "a.txt", "b.conf", "loop", "sub", "sub/c.conf");
+        assertThat(run("{file: '@/none/*', max_mode: 0600}").because()).startsWith("no file matches");
+    }
+
+    private List<String> names(String glob) {
+        return ((Verdict.Fail) run("{file: '%s', exists: false}".formatted(glob)))
+                .identity().stream()
+                        .map(id -> id.replace("present=file " + root + "/d/", ""))
+                        .toList();
+    }
+
+    @Test
+    void contentCannotImitateTheOutputFormat() throws IOException {
+        file("a", "rw-r--r--", "x\\n\n=\n>-%s/b\n=\n\tü".formatted(root));
+        file("b", "rw-r--r--", "");
+        assertThat(
+                        run(
+                                "{all: [{file: @/a, contains: \"x\\\\n\\n=\"}, {file: @/a, contains: \"\\tü\"}, {file: @/b, exists: true}]}"))
+                .isInstanceOf(Verdict.Pass.class);
+    }
+
+    @Test
+    void secretsStayOnTheNode() throws IOException {
+        file("server.key", "rw-------", "planted-1");
+        file("bundle.pem", "rw-------", "-----BEGIN PRIVATE KEY-----\nplanted-2");
+        file("users", "rw-------", "a:$y$j9T$planted-3-0123456789abcdef:1");
+        Files.createSymbolicLink(root.resolve("harmless"), root.resolve("server.key"));
+        for (String name : List.of("server.key", "bundle.pem", "users", "harmless")) {
+            DataCheck check = bench.requiring("{file: %s/%s, not_contains: zzz}".formatted(root, name));
+            assertThat(new ScriptNode(root)
+                            .run(FactBench.commands(check, FactBench.POLICY).getFirst())
+                            .stdout())
+                    .contains(name)
+                    .doesNotContain("planted");
+            assertThat(run("{file: @/%s, not_contains: zzz}".formatted(name)).because())
+                    .contains("never leave the node");
+        }
+    }
+
+    @Test
+    void largeFileAndDeviceAreUnknown() throws IOException {
+        file("large", "rw-r--r--", "a".repeat(300_000));
+        assertThat(run("{file: @/large, not_contains: b}")).isInstanceOf(Verdict.Unknown.class);
+        assertThat(run("{file: /dev/zero, not_contains: b}").because()).contains("not a regular file");
+    }
+
+    @Test
+    void ageIsNoPartOfTheFingerprint() throws IOException {
+        Path file = file("stamp", "rw-r--r--", "");
+        Files.setLastModifiedTime(file, FileTime.from(Instant.now().minus(Duration.ofHours(80))));
+        Verdict.Fail first = (Verdict.Fail) run("{file: @/stamp, max_age: 2d}");
+        assertThat(first.because()).endsWith("is 3d, expected at most 2d");
+        Files.setLastModifiedTime(file, FileTime.from(Instant.now().minus(Duration.ofDays(9))));
+        assertThat(((Verdict.Fail) run("{file: @/stamp, max_age: 2d}")).identity())
+                .isEqualTo(first.identity());
+    }
+
+    @Test
+    void fixClearsOnlyTheExcessBitsAndUndoRestoresThem() throws IOException {
+        Path odd = file("d/it's $(odd)", "r--rw-r--", "");
+        Path fine = file("d/fine", "r--------", "");
+        String item = "{file: '@/d/*', max_mode: 0640}";
+        Change.Run fix = FactBench.changes(run(item), Change.Run.class).getFirst();
+
+        assertThat(shell(fix.command()).ok()).isTrue();
+        assertThat(List.of(mode(odd), mode(fine))).containsExactly("r--r-----", "r--------");
+        assertThat(run(item)).isInstanceOf(Verdict.Pass.class);
+        assertThat(shell(fix.undo()).ok()).isTrue();
+        assertThat(mode(odd)).isEqualTo("r--rw-r--");
+    }
+
+    @Test
+    void fixDoesNotFollowALinkThatAppearedAfterTheScan() throws IOException {
+        Path file = file("home/file", "rw-rw-rw-", "");
+        Path victim = file("victim", "rw-rw-rw-", "");
+        Change.Run fix = FactBench.changes(run("{file: @/home/file, mode: 0600}"), Change.Run.class)
+                .getFirst();
+        Files.delete(file);
+        Files.createSymbolicLink(file, victim);
+
+        assertThat(shell(fix.command()).stderr()).contains("has become a symbolic link");
+        assertThat(mode(victim)).isEqualTo("rw-rw-rw-");
+        assertThat(((Verdict.Fail) run("{file: @/home/file, mode: 0600}")).remedy())
+                .get()
+                .isInstanceOf(Remedy.Refused.class);
+    }
+
+    @Test
+    void missingFileIsCreatedFromItsTemplateWithTheRequiredMode() throws EditException {
+        Verdict verdict = run("{file: @/issue, contains: Authorized, max_mode: 0640, template: Authorized use only}");
+        assertThat(FactBench.edited(verdict, Optional.empty())).isEqualTo("Authorized use only\n");
+        assertThat(FactBench.changes(verdict, Change.EditFile.class)
+                        .getFirst()
+                        .edit()
+                        .mode())
+                .isEqualTo("0640");
+    }
+
+    @Test
+    void noFixIsOfferedUnlessItSatisfiesEveryRequirement() throws IOException {
+        file("a", "rw-r--r--", "text");
+        assertThat(((Verdict.Fail) run("{file: @/a, contains: other, mode: 0600}")).remedy())
+                .isEmpty();
+        assertThat(((Verdict.Fail) run("{all: [{file: @/a, mode: 0600}, {file: @/a, exists: false}]}")).remedy())
+                .isEmpty();
+        assertThat(((Verdict.Fail) run("{all: [{file: @/a, mode: 0600}, {file: /dev/null, contains: a}]}")).remedy())
+                .get()
+                .isInstanceOf(Remedy.Refused.class);
+    }
+}
