@@ -73,14 +73,28 @@ public final class Condition {
                 .findFirst();
     }
 
-    /** Sets or clears only the mode bits that this condition is about. */
+    /** Adds or removes only the words or mode bits that this condition is about. */
     private Optional<String> adjust(Optional<String> found) {
+        if (attribute.type() == ValueType.WORDS) {
+            return found.map(this::adjustWords).filter(words -> !words.isEmpty());
+        }
         if (attribute.type() != ValueType.MODE || (matcher != Matcher.AT_MOST && matcher != Matcher.AT_LEAST)) {
             return found;
         }
         int bound = Integer.parseInt(values.getFirst(), 8);
         return found.map(mode -> Integer.parseInt(mode, 8))
                 .map(bits -> ValueType.mode(matcher == Matcher.AT_MOST ? bits & bound : bits | bound));
+    }
+
+    private String adjustWords(String found) {
+        Stream<String> words = parts(found);
+        Stream<String> adjusted = switch (matcher) {
+            case ONE_OF -> words.filter(this::isListed);
+            case NOT_ONE_OF, NOT_CONTAINS -> words.filter(word -> !isListed(word));
+            case CONTAINS -> Stream.concat(words, values.stream()).distinct();
+            default -> words;
+        };
+        return adjusted.collect(Collectors.joining(" "));
     }
 
     private Stream<String> candidates() {
