@@ -51,6 +51,7 @@ final class ArchitectureTest {
                     "holdfast.accounts",
                     "holdfast.check",
                     "holdfast.change",
+                    "holdfast.fact",
                     "holdfast.memory",
                     "holdfast.netfilter",
                     "holdfast.probe",

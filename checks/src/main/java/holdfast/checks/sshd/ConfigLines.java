@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -116,10 +117,12 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
         List<String> keywords = keyword.equals("kbdinteractiveauthentication")
                 ? List.of(keyword, "challengeresponseauthentication")
                 : List.of(keyword);
-        List<Line> candidates = lines.stream()
-                .filter(line -> keywords.contains(line.keyword()))
-                .filter(line -> same(line.value(), effective))
-                .toList();
+        return winner(line -> keywords.contains(line.keyword()) && same(line.value(), effective), caller);
+    }
+
+    /** Returns the line that applies to a connection, among those that can be the source of its value. */
+    Optional<Line> winner(Predicate<Line> canBeSource, Sshd.Caller caller) {
+        List<Line> candidates = lines.stream().filter(canBeSource).toList();
         Globs.requireShort(
                 candidates.stream().mapToLong(line -> line.match().length()).sum(), caller.user() + caller.address());
         return candidates.stream()

@@ -77,7 +77,7 @@ final class DropInFix {
     }
 
     /** sshd reads the files of the directory in the order of the C locale. */
-    private static boolean isEarlier(ConfigLines.Line line, String path) {
+    static boolean isEarlier(ConfigLines.Line line, String path) {
         return line.file().startsWith(DIRECTORY) && line.file().compareTo(path) < 0;
     }
 
@@ -86,7 +86,7 @@ final class DropInFix {
      *
      * @param keywords the keywords that the drop-in sets, in lower case
      */
-    static Remedy.Steps steps(Sshd facts, Change.WriteFile dropIn, List<String> keywords) {
+    static Remedy.Steps steps(Sshd facts, Change dropIn, List<String> keywords) {
         List<Change> changes = new ArrayList<>();
         changes.add(dropIn);
         boolean moved = !includeComesFirst(facts.written(), keywords);

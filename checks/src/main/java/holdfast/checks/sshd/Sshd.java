@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -183,19 +184,25 @@ record Sshd(
 
     /** The sshd checks share this probe, so that it runs only once. */
     static Probe<Sshd> probe(Policy policy) {
-        String admins =
-                policy.firewall().adminNetworks().stream().map(Cidr::sample).collect(Collectors.joining(" "));
-        return Probe.both(effective(policy, admins), new Probe.Login(), Sshd::withLogin);
+        return Probe.both(effective(callerArguments(policy)), new Probe.Login(), Sshd::withLogin);
     }
 
-    private static Probe<Sshd> effective(Policy policy, String admins) {
+    /** The first three arguments of effective.pl. */
+    static List<String> callerArguments(Policy policy) {
+        return List.of(
+                policy.firewall().adminNetworks().stream().map(Cidr::sample).collect(Collectors.joining(" ")),
+                String.join(" ", policy.loginUsers()),
+                String.join(" ", OUTSIDE));
+    }
+
+    private static Probe<Sshd> effective(List<String> callers) {
         return Probe.any(
                 "sshd.effective",
                 Perl.command(
                         SCRIPT,
-                        admins,
-                        String.join(" ", policy.loginUsers()),
-                        String.join(" ", OUTSIDE),
+                        callers.get(0),
+                        callers.get(1),
+                        callers.get(2),
                         String.join("|", KEYWORDS).toLowerCase(Locale.ROOT)),
                 Duration.ofSeconds(25),
                 output -> output.ok()
@@ -231,6 +238,10 @@ record Sshd(
             "DenyGroups");
 
     static Reading<Sshd> parse(Sections sections) {
+        return parse(sections, LoginKeys::parse);
+    }
+
+    static Reading<Sshd> parse(Sections sections, Function<Sections, LoginKeys> keys) {
         if (sections.section("finished").isEmpty()) {
             return Reading.unknown("the output of the sshd probe is incomplete");
         }
@@ -321,7 +332,7 @@ record Sshd(
                         .filter(section -> section.text().strip().equals("yes"))
                         .isPresent(),
                 new LoginUsed("", false),
-                LoginKeys.parse(sections)));
+                keys.apply(sections)));
     }
 
     /** Connections that no Match block distinguishes share one section, and the others refer to it. */

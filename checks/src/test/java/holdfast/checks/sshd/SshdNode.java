@@ -291,6 +291,7 @@ final class SshdNode {
         text.append(section("finished", ""));
         return new FakeSource()
                 .outputs("sshd.effective", text.toString())
+                .outputs("fact.sshd", text.toString())
                 .outputs(
                         "accounts",
                         section("silent", timedOutUser)

@@ -1,0 +1,181 @@
+package holdfast.checks.sshd;
+
+import holdfast.change.Change;
+import holdfast.change.Edit;
+import holdfast.change.EditException;
+import holdfast.change.Remedy;
+import holdfast.fact.Deviation;
+import holdfast.fact.ValueType;
+import holdfast.probe.Reading;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Sets an sshd keyword in the drop-in that all check files share. */
+final class KeywordFix {
+
+    /** Sorts after the drop-ins of the built-in checks, so that it never overrides the policy. */
+    static final String DROP_IN = DropInFix.DIRECTORY + "01-holdfast-checks.conf";
+
+    private static final Set<String> ALGORITHMS = Set.of("ciphers", "macs", "kexalgorithms", "hostkeyalgorithms");
+
+    /** The keywords and values that keep logins working. Lists that accumulate cannot be set by a drop-in. */
+    private static final Map<String, String> FIXABLE = Map.of(
+            "(hostbased|gssapi|kerberos|password|kbdinteractive)authentication|permit(emptypasswords|userenvironment"
+                    + "|userrc|tunnel|tty)|ignore(rhosts|userknownhosts)|x11(forwarding|uselocalhost)|gatewayports"
+                    + "|(allow(agent|tcp|streamlocal)|disable)forwarding|print(motd|lastlog)|compression|usedns"
+                    + "|tcpkeepalive|strictmodes|debianbanner|gssapi(cleanupcredentials|keyexchange)",
+            "[a-z-]+",
+            "usepam|pubkeyauthentication",
+            "yes",
+            "permitrootlogin",
+            "yes|prohibit-password",
+            "logingracetime|clientalive(interval|countmax)",
+            "\\d{1,9}",
+            "max(authtries|sessions|startups)|persourcemaxstartups|unusedconnectiontimeout",
+            "[1-9]\\d{0,8}(:\\d{1,9}){0,2}",
+            "loglevel|syslogfacility|fingerprinthash",
+            "[A-Z0-9]+",
+            "banner",
+            "none|/[\\w./-]+",
+            String.join("|", ALGORITHMS),
+            "\\w[\\w@.,-]*");
+
+    /** The values that members need from each other. */
+    private static final Map<String, String> IN_CLUSTER = Map.of(
+            "allowtcpforwarding", "yes|local",
+            "allowstreamlocalforwarding", "yes|local",
+            "disableforwarding", "no",
+            "permittty", "yes");
+
+    private KeywordFix() {}
+
+    /**
+     * Returns the steps or a refusal.
+     *
+     * @param name the keyword as the check spells it
+     * @param causes the lines that set the values that deviate
+     */
+    static Remedy remedy(Sshd sshd, String name, Deviation deviation, List<ConfigLines.Line> causes) {
+        String keyword = SshdKeyword.of(name);
+        String manually = "change %s manually while a root session stays open".formatted(name);
+        Optional<String> wanted = wanted(deviation, keyword);
+        if (wanted.isEmpty()) {
+            return Remedy.refused("the check gives no value to set %s to".formatted(name), manually);
+        }
+        String value = wanted.get();
+        if (keyword.equals("permitrootlogin") && !isFixable(keyword, value)) {
+            return Remedy.refused(
+                    "Proxmox VE needs root logins between cluster members for migration, replication and shells",
+                    "use the check sshd.root-login, which keeps them working");
+        }
+        boolean mayBeMember = sshd.missingPeers().isPresent()
+                || sshd.callers().stream().anyMatch(caller -> caller.kind() == Sshd.Kind.PEER);
+        if (mayBeMember && !value.matches(IN_CLUSTER.getOrDefault(keyword, ".*"))) {
+            return Remedy.refused(
+                    "%s %s would break migration tunnels or consoles between cluster members".formatted(name, value),
+                    "set it in a Match block that excludes the members, or waive the check");
+        }
+        if (!isFixable(keyword, value)) {
+            return Remedy.refused(
+                    "'%s %s' is not known to keep the logins of administrators and cluster members working"
+                            .formatted(name, value),
+                    manually);
+        }
+        return DropInFix.refusal(sshd, DROP_IN, List.of())
+                .or(() -> causes.stream()
+                        .flatMap(line -> overriding(name, line).stream())
+                        .findFirst())
+                .orElseGet(() -> DropInFix.steps(
+                        sshd,
+                        new Change.EditFile(
+                                DROP_IN, new SetKeyword(name, value, removed(deviation, keyword, value)), false),
+                        List.of(SshdKeyword.withFormerName(keyword).split("\\|", -1))));
+    }
+
+    private static Optional<String> wanted(Deviation deviation, String keyword) {
+        return deviation
+                .wanted("value")
+                .or(() -> deviation.wanted("words"))
+                .filter(value -> !value.isEmpty() && deviation.wanted().keySet().containsAll(deviation.attributes()))
+                .map(value -> ALGORITHMS.contains(keyword) ? String.join(",", ValueType.words(value)) : value)
+                .map(value -> value.equals(ValueType.UNLIMITED) ? "0" : value);
+    }
+
+    private static boolean isFixable(String keyword, String value) {
+        return FIXABLE.entrySet().stream()
+                .anyMatch(entry -> keyword.matches(entry.getKey()) && value.matches(entry.getValue()));
+    }
+
+    private static Optional<Remedy> overriding(String name, ConfigLines.Line line) {
+        if (!line.match().isEmpty()) {
+            return Optional.of(Remedy.refused(
+                    "%s in %s is in the block 'Match %s', which a drop-in file does not override"
+                            .formatted(name, line.place(), line.match()),
+                    "edit that line manually"));
+        }
+        return DropInFix.isEarlier(line, DROP_IN)
+                ? Optional.of(Remedy.refused(
+                        "%s in %s is read before %s, and sshd uses the first value"
+                                .formatted(name, line.place(), DROP_IN),
+                        line.file().startsWith(DropInFix.DIRECTORY + "00-holdfast-")
+                                ? "a built-in check wrote that file: make the policy and this check agree"
+                                : "change or remove that line"))
+                : Optional.empty();
+    }
+
+    /** The algorithms that the fix removes, if it does nothing else. */
+    private static List<String> removed(Deviation deviation, String keyword, String value) {
+        if (!ALGORITHMS.contains(keyword)
+                || deviation.found().isEmpty()
+                || !(deviation.found().get().value("words") instanceof Reading.Known<String>(var found))) {
+            return List.of();
+        }
+        List<String> kept = ValueType.words(value);
+        List<String> before = ValueType.words(found);
+        return before.containsAll(kept)
+                ? before.stream().filter(word -> !kept.contains(word)).toList()
+                : List.of();
+    }
+
+    /**
+     * Sets one keyword.
+     *
+     * @param removed if the file already has the keyword, only these words are removed, so that several checks can each
+     *     shorten the same list; empty to replace the value
+     */
+    record SetKeyword(String name, String value, List<String> removed) implements Edit {
+
+        SetKeyword {
+            removed = List.copyOf(removed);
+        }
+
+        @Override
+        public String apply(Optional<String> current) throws EditException {
+            List<String> lines = new ArrayList<>(
+                    current.orElse("# Written by holdfast.").lines().toList());
+            if (lines.stream().anyMatch(line -> line.matches("(?i)\\s*match\\b.*"))) {
+                throw new EditException("it has a Match block: move that block to another file");
+            }
+            for (int i = 0; i < lines.size(); i++) {
+                String[] words = lines.get(i).strip().split("[\\s=]+", 2);
+                if (words.length == 2 && SshdKeyword.of(words[0]).equals(SshdKeyword.of(name))) {
+                    List<String> left = new ArrayList<>(ValueType.words(words[1]));
+                    left.removeAll(removed);
+                    boolean replaces = removed.isEmpty() || words[1].matches("[-+^].*");
+                    lines.set(i, name + " " + (replaces ? value : String.join(",", left)));
+                    return String.join("\n", lines) + "\n";
+                }
+            }
+            lines.add(name + " " + value);
+            return String.join("\n", lines) + "\n";
+        }
+
+        @Override
+        public String purpose() {
+            return "set '%s %s'".formatted(name, value);
+        }
+    }
+}

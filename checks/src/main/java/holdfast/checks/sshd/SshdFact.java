@@ -1,0 +1,229 @@
+package holdfast.checks.sshd;
+
+import holdfast.change.Remedy;
+import holdfast.fact.Attribute;
+import holdfast.fact.Deviation;
+import holdfast.fact.Fact;
+import holdfast.fact.FactSchema;
+import holdfast.fact.Observation;
+import holdfast.fact.Query;
+import holdfast.fact.ValueType;
+import holdfast.policy.Policy;
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.ProbeCommand;
+import holdfast.probe.Reading;
+import holdfast.probe.ScriptFile;
+import holdfast.probe.Sections;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The effective value of an sshd keyword for each type of connection. */
+public final class SshdFact implements Fact<SshdFact.State> {
+
+    private static final FactSchema SCHEMA = new FactSchema(
+            "sshd",
+            "A keyword of sshd_config",
+            new Attribute("value", ValueType.TEXT, "The value that sshd -T reports; a time is in seconds"),
+            List.of(
+                    new Attribute("words", ValueType.WORDS, "The value as a list, such as of algorithms"),
+                    new Attribute("user", ValueType.TEXT, "The user that logs in, such as root"),
+                    new Attribute("caller", ValueType.TEXT, "member, self, controller, admin, match or outside")),
+            List.of(),
+            true);
+
+    private static final Pattern KEYWORD = Pattern.compile("[A-Za-z][A-Za-z0-9]{1,63}");
+
+    private static final Set<String> MAY_BE_SECRET =
+            Set.of("setenv", "forcecommand", "authorizedkeyscommand", "authorizedprincipalscommand");
+
+    /** sshd -T omits these if they are not set. */
+    private static final Set<String> OPTIONAL =
+            Set.of("allowusers", "allowgroups", "denyusers", "denygroups", "acceptenv", "hostcertificate", "subsystem");
+
+    /** The subjects become the keywords of effective.pl. With UsePAM, no connection's settings are empty. */
+    private static final String SCRIPT = "splice @ARGV, 3, @ARGV, join '|', 'usepam', @ARGV[3 .. $#ARGV];\n"
+            + ScriptFile.beside(Sshd.class, "effective.pl")
+            + "clocks();\nsection('finished');\n";
+
+    private static final LoginKeys NO_KEYS = new LoginKeys(Map.of(), Map.of(), List.of(), Optional.empty(), false);
+
+    private final Map<List<String>, Probe.Command<State>> commands = Collections.synchronizedMap(new HashMap<>());
+
+    /** Hides {@link Sshd#unrecognized}, which accepts only the keywords of the built-in checks. */
+    public static final class State {
+        private final Sshd sshd;
+
+        private State(Sshd sshd) {
+            this.sshd = sshd;
+        }
+    }
+
+    @Override
+    public FactSchema schema() {
+        return SCHEMA;
+    }
+
+    @Override
+    public Optional<String> problem(Query query) {
+        String keyword = SshdKeyword.of(query.subject());
+        if (!KEYWORD.matcher(query.subject()).matches() || keyword.equals("match") || keyword.equals("include")) {
+            return Optional.of(
+                    "'%s' is not an sshd setting: use a keyword such as LoginGraceTime".formatted(query.subject()));
+        }
+        return MAY_BE_SECRET.contains(keyword)
+                ? Optional.of("%s may contain a secret and is not read: test it on the node with 'command'"
+                        .formatted(query.subject()))
+                : Optional.empty();
+    }
+
+    @Override
+    public Probe<State> probe(Query query, Policy policy) {
+        return new Probe.Batch<>(
+                commands.computeIfAbsent(Sshd.callerArguments(policy), SshdFact::command),
+                List.of(SshdKeyword.withFormerName(SshdKeyword.of(query.subject()))));
+    }
+
+    private static Probe.Command<State> command(List<String> arguments) {
+        return new Probe.Command<>(
+                new ProbeCommand(
+                        "fact.sshd", Perl.command(SCRIPT, arguments.toArray(String[]::new)), Duration.ofSeconds(25)),
+                output -> output.ok()
+                        ? Sshd.parse(Sections.withClocks(output), sections -> NO_KEYS)
+                                .then(sshd -> Reading.known(new State(sshd)))
+                        : Reading.unknown("sshd could not be queried: %s", output.errorMessage()));
+    }
+
+    @Override
+    public Reading<List<Observation>> observe(State state, Query query) {
+        Sshd sshd = state.sshd;
+        String keyword = SshdKeyword.of(query.subject());
+        Optional<String> doubt = sshd.staleReason()
+                .map(why -> "%s: run '%s' and scan again".formatted(why, sshd.reloadCommand()))
+                .or(sshd::otherServer)
+                .or(() -> linesOf(sshd, keyword).unrecognized().stream()
+                        .findFirst()
+                        .map("sshd could not be queried for the block at %s"::formatted));
+        if (doubt.isPresent()) {
+            return new Reading.Unknown<>(doubt.get());
+        }
+        if (sshd.callers().stream().noneMatch(caller -> caller.settings().containsKey(keyword))) {
+            return OPTIONAL.contains(keyword)
+                    ? Reading.known(List.of())
+                    : Reading.unknown(
+                            "sshd -T does not report %s: check the spelling and the OpenSSH version", query.subject());
+        }
+        if (selectsCallers(query) && sshd.missingPeers().isPresent()) {
+            return new Reading.Unknown<>(sshd.missingPeers().get());
+        }
+        return Reading.known(List.copyOf(observations(sshd, query).keySet()));
+    }
+
+    /** One observation, with an example of its connections, for each result that the query can distinguish. */
+    private static Map<Observation, Sshd.Caller> observations(Sshd sshd, Query query) {
+        String keyword = SshdKeyword.of(query.subject());
+        Map<List<String>, Sshd.Caller> distinct = new LinkedHashMap<>();
+        for (Sshd.Caller caller : sshd.callers()) {
+            String value = caller.settings().getOrDefault(keyword, "");
+            distinct.putIfAbsent(
+                    selectsCallers(query) ? List.of(value, caller.user(), kind(caller)) : List.of(value), caller);
+        }
+        Map<Observation, Sshd.Caller> found = new LinkedHashMap<>();
+        distinct.forEach((key, caller) -> {
+            String value = SshdKeyword.canonical(keyword, key.getFirst());
+            Observation observation = Observation.of(
+                            "sshd " + query.subject(),
+                            Map.of("value", value, "words", value, "user", caller.user(), "caller", kind(caller)))
+                    .in(distinct.size() == 1 ? "" : "for %s from %s".formatted(caller.user(), from(caller)))
+                    .from(winner(sshd, keyword, caller)
+                            .map(line -> "set in " + line.place()
+                                    + (line.match().isEmpty() ? "" : " under Match " + line.match()))
+                            .orElse("the default or a command-line option"));
+            found.put(observation, caller);
+        });
+        return found;
+    }
+
+    private static boolean selectsCallers(Query query) {
+        return query.attributes().contains("user") || query.attributes().contains("caller");
+    }
+
+    private static String kind(Sshd.Caller caller) {
+        return switch (caller.kind()) {
+            case PEER -> "member";
+            case CLIENT -> "controller";
+            default -> caller.kind().name().toLowerCase(Locale.ROOT);
+        };
+    }
+
+    private static String from(Sshd.Caller caller) {
+        return caller.kind() == Sshd.Kind.MATCH ? caller.address() : caller.kind().description;
+    }
+
+    private static ConfigLines linesOf(Sshd sshd, String keyword) {
+        ConfigLines all = sshd.written();
+        return new ConfigLines(
+                all.main(),
+                all.lines().stream()
+                        .filter(line -> SshdKeyword.of(line.keyword()).equals(keyword))
+                        .toList(),
+                all.include(),
+                all.matches());
+    }
+
+    /** A file may spell the value differently, or only add to and remove from a default list. */
+    private static Optional<ConfigLines.Line> winner(Sshd sshd, String keyword, Sshd.Caller caller) {
+        String effective = SshdKeyword.canonical(keyword, caller.settings().getOrDefault(keyword, ""));
+        return linesOf(sshd, keyword)
+                .winner(
+                        line -> line.match().isEmpty()
+                                || line.value().matches("[-+^].*")
+                                || SshdKeyword.canonical(keyword, line.value()).equals(effective),
+                        caller);
+    }
+
+    @Override
+    public String canonical(Query query, String attribute, String value) {
+        return attribute.equals("value") ? SshdKeyword.canonical(SshdKeyword.of(query.subject()), value) : value;
+    }
+
+    @Override
+    public Reading<List<Observation>> given(Query query, Observation item) {
+        return Reading.known(
+                List.of(item.values().containsKey("words") ? item : item.with("words", item.value("value"))));
+    }
+
+    @Override
+    public String describeMissing(Query query) {
+        return "sshd %s is not set%s".formatted(query.subject(), selectsCallers(query) ? " for these connections" : "");
+    }
+
+    @Override
+    public String describePresent(Query query, Observation found) {
+        return "%s is present (%s)".formatted(found.label(), found.origin());
+    }
+
+    @Override
+    public Optional<Remedy> fix(State state, Query query, List<Deviation> deviations) {
+        if (selectsCallers(query)) {
+            return Optional.of(Remedy.refused(
+                    "the check applies only to some connections, but a drop-in file would change all of them",
+                    "set %s in a Match block manually".formatted(query.subject())));
+        }
+        String keyword = SshdKeyword.of(query.subject());
+        Map<Observation, Sshd.Caller> callers = observations(state.sshd, query);
+        List<ConfigLines.Line> causes = deviations.stream()
+                .flatMap(deviation -> deviation.found().map(callers::get).stream())
+                .flatMap(caller -> winner(state.sshd, keyword, caller).stream())
+                .toList();
+        return Optional.of(KeywordFix.remedy(state.sshd, query.subject(), deviations.getFirst(), causes));
+    }
+}
