@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** One comparison of an attribute with required values. */
 public final class Condition {
 
+    /** The value of an attribute that has none, such as the version of a missing package. It satisfies no condition. */
+    public static final String UNSET = "(not set)";
+
     private static final int SHOWN = 120;
 
     private final Attribute attribute;
@@ -45,6 +48,9 @@ public final class Condition {
 
     /** Whether the value satisfies the condition; empty if it is not a number but has to be. */
     public Optional<Boolean> test(String value) {
+        if (value.equals(UNSET)) {
+            return Optional.of(false);
+        }
         ValueType type = attribute.type();
         String first = values.getFirst();
         return switch (matcher) {

@@ -1,0 +1,129 @@
+package holdfast.fact.linux;
+
+import holdfast.fact.Attribute;
+import holdfast.fact.Condition;
+import holdfast.fact.Deviation;
+import holdfast.fact.Fact;
+import holdfast.fact.FactProbe;
+import holdfast.fact.FactSchema;
+import holdfast.fact.Observation;
+import holdfast.fact.Query;
+import holdfast.fact.Rows;
+import holdfast.fact.ValueType;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.probe.ScriptFile;
+import holdfast.text.Glob;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The listening TCP sockets and unconnected UDP sockets. */
+public final class ListeningFact implements Fact<Reading<List<ListeningFact.Socket>>> {
+
+    private static final String PROGRAM = "program";
+    private static final String LOOPBACK = "loopback";
+
+    private static final Pattern SUBJECT = Pattern.compile("\\*|(?:tcp|udp|\\*)/(?:\\*|([1-9]\\d{0,4}))");
+    private static final Pattern LOCAL = Pattern.compile("(::ffff:)?127\\..*|::1|.*%lo");
+
+    private static final FactSchema SCHEMA = new FactSchema(
+            "listening",
+            "A protocol and port, such as tcp/23, udp/* or *",
+            new Attribute("port", ValueType.NUMBER, "The port"),
+            List.of(
+                    new Attribute("protocol", ValueType.TEXT, "tcp or udp"),
+                    new Attribute("address", ValueType.TEXT, "The local address; 0.0.0.0, :: or * for all"),
+                    new Attribute(PROGRAM, ValueType.TEXT, "The process name, or kernel"),
+                    new Attribute(LOOPBACK, ValueType.BOOLEAN, "Whether only the node itself can connect")),
+            List.of(),
+            false);
+
+    private static final FactProbe<Reading<List<Socket>>> PROBE = new FactProbe<>(
+            "listening",
+            ScriptFile.beside(ListeningFact.class, "listening.pl"),
+            Duration.ofSeconds(20),
+            ListeningFact::parse);
+
+    /** A socket, with its protocol and port in the form of a subject. */
+    public record Socket(String subject, Observation observation) {}
+
+    private static Reading<List<Socket>> parse(Rows output) {
+        return output.of("sockets")
+                .then(rows -> Reading.known(rows.stream()
+                        .map(ListeningFact::socket)
+                        .sorted(Comparator.comparing(one -> one.observation().name()))
+                        .toList()));
+    }
+
+    private static Socket socket(List<String> row) {
+        String subject = row.get(0) + "/" + row.get(1);
+        String address = row.get(2);
+        Observation found = Observation.of(
+                subject + " on " + address,
+                Map.of(
+                        "protocol",
+                        row.get(0),
+                        "port",
+                        row.get(1),
+                        "address",
+                        address.replaceFirst("%.*", ""),
+                        LOOPBACK,
+                        Boolean.toString(LOCAL.matcher(address).matches())));
+        return new Socket(subject, row.get(3).isEmpty() ? found : found.with(PROGRAM, Reading.known(row.get(3))));
+    }
+
+    @Override
+    public FactSchema schema() {
+        return SCHEMA;
+    }
+
+    @Override
+    public Optional<String> problem(Query query) {
+        Matcher subject = SUBJECT.matcher(query.subject());
+        return subject.matches() && (subject.group(1) == null || Integer.parseInt(subject.group(1)) <= 65_535)
+                ? Optional.empty()
+                : Optional.of("expected a protocol and port such as tcp/23, udp/* or \"*\"");
+    }
+
+    @Override
+    public Probe<Reading<List<Socket>>> probe(Query query, Policy policy) {
+        return PROBE.reading(query.attributes().contains(PROGRAM) ? "programs" : "sockets");
+    }
+
+    @Override
+    public Reading<List<Observation>> observe(Reading<List<Socket>> state, Query query) {
+        return state.then(sockets -> Reading.known(sockets.stream()
+                .filter(one -> Glob.matches(query.subject(), one.subject()))
+                .map(Socket::observation)
+                .toList()));
+    }
+
+    @Override
+    public String describe(Observation found, Condition condition, String value) {
+        return condition.attribute().name().equals(LOOPBACK)
+                ? "%s is %sa loopback socket".formatted(found.name(), value.equals("true") ? "" : "not ")
+                : Fact.super.describe(found, condition, value);
+    }
+
+    @Override
+    public String describePresent(Query query, Observation found) {
+        String program = found.value(PROGRAM) instanceof Reading.Known<String>(var name) ? name : "a program";
+        return "%s listens on %s".formatted(query.attributes().contains(PROGRAM) ? program : "a program", found.name());
+    }
+
+    @Override
+    public String describeMissing(Query query) {
+        return "nothing listens on " + query.subject();
+    }
+
+    @Override
+    public List<String> advice(Query query, List<Deviation> deviations) {
+        return List.of("list the sockets and their programs: ss -lntup");
+    }
+}

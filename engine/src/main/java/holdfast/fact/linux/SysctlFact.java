@@ -1,0 +1,168 @@
+package holdfast.fact.linux;
+
+import holdfast.change.Remedy;
+import holdfast.fact.Attribute;
+import holdfast.fact.Condition;
+import holdfast.fact.Deviation;
+import holdfast.fact.Fact;
+import holdfast.fact.FactProbe;
+import holdfast.fact.FactSchema;
+import holdfast.fact.Observation;
+import holdfast.fact.Query;
+import holdfast.fact.Rows;
+import holdfast.fact.ValueType;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.probe.ScriptFile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** A kernel parameter: its running value, and its value after the next boot. */
+public final class SysctlFact implements Fact<SysctlFact.State> {
+
+    static final String VALUE = "value";
+    static final String AT_BOOT = "after the next boot";
+
+    private static final String PERSISTENT = "persistent";
+    private static final Pattern KEY = Pattern.compile("[a-z]+(/[\\w*@-][\\w*@.:-]{0,63}){1,8}");
+
+    private static final FactSchema SCHEMA = new FactSchema(
+            "sysctl",
+            "A kernel parameter, such as net.ipv4.ip_forward; * matches within one component",
+            new Attribute(VALUE, ValueType.TEXT, "The running value, and the value after the next boot"),
+            List.of(),
+            List.of(new FactSchema.Option(
+                    PERSISTENT, "false accepts a parameter that no file sets, if its running value is correct")),
+            true);
+
+    private static final FactProbe<State> PROBE = new FactProbe<>(
+            "sysctl", ScriptFile.beside(SysctlFact.class, "sysctl.pl"), Duration.ofSeconds(15), State::new);
+
+    /** The running values, and the parsed files. */
+    public static final class State {
+        final Rows rows;
+        final Reading<SysctlFiles> files;
+        final Reading<SysctlFiles> legacy;
+
+        State(Rows rows) {
+            this.rows = rows;
+            files = rows.of(":files").then(lines -> Reading.known(new SysctlFiles(lines, "line")));
+            legacy = rows.of(":files").then(lines -> Reading.known(new SysctlFiles(lines, "legacy")));
+        }
+    }
+
+    @Override
+    public FactSchema schema() {
+        return SCHEMA;
+    }
+
+    @Override
+    public Optional<String> problem(Query query) {
+        if (!isKey(SysctlFiles.path(query.subject()))) {
+            return Optional.of("expected a kernel parameter such as net.ipv4.ip_forward");
+        }
+        return query.option(PERSISTENT)
+                .filter(value -> ValueType.BOOLEAN.parse(value).isEmpty())
+                .map(value -> "persistent must be true or false");
+    }
+
+    static boolean isKey(String path) {
+        return KEY.matcher(path).matches();
+    }
+
+    @Override
+    public Probe<State> probe(Query query, Policy policy) {
+        return PROBE.reading(SysctlFiles.path(query.subject()));
+    }
+
+    @Override
+    public Reading<List<Observation>> observe(State state, Query query) {
+        boolean mustBeSet =
+                !query.option(PERSISTENT).flatMap(ValueType.BOOLEAN::parse).equals(Optional.of("false"));
+        return state.rows.of(SysctlFiles.path(query.subject())).then(rows -> {
+            List<Observation> found = new ArrayList<>();
+            for (List<String> row : rows) {
+                String name = SysctlFiles.name(row.get(1));
+                switch (row.getFirst()) {
+                    case "key" -> {
+                        Observation running = Observation.of(name, Map.of(VALUE, SysctlFiles.normal(row.get(2))));
+                        found.add(running);
+                        if (!row.get(3).equals("ro")) {
+                            atBoot(state, row.get(1), running.in(AT_BOOT), mustBeSet)
+                                    .ifPresent(found::add);
+                        }
+                    }
+                    case "unreadable" ->
+                        found.add(Observation.of(name, Map.of())
+                                .with(VALUE, Reading.unknown("it was not read: %s", row.get(2))));
+                    case "related" -> {}
+                    default -> {
+                        return Reading.unknown("unrecognized row '%s'", row.getFirst());
+                    }
+                }
+            }
+            return Reading.known(found);
+        });
+    }
+
+    private static Optional<Observation> atBoot(State state, String key, Observation item, boolean mustBeSet) {
+        if (!(state.files instanceof Reading.Known<SysctlFiles>(var files))) {
+            return Optional.of(item.with(VALUE, state.files.then(unused -> Reading.known(""))));
+        }
+        Optional<SysctlFiles.Line> line =
+                files.deciding(key).filter(one -> one.value().isPresent());
+        if (line.isPresent()) {
+            String place = line.get().place();
+            Reading<String> value = line.get().isExact()
+                    ? Reading.known(line.get().value().orElseThrow())
+                    : Reading.unknown("the pattern in %s is not supported", place);
+            return Optional.of(item.with(VALUE, value).from("set in " + place));
+        }
+        boolean isIgnored = files.naming(key).isEmpty()
+                && state.legacy instanceof Reading.Known<SysctlFiles>(var legacy)
+                && legacy.naming(key).isPresent();
+        return mustBeSet || isIgnored
+                ? Optional.of(item.with(VALUE, Reading.known(Condition.UNSET))
+                        .from(isIgnored ? "/etc/sysctl.conf is not read at boot" : ""))
+                : Optional.empty();
+    }
+
+    @Override
+    public String canonical(Query query, String attribute, String value) {
+        return SysctlFiles.normal(value);
+    }
+
+    @Override
+    public String describe(Observation found, Condition condition, String value) {
+        return value.equals(Condition.UNSET)
+                ? "%s is not set in any sysctl.d file, expected %s%s"
+                        .formatted(
+                                found.name(),
+                                condition.expected(),
+                                found.origin().isEmpty() ? "" : " (" + found.origin() + ")")
+                : Fact.super.describe(found, condition, value);
+    }
+
+    @Override
+    public String describeMissing(Query query) {
+        return "the kernel has no parameter " + query.subject();
+    }
+
+    @Override
+    public Optional<Remedy> fix(State state, Query query, List<Deviation> deviations) {
+        return Optional.of(
+                state.files instanceof Reading.Known<SysctlFiles>(var files)
+                                && state.rows.of(":node") instanceof Reading.Known<List<List<String>>>(var node)
+                                && state.rows.of(SysctlFiles.path(query.subject()))
+                                        instanceof Reading.Known<List<List<String>>>(var rows)
+                        ? new SysctlFix(files, node, rows).remedy(deviations)
+                        : Remedy.refused(
+                                "the sysctl.d files could not be read",
+                                "inspect them: systemd-analyze cat-config sysctl.d"));
+    }
+}

@@ -1,0 +1,94 @@
+# Arguments: paths below /proc/sys, which may contain *. Prints their running values, the lines of the files that
+# systemd-sysctl reads at the next boot, and what a fix must know.
+my $secret = qr/(?:tcp_fastopen_key|stable_secret)/;
+
+sub entries {
+    my ($directory) = @_;
+    opendir(my $all, $directory) or return;
+    my @names = sort grep { !/^\./ } readdir $all;
+    return @names;
+}
+
+sub expand {
+    my ($glob) = @_;
+    my @found = ("");
+    for my $part (split m{/}, $glob) {
+        my $pattern = join ".*", map { quotemeta } split /\*/, $part, -1;
+        my @next;
+        for my $parent (@found) {
+            push @next, map { "$parent/$_" } $part =~ /\*/ ? grep { /^$pattern\z/ } entries("/proc/sys$parent") : $part;
+        }
+        @found = @next;
+    }
+    return map { substr $_, 1 } grep { -f "/proc/sys$_" } @found;
+}
+
+sub value {
+    my ($role, $key) = @_;
+    return row("unreadable", $key, "it is a secret") if $key =~ $secret;
+    my $value = slurp("/proc/sys/$key");
+    return row("unreadable", $key, "$!") unless defined $value;
+    return row($role, $key, $value, (stat "/proc/sys/$key")[2] & oct(200) ? "rw" : "ro");
+}
+
+# The keys that the kernel also changes when this one is written.
+sub related {
+    my ($key) = @_;
+    my $shared = join "|", qw(forwarding ignore_routes_with_linkdown addr_gen_mode disable_policy);
+    return ("net/ipv4/conf/*/forwarding", "net/ipv4/conf/all/accept_redirects")
+        if $key eq "net/ipv4/ip_forward" || $key eq "net/ipv4/conf/all/forwarding";
+    if ($key =~ m{^net/ipv6/conf/(?:all|default)/($shared)\z}) { return "net/ipv6/conf/*/$1" }
+    if ($key =~ m{^(vm/\w+)_(?:k?bytes|ratio)\z}) { return ("$1_bytes", "$1_kbytes", "$1_ratio") }
+    return;
+}
+
+sub lines {
+    my ($role, $file) = @_;
+    return unless -f $file;
+    my $number = 0;
+    for (split /\n/, slurp($file) // die "$file: $!\n") {
+        $number++;
+        row($role, $file, $number, $_) if /^\s*[^#;\s]/ && !/$secret/;
+    }
+    return;
+}
+
+# /run is left out, because it is empty after a boot.
+sub files {
+    my %file;
+    for my $directory (qw(/etc /usr/local/lib /usr/lib /lib)) {
+        $file{$_} //= "$directory/sysctl.d/$_" for grep { /\.conf\z/ } entries("$directory/sysctl.d");
+    }
+    lines("line", $file{$_}) for sort keys %file;
+    lines("legacy", "/etc/sysctl.conf");
+    return;
+}
+
+sub routing {
+    my ($ipv4) = (slurp("/proc/net/snmp") // "") =~ /^Ip:(?: \d+){5} (\d+)/m;
+    my ($ipv6) = (slurp("/proc/net/snmp6") // "") =~ /^Ip6OutForwDatagrams\s+(\d+)/m;
+    row("ipv4", "it has forwarded packets since it started") if $ipv4;
+    row("ipv6", "it has forwarded packets since it started") if $ipv6;
+    for my $file ("/etc/network/interfaces", map { "/etc/network/interfaces.d/$_" } entries("/etc/network/interfaces.d")) {
+        my $text = (slurp($file) // "") =~ s/^\s*#.*//mgr;
+        row("ipv4", "$file configures routing or NAT") if $text =~ /ip_forward|ip-forward\s+(?:on|yes|1)|ipv4\S+forwarding/ || $text =~ /MASQUERADE|SNAT/;
+        row("ipv6", "$file configures routing") if $text =~ /ip6-forward\s+(?:on|yes|1)|ipv6\S+forwarding/;
+    }
+    # 0x40000 is RTF_ADDRCONF.
+    my @flags = (slurp("/proc/net/ipv6_route") // "") =~ / ([0-9a-f]{8}) +\S+$/mg;
+    row("advertised", "") if grep { hex($_) & 0x40000 } @flags;
+    return;
+}
+
+my $network;
+each_subject(sub {
+    my @keys = expand($_[0]);
+    value("key", $_) for @keys;
+    value("related", $_) for map { expand($_) } map { related($_) } @keys;
+    $network ||= grep { /forward|rp_filter|accept_ra|autoconf/ } @keys;
+});
+subject(":files", \&files);
+subject(":node", sub {
+    row("firewall", "") if -e "/usr/sbin/pve-firewall";
+    routing() if $network;
+});

@@ -1,0 +1,31 @@
+# Records and restores the state of units. The links are compared, because "enable" and "disable" also follow Also= and
+# Alias= and change init scripts, so that neither is the exact reverse of the other.
+export LC_ALL=C
+umask 022
+kept=/var/lib/holdfast/.units/${change:?}
+links() { find /etc/systemd/system /run/systemd/system /etc/rc?.d -type l ! -name 'holdfast-*' -printf '%p %l\n' 2>/dev/null | sort; }
+
+record() { # UNIT...
+    rm -rf "$kept" && mkdir -p "$kept" && true >"$kept/start" && true >"$kept/stop" || exit
+    for unit; do
+        if systemctl is-active --quiet "$unit"; then echo "$unit" >>"$kept/start"; else echo "$unit" >>"$kept/stop"; fi
+    done
+    links >"$kept/.before" && mv "$kept/.before" "$kept/before" || exit
+    trap 'links >"$kept/after"' EXIT
+}
+
+restore() {
+    [ -e "$kept/before" ] || return 0
+    [ -s "$kept/after" ] || links >"$kept/after"
+    while IFS= read -r unit; do
+        case $(systemctl is-active "$unit") in inactive | failed) ;; *) systemctl stop "$unit" || exit ;; esac
+    done <"$kept/stop"
+    comm -13 "$kept/before" "$kept/after" | while read -r link _; do
+        if [ -L "$link" ]; then rm "$link" || exit; fi
+        case ${link%/*} in *.wants | *.requires) rmdir "${link%/*}" 2>/dev/null || : ;; esac
+    done || exit
+    comm -23 "$kept/before" "$kept/after" | while read -r link target; do
+        [ -e "$link" ] || { mkdir -p "${link%/*}" && ln -sfn "$target" "$link"; } || exit
+    done || exit
+    systemctl daemon-reload && xargs -r -d '\n' systemctl start <"$kept/start" && rm -r "$kept"
+}
