@@ -1,6 +1,7 @@
 package holdfast.checks;
 
 import holdfast.check.Check;
+import holdfast.check.CheckRegistry;
 import holdfast.checks.access.Administrators;
 import holdfast.checks.access.ApprovedList;
 import holdfast.checks.access.Consistency;
@@ -155,4 +156,9 @@ public final class Catalogue {
             new Synchronized());
 
     private Catalogue() {}
+
+    /** Returns the built-in checks, to which a command adds those from files. */
+    public static CheckRegistry registry() {
+        return CheckRegistry.of(ALL);
+    }
 }

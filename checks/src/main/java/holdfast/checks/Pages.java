@@ -3,6 +3,7 @@ package holdfast.checks;
 import static java.util.stream.Collectors.joining;
 
 import holdfast.check.Check;
+import holdfast.check.CheckRegistry;
 import holdfast.policy.Policies;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +16,42 @@ public final class Pages {
 
     private Pages() {}
 
-    /** Returns the page as Markdown. */
+    /** Returns the page of any check in the registry as Markdown. */
+    public static String text(CheckRegistry registry, Check<?> check) {
+        return registry.custom(check.id())
+                .map(custom -> """
+                        # %s
+
+                        `%s`, severity %s, scope %s, tags %s
+
+                        Defined in %s
+
+                        %s
+                        %s""".formatted(
+                        check.definition().title(),
+                        check.id(),
+                        check.definition().severity().label(),
+                        scope(check),
+                        check.definition().tags().isEmpty()
+                                ? "none"
+                                : String.join(", ", check.definition().tags()),
+                        custom.where(),
+                        custom.explanation().strip(),
+                        check.definition().references().isEmpty() ? "" : "\n## References\n\n" + references(check)))
+                .orElseGet(() -> text(check));
+    }
+
+    private static String scope(Check<?> check) {
+        return check instanceof Check.OfCluster ? "cluster" : "node";
+    }
+
+    private static String references(Check<?> check) {
+        return check.definition().references().stream()
+                .map(reference -> "- " + reference)
+                .collect(joining("\n"));
+    }
+
+    /** Returns the page of a built-in check as Markdown. */
     public static String text(Check<?> check) {
         return """
                 # %s
@@ -35,7 +71,7 @@ public final class Pages {
                 check.definition().title(),
                 check.id(),
                 check.definition().severity().label(),
-                check instanceof Check.OfCluster ? "cluster" : "node",
+                scope(check),
                 String.join(", ", check.definition().tags()),
                 explanation(check).strip(),
                 check.probe(Policies.builtIn().base())
@@ -45,9 +81,14 @@ public final class Pages {
                         .distinct()
                         .collect(joining("\n"))
                         .transform(lines -> lines.isEmpty() ? "- the node's clock, while the other probes run" : lines),
-                check.definition().references().stream()
-                        .map(reference -> "- " + reference)
-                        .collect(joining("\n")));
+                references(check));
+    }
+
+    /** Returns the explanation of any check in the registry. */
+    public static String explanation(CheckRegistry registry, Check<?> check) {
+        return registry.custom(check.id())
+                .map(CheckRegistry.Custom::explanation)
+                .orElseGet(() -> explanation(check));
     }
 
     /**

@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.cli.checks.ChecksCommand;
 import holdfast.cli.console.Commands;
 import holdfast.problem.Problems;
 import java.util.List;
@@ -62,7 +63,7 @@ record CommandLineError(String message, Optional<OptionSpec> option) {
     }
 
     private static CommandLineError unexpectedArgument(CommandLine line, String word) {
-        if (line.getSubcommands().isEmpty()) {
+        if (line.getSubcommands().isEmpty() || line.getCommand() instanceof ChecksCommand) {
             return new CommandLineError("unexpected argument '%s'".formatted(word), Optional.empty());
         }
         String program = line.getCommandSpec().qualifiedName();

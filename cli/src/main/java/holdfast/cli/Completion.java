@@ -1,12 +1,13 @@
 package holdfast.cli;
 
 import holdfast.check.Check;
-import holdfast.checks.Catalogue;
+import holdfast.check.CheckRegistry;
 import holdfast.checks.TemplatesIndex;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
 import holdfast.cli.history.RunNames;
 import holdfast.cli.options.CheckSelection;
+import holdfast.cli.options.CheckSources;
 import holdfast.cli.scan.ScanCommand;
 import holdfast.notify.Topic;
 import holdfast.report.ReportFormat;
@@ -113,6 +114,7 @@ record Completion(String kind, Map<String, String> words) {
      * @param positionals the number of positional arguments so far
      * @param literal whether {@code --} has ended the options
      * @param inventory the values of {@code -i} so far
+     * @param checkDirectories the values of {@code --checks-dir} so far
      */
     private record Cursor(
             Environment environment,
@@ -120,18 +122,30 @@ record Completion(String kind, Map<String, String> words) {
             Optional<ArgSpec> awaiting,
             int positionals,
             boolean literal,
-            List<String> inventory) {
+            List<String> inventory,
+            List<String> checkDirectories) {
+
+        CheckRegistry registry() {
+            return new CheckSources(environment)
+                    .from(checkDirectories.stream()
+                            .map(directory -> Path.of(home(directory)))
+                            .toList())
+                    .loadOrBuiltIn(note -> {});
+        }
 
         static Cursor before(Environment environment, CommandLine root, List<String> words) {
             CommandSpec command = root.getCommandSpec();
             Optional<ArgSpec> awaiting = Optional.empty();
             List<String> inventory = new ArrayList<>();
+            List<String> checkDirectories = new ArrayList<>();
             int positionals = 0;
             boolean literal = false;
             for (String word : words) {
                 if (awaiting.isPresent()) {
                     if (isInventory(awaiting.get())) {
                         inventory.add(word);
+                    } else if (isChecksDir(awaiting.get())) {
+                        checkDirectories.add(word);
                     }
                     awaiting = Optional.empty();
                 } else if (!literal && word.equals("--")) {
@@ -149,6 +163,8 @@ record Completion(String kind, Map<String, String> words) {
                             awaiting = Optional.of(option);
                         } else if (isInventory(option)) {
                             inventory.add(word.substring(word.indexOf('=') + 1));
+                        } else if (isChecksDir(option)) {
+                            checkDirectories.add(word.substring(word.indexOf('=') + 1));
                         }
                     }
                 } else if (command.subcommands().containsKey(word)) {
@@ -157,13 +173,17 @@ record Completion(String kind, Map<String, String> words) {
                     positionals++;
                 }
             }
-            return new Cursor(environment, command, awaiting, positionals, literal, inventory);
+            return new Cursor(environment, command, awaiting, positionals, literal, inventory, checkDirectories);
         }
 
         /** In a cluster of short options, only the last one can take a value. */
         private static OptionSpec option(CommandSpec command, String word) {
             String name = word.replaceFirst("=.*", "");
             return command.findOption(name.startsWith("--") ? name : "-" + name.charAt(name.length() - 1));
+        }
+
+        private static boolean isChecksDir(ArgSpec argument) {
+            return argument instanceof OptionSpec option && option.longestName().equals("--checks-dir");
         }
 
         private static boolean isInventory(ArgSpec argument) {
@@ -219,8 +239,8 @@ record Completion(String kind, Map<String, String> words) {
                         : starting(named(ReportFormat.labels(), "="), before, partial);
             case "VARS" -> partial.startsWith("@") ? files(before + "@", partial.substring(1)) : NOTHING;
             case "TOPIC" -> listed(named(Topic.labels(), ""), before, partial);
-            case "ID" -> listed(checks(), before, partial);
-            case "TAG" -> listed(tags(), before, partial);
+            case "ID", "CHECK" -> listed(checks(place.registry()), before, partial);
+            case "TAG" -> listed(tags(place.registry()), before, partial);
             case "RUN", "EARLIER", "LATER" ->
                 place.command().name().equals("undo") || place.command().name().equals("fix")
                         ? starting(RunNames.changing(place.environment()), before, partial)
@@ -248,15 +268,16 @@ record Completion(String kind, Map<String, String> words) {
         return report && before.isEmpty() ? FILES : starting(RunNames.newest(place.environment()), before, partial);
     }
 
-    private static Map<String, String> checks() {
+    private static Map<String, String> checks(CheckRegistry registry) {
         Map<String, String> checks = new LinkedHashMap<>();
-        Catalogue.ALL.forEach(check -> checks.put(check.id(), check.definition().title()));
+        registry.all()
+                .forEach(check -> checks.put(check.id(), check.definition().title()));
         return checks;
     }
 
-    private static Map<String, String> tags() {
+    private static Map<String, String> tags(CheckRegistry registry) {
         Map<String, String> tags = new TreeMap<>();
-        for (Check<?> check : Catalogue.ALL) {
+        for (Check<?> check : registry.all()) {
             CheckSelection.tagsOf(check).forEach(tag -> tags.merge(tag, check.id(), (some, one) -> some + ", " + one));
         }
         return tags;

@@ -7,6 +7,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.AnsibleOptions;
 import holdfast.cli.options.FormatOption;
+import holdfast.cli.settings.CheckDirectories;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
@@ -92,6 +93,7 @@ final class ConfigCommand implements Callable<Integer> {
                         + settings.project()
                                 .map(Path::toString)
                                 .orElse("no holdfast.yml in this directory or its parents"));
+        CheckDirectories.standard(settings).forEach(directory -> terminal.out().println("checks:   " + directory));
         terminal.out().println("Precedence: command-line options, HOLDFAST_… variables, project file, user file.");
         settings.ignored().forEach(new Notices(environment, false));
         return 0;
@@ -124,7 +126,15 @@ final class ConfigCommand implements Callable<Integer> {
             case FORKS -> "automatic";
             case STORE -> environment.state().resolve("history.db").toString();
             case NOTIFY_SMTP -> "local sendmail";
-            case TEMPLATES, NOTIFY, NOTIFY_ON, NOTIFY_PASSWORD, NOTIFY_FROM, NOTIFY_SECRET, NOTIFY_CA, TRUST -> "-";
+            case TEMPLATES,
+                    CHECKS_DIR,
+                    NOTIFY,
+                    NOTIFY_ON,
+                    NOTIFY_PASSWORD,
+                    NOTIFY_FROM,
+                    NOTIFY_SECRET,
+                    NOTIFY_CA,
+                    TRUST -> "-";
         };
     }
 

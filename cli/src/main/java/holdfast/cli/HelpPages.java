@@ -32,6 +32,7 @@ final class HelpPages {
             Map.entry("InventoryOptions", "Inventory and policy"),
             Map.entry("AnsibleOptions", "Ansible compatibility"),
             Map.entry("CheckSelection", "Check selection"),
+            Map.entry("CheckSources", "Check selection"),
             Map.entry("SshOptionGroup", "Connection"),
             Map.entry("FixOptions", "Rollout"),
             Map.entry("TemplatesOption", "Rollout"),

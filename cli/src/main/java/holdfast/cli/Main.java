@@ -2,6 +2,7 @@ package holdfast.cli;
 
 import holdfast.cli.access.AccessCommand;
 import holdfast.cli.backup.BackupCommand;
+import holdfast.cli.checks.ChecksCommand;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;

@@ -23,6 +23,7 @@ import holdfast.check.Check;
 import holdfast.check.CheckInfo;
 import holdfast.checks.Catalogue;
 import holdfast.checks.Pages;
+import holdfast.cli.console.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -244,6 +245,17 @@ final class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("holdfast.cli..").and(not(resideInAnyPackage(SHARED_BY_COMMANDS))))
             .because("a command is selected by its first word and loaded without the other commands");
+
+    @ArchTest
+    static final ArchRule commands_get_their_checks_from_the_registry = noClasses()
+            .that()
+            .resideInAPackage("holdfast.cli..")
+            .and()
+            .doNotBelongToAnyOf(Environment.class)
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(Catalogue.class)
+            .because("the list of built-in checks lacks those from files");
 
     @ArchTest
     static final ArchRule only_cli_uses_picocli = noClasses()

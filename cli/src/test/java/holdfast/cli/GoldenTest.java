@@ -3,6 +3,7 @@ package holdfast.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.check.Severity;
+import holdfast.checks.Catalogue;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.scan.ConsoleView;
@@ -158,7 +159,12 @@ public final class GoldenTest {
                 display.colour(),
                 display.unicode(),
                 display.columns());
-        new ConsoleView(terminal, display.verbose(), display.all(), TypedCommand.of("holdfast", "scan -i fleet.yml"))
+        new ConsoleView(
+                        terminal,
+                        Catalogue.registry(),
+                        display.verbose(),
+                        display.all(),
+                        TypedCommand.of("holdfast", "scan -i fleet.yml"))
                 .show(run);
         String text = out.toString(StandardCharsets.UTF_8);
         compare(name, run.exitCode(Severity.LOW), text);

@@ -2,6 +2,7 @@ package holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import holdfast.checks.Catalogue;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.journal.JournalDirectory;
@@ -37,7 +38,7 @@ public record Program(Path state, Function<Supplier<Connector>, Connector> conne
     }
 
     public Environment environment(Terminal terminal) {
-        return new Environment(terminal, connector, clock, () -> state, LIMITS);
+        return new Environment(terminal, connector, clock, () -> state, LIMITS, Catalogue::registry);
     }
 
     public JournalDirectory runs() {

@@ -405,7 +405,7 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
             // The digest covers only the selected hosts' policies.
             if (sameHosts
                     && !before.context().policyDigest().equals(after.context().policyDigest())) {
-                remarks.add("the policy or a built-in profile has changed since the earlier run");
+                remarks.add("the policy, a built-in profile or a check file has changed since the earlier run");
             }
             if (!before.context().limit().equals(after.context().limit())) {
                 remarks.add("the runs have different scopes: %s before, %s now".formatted(limit(before), limit(after)));

@@ -32,7 +32,7 @@ final class InventoryFiles {
     private static final Pattern PRIVATE_KEY = Pattern.compile("\\s*-----BEGIN [A-Z ]*PRIVATE KEY-----");
 
     private static final Pattern IGNORED = Pattern.compile(
-            "\\..*|group_vars|host_vars|vars_plugins|.*(~|\\.(orig|cfg|retry|bak|pyc|pyo|swp|rpm|md|txt|rst|known_hosts|py\\.lock))");
+            "\\..*|group_vars|host_vars|vars_plugins|checks\\.d|.*(~|\\.(orig|cfg|retry|bak|pyc|pyo|swp|rpm|md|txt|rst|known_hosts|py\\.lock))");
     private static final Pattern YAML_START = Pattern.compile("---.*|\\{.*|[\"']?[\\w.-]+[\"']?:(\\s.*)?");
     private static final Pattern TOML_HOSTS =
             Pattern.compile("(?m)^[ \\t]*+\\[.*\\.(hosts|vars)\\b|^[ \\t]*+(hosts|children)\\s*=");

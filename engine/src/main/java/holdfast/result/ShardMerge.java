@@ -132,7 +132,7 @@ public record ShardMerge(Run run, List<String> split) {
             if (!run.context().policyDigest().equals(one.context().policyDigest())
                     || !run.context().limit().equals(one.context().limit())) {
                 return Optional.of(
-                        "%s and %s used different hosts or policies: run all shards with the same -i, -l, -e and --policy"
+                        "%s and %s used different hosts or policies: run all shards with the same -i, -l, -e, --policy and check files"
                                 .formatted(first, name));
             }
             if (!run.checks().equals(one.checks())) {
@@ -378,7 +378,9 @@ public record ShardMerge(Run run, List<String> split) {
                 run.nodes(),
                 run.clusters(),
                 new WaiverReview.KnownNames(
-                        checks.ids(),
+                        // The files of custom checks may exist only where the shards ran.
+                        Stream.concat(checks.ids().stream(), run.checks().stream())
+                                .toList(),
                         Stream.concat(run.nodes().stream().map(NodeResult::name), others)
                                 .toList()),
                 LocalDate.ofInstant(run.finishedAt(), ZoneOffset.UTC));

@@ -1,5 +1,7 @@
 package holdfast.cli.console;
 
+import holdfast.check.CheckRegistry;
+import holdfast.checks.Catalogue;
 import holdfast.journal.JournalDirectory;
 import holdfast.node.Connector;
 import holdfast.node.ssh.Timeouts;
@@ -15,13 +17,15 @@ import java.util.function.Supplier;
  *
  * @param connector returns the connector for remote nodes, given a supplier of the SSH connector that the options describe
  * @param stateDirectory resolved on use, because commands without state also work without a home directory
+ * @param builtInChecks resolved on use, because most commands need no checks
  */
 public record Environment(
         Terminal terminal,
         Function<Supplier<Connector>, Connector> connector,
         Clock clock,
         Supplier<Path> stateDirectory,
-        Limits limits) {
+        Limits limits,
+        Supplier<CheckRegistry> builtInChecks) {
 
     /**
      * Time limits that no option sets.
@@ -37,11 +41,16 @@ public record Environment(
 
     public static Environment ofProcess() {
         return new Environment(
-                Terminal.ofProcess(), Supplier::get, Clock.systemUTC(), StateDirectory::ofProcess, Limits.STANDARD);
+                Terminal.ofProcess(),
+                Supplier::get,
+                Clock.systemUTC(),
+                StateDirectory::ofProcess,
+                Limits.STANDARD,
+                Catalogue::registry);
     }
 
     public Environment with(Terminal other) {
-        return new Environment(other, connector, clock, stateDirectory, limits);
+        return new Environment(other, connector, clock, stateDirectory, limits, builtInChecks);
     }
 
     public Instant now() {

@@ -1,5 +1,9 @@
 package holdfast.cli.console;
 
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
 /**
  * The command line that produced a result, used to suggest follow-up commands for the same nodes.
  *
@@ -12,15 +16,26 @@ public record TypedCommand(String program, String line, String targetOptions) {
     /** Suppresses follow-up suggestions. */
     public static final TypedCommand NOTHING = new TypedCommand("", "", "");
 
+    private static final Pattern CHECKS_DIR =
+            Pattern.compile(" '?--checks-dir[= ](?:(?<='--checks-dir=)[^']*+')?(?:'[^']*+'|\\\\'|[^\\s'])*+");
+
     /** Creates a command line that selects no nodes. */
     public static TypedCommand of(String program, String rest) {
         return new TypedCommand(program, program + " " + rest, "");
+    }
+
+    /** Returns the command line's {@code --checks-dir} options, without which a custom check is unknown. */
+    public String checkOptions() {
+        return CHECKS_DIR.matcher(line).results().map(MatchResult::group).collect(Collectors.joining());
     }
 
     /** Adds the program path and connection options to a holdfast command. Other commands are returned unchanged. */
     public String completed(String command) {
         return line.isEmpty() || !command.startsWith("holdfast ")
                 ? command
-                : program + command.substring("holdfast".length()) + targetOptions;
+                : program
+                        + command.substring("holdfast".length())
+                        + targetOptions
+                        + (command.matches("holdfast (scan|fix|waive)\\b.*") ? checkOptions() : "");
     }
 }

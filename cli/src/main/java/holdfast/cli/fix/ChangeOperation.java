@@ -1,5 +1,6 @@
 package holdfast.cli.fix;
 
+import holdfast.check.CheckRegistry;
 import holdfast.check.Severity;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
@@ -42,6 +43,7 @@ final class ChangeOperation implements AutoCloseable {
 
     private final Terminal screen;
     private final Notices notices;
+    private final CheckRegistry registry;
     private final RunOptions options;
     private final FixOptions fixing;
     private final CommandSpec spec;
@@ -58,6 +60,7 @@ final class ChangeOperation implements AutoCloseable {
     ChangeOperation(
             Terminal screen,
             Notices notices,
+            CheckRegistry registry,
             RunOptions options,
             FixOptions fixing,
             CommandSpec spec,
@@ -67,6 +70,7 @@ final class ChangeOperation implements AutoCloseable {
             List<String> quorumOverrides) {
         this.screen = screen;
         this.notices = notices;
+        this.registry = registry;
         this.options = options;
         this.fixing = fixing;
         this.spec = spec;
@@ -277,7 +281,10 @@ final class ChangeOperation implements AutoCloseable {
         archive.save(run, Optional.of(id));
         if (options.printed().isPresent()) {
             ReportFormat format = options.printed().get();
-            RunOptions.print(screen, format, options.heading.on(ReportData.of(archive, run, Optional.empty(), format)));
+            RunOptions.print(
+                    screen,
+                    format,
+                    options.heading.on(ReportData.of(registry, archive, run, Optional.empty(), format)));
         } else {
             console(done, run);
         }
@@ -285,7 +292,8 @@ final class ChangeOperation implements AutoCloseable {
         if (waiting != null && waiting.ended()) {
             return 130;
         }
-        RunOptions.write(files, format -> options.heading.on(ReportData.of(archive, run, Optional.empty(), format)));
+        RunOptions.write(
+                files, format -> options.heading.on(ReportData.of(registry, archive, run, Optional.empty(), format)));
         return archive.broken() ? Math.max(code, 3) : code;
     }
 
@@ -334,7 +342,7 @@ final class ChangeOperation implements AutoCloseable {
     }
 
     private ConsoleView view() {
-        return new ConsoleView(screen, options.verbose(), options.all, options.typed(spec));
+        return new ConsoleView(screen, registry, options.verbose(), options.all, options.typed(spec));
     }
 
     private static String noChangesMessage(Result done, Run run) {

@@ -1,6 +1,7 @@
 package holdfast.cli.fix;
 
 import holdfast.check.Check;
+import holdfast.check.CheckRegistry;
 import holdfast.check.Severity;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
@@ -10,6 +11,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.options.CheckSelection;
+import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
@@ -78,6 +80,9 @@ public final class FixCommand implements Callable<Integer> {
     private CheckSelection selection = new CheckSelection();
 
     @Mixin
+    private CheckSources sources;
+
+    @Mixin
     private SshOptionGroup ssh;
 
     @Mixin
@@ -125,16 +130,19 @@ public final class FixCommand implements Callable<Integer> {
         List<RunOptions.ReportFile> files = options.files();
         RecordedOptions recordedOptions = resume == null ? RecordedOptions.NONE : resume(resume);
         ssh.validate();
-        List<Check<?>> checks = selection.checks();
+        Notices notices = new Notices(environment, options.screen.quiet);
+        CheckRegistry registry = sources.load();
+        List<Check<?>> checks = sources.select(selection, registry, inventory.sources, notices);
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
         List<String> quorumOverrides = fixing.overrides(screen);
         Templates templates = customTemplates.load();
-        Notices notices = new Notices(environment, options.screen.quiet);
         Consumer<String> facts = notices.once(options.verbose());
         // Always show which inventory and policy a changing command uses.
         inventory.chosen().forEach(notices);
         loaded.notices(hosts).forEach(facts);
+        sources.ignored(inventory.sources).forEach(facts);
+        sources.validate(hosts, notices);
         Sessions sessions = ssh.sessions(notices);
         Instant started = environment.now();
         String id = RunOptions.runId(started);
@@ -145,7 +153,7 @@ public final class FixCommand implements Callable<Integer> {
                 .toList();
         try (sessions;
                 ChangeOperation operation = new ChangeOperation(
-                        screen, notices, options, fixing, spec, id, "fix", started, quorumOverrides);
+                        screen, notices, registry, options, fixing, spec, id, "fix", started, quorumOverrides);
                 Archive archive = Archive.open(store, false, notices)) {
             Scan scan = new Scan(sessions, checks, options.forks.reads(), notices.progress(), templates)
                     .remembering(archive.past(/* deep= */ true))
@@ -169,7 +177,11 @@ public final class FixCommand implements Callable<Integer> {
                                     .filter(node -> node.state() != NodeResult.State.OK)
                                     .map(NodeResult::name)
                                     .toList(),
-                            Stream.of(ssh.arguments(), inventory.arguments(), customTemplates.arguments())
+                            Stream.of(
+                                            ssh.arguments(),
+                                            inventory.arguments(),
+                                            customTemplates.arguments(),
+                                            sources.arguments())
                                     .flatMap(List::stream)
                                     .toList(),
                             recordedOptions.directory()));
@@ -189,11 +201,11 @@ public final class FixCommand implements Callable<Integer> {
                             "fix",
                             started,
                             environment.now(),
-                            options.context(inventory, hosts, selection.words()),
+                            options.context(inventory, hosts, registry, selection.words()),
                             checks.stream().map(Check::id).toList(),
                             Changes.onNodes(after.nodes(), plan, done.outcomes()),
                             Changes.onClusters(after.clusters(), plan, done.outcomes()))
-                    .withWaivers(Waivers.reviewed(loaded, assignments, after, started));
+                    .withWaivers(Waivers.reviewed(registry, loaded, assignments, after, started));
             int code = operation.finish(done, run, threshold, archive, files);
             InventoryNotice.after(done.outcomes(), inventory.sources).ifPresent(notices);
             return code;
@@ -217,6 +229,7 @@ public final class FixCommand implements Callable<Integer> {
                 inventory.sources = run.started().inventory();
             }
             recordedOptions.applyTo(customTemplates);
+            recordedOptions.applyTo(sources);
             if (inventory.limit == null) {
                 inventory.limit = String.join(",", left);
             }

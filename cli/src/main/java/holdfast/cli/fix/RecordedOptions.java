@@ -2,6 +2,7 @@ package holdfast.cli.fix;
 
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
+import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.TemplatesOption;
@@ -136,5 +137,10 @@ final class RecordedOptions {
     /** Applies the recorded custom templates. */
     void applyTo(TemplatesOption templates) {
         group(TemplatesOption.class).ifPresent(templates::unlessGiven);
+    }
+
+    /** Applies the recorded directories of check files. */
+    void applyTo(CheckSources sources) {
+        group(CheckSources.class).ifPresent(sources::unlessGiven);
     }
 }

@@ -1,5 +1,6 @@
 package holdfast.cli.fix;
 
+import holdfast.check.CheckRegistry;
 import holdfast.check.Severity;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
@@ -135,6 +136,8 @@ public final class UndoCommand implements Callable<Integer> {
         superseded.forEach((target, later) -> notices.accept(
                 "%s: run %s was already undone; the current state comes from run %s, so undo that run instead"
                         .formatted(target, recorded.id(), later)));
+        // The journal has everything that an undo needs, so no check file is read.
+        CheckRegistry registry = environment.builtInChecks().get();
         Sessions sessions = ssh.sessions(notices);
         Instant started = environment.now();
         String id = RunOptions.runId(started);
@@ -144,7 +147,7 @@ public final class UndoCommand implements Callable<Integer> {
                 .toList();
         try (sessions;
                 ChangeOperation operation = new ChangeOperation(
-                        screen, notices, options, fixing, spec, id, "undo", started, quorumOverrides);
+                        screen, notices, registry, options, fixing, spec, id, "undo", started, quorumOverrides);
                 Archive archive = Archive.open(store, false, notices)) {
             InventoryEditor editor = new InventoryEditor(loaded, inventory::load);
             Plan plan = operation.withProgress(
@@ -174,7 +177,7 @@ public final class UndoCommand implements Callable<Integer> {
                     "undo",
                     started,
                     environment.now(),
-                    options.context(inventory, hosts, ""),
+                    options.context(inventory, hosts, registry, ""),
                     List.of(),
                     nodes(plan, done.outcomes()),
                     List.of());

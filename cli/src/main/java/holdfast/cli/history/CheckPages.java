@@ -1,24 +1,26 @@
 package holdfast.cli.history;
 
 import holdfast.check.Check;
-import holdfast.checks.Catalogue;
+import holdfast.check.CheckRegistry;
 import holdfast.checks.Pages;
 import holdfast.cli.options.CheckSelection;
 import holdfast.report.CheckPage;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /** Provides the check descriptions for reports. */
 final class CheckPages {
 
     private CheckPages() {}
 
-    /** Returns the pages of these checks by ID, in catalog order. Checks that this version lacks are omitted. */
-    static Map<String, CheckPage> of(Collection<String> ids) {
+    /** Returns the pages of these checks by ID, in catalog order. Checks that are not loaded are omitted. */
+    static Map<String, CheckPage> of(CheckRegistry registry, Collection<String> ids) {
+        Set<String> wanted = Set.copyOf(ids);
         Map<String, CheckPage> pages = new LinkedHashMap<>();
-        for (Check<?> check : Catalogue.ALL) {
-            if (ids.contains(check.id())) {
+        for (Check<?> check : registry.all()) {
+            if (wanted.contains(check.id())) {
                 pages.put(
                         check.id(),
                         new CheckPage(
@@ -29,7 +31,7 @@ final class CheckPages {
                                 check instanceof Check.OfCluster,
                                 CheckSelection.tagsOf(check),
                                 check.definition().references(),
-                                Pages.explanation(check)));
+                                Pages.explanation(registry, check)));
             }
         }
         return pages;

@@ -224,7 +224,8 @@ public final class HistoryCommand implements Callable<Integer> {
         if (format.json()) {
             terminal.out().print(HistoryJson.one(recorded, same));
         } else {
-            new HistoryView(terminal, store.typed()).one(recorded, runs.undone(recorded), same);
+            new HistoryView(terminal, store.typed())
+                    .one(environment.builtInChecks().get(), recorded, runs.undone(recorded), same);
         }
     }
 

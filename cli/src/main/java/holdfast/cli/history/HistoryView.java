@@ -1,6 +1,6 @@
 package holdfast.cli.history;
 
-import holdfast.checks.Catalogue;
+import holdfast.check.CheckRegistry;
 import holdfast.cli.console.Sparkline;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.options.RunOptions;
@@ -186,7 +186,11 @@ final class HistoryView {
      *
      * @param undone the changes undone since, by target
      */
-    void one(RecordedRun run, Map<String, JournalDirectory.UndoneTarget> undone, Optional<StoredRun> stored) {
+    void one(
+            CheckRegistry builtIn,
+            RecordedRun run,
+            Map<String, JournalDirectory.UndoneTarget> undone,
+            Optional<StoredRun> stored) {
         Entry.Started started = run.started();
         field("run", run.id() + (started.check() ? " (dry run: nothing was changed)" : ""));
         field("outcome", run.outcome().label());
@@ -207,11 +211,7 @@ final class HistoryView {
         if (!started.limit().isEmpty()) {
             field("limit", started.limit());
         }
-        field(
-                "checks",
-                started.checks().size() == Catalogue.ALL.size()
-                        ? "all %d".formatted(started.checks().size())
-                        : String.join(", ", started.checks()));
+        field("checks", checks(builtIn, started.checks()));
         field("nodes", String.join(", ", started.nodes()));
         started.undoes().ifPresent(undoneRun -> field("undoes", undoneRun));
         undone.forEach((target, undoRecord) -> field("undone", "%s, by %s".formatted(target, undoRecord.undo())));
@@ -301,5 +301,16 @@ final class HistoryView {
 
     private static String clean(String text) {
         return Clean.line(text);
+    }
+
+    private static String checks(CheckRegistry builtIn, List<String> ids) {
+        List<String> custom = ids.stream().filter(id -> !builtIn.isBuiltIn(id)).toList();
+        int count = builtIn.ids().size();
+        if (ids.size() - custom.size() < count) {
+            return String.join(", ", ids);
+        }
+        return custom.isEmpty()
+                ? "all %d".formatted(count)
+                : "all %d built-in checks, %s".formatted(count, String.join(", ", custom));
     }
 }

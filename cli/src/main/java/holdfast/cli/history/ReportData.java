@@ -1,5 +1,6 @@
 package holdfast.cli.history;
 
+import holdfast.check.CheckRegistry;
 import holdfast.drift.Drift;
 import holdfast.report.ReportFormat;
 import holdfast.report.ReportModel;
@@ -19,16 +20,20 @@ public final class ReportData {
     private ReportData() {}
 
     /** Returns the report data for a format. JSON contains only the run, so nothing more is loaded for it. */
-    public static ReportModel of(Archive archive, Run run, Optional<Drift> drift, ReportFormat format) {
+    public static ReportModel of(
+            CheckRegistry registry, Archive archive, Run run, Optional<Drift> drift, ReportFormat format) {
         return format == ReportFormat.JSON
                 ? new ReportModel(run, drift, List.of(), Map.of())
-                : new ReportModel(run, drift, trend(archive, run), CheckPages.of(run.checks()));
+                : new ReportModel(run, drift, trend(archive, run), CheckPages.of(registry, run.checks()));
     }
 
     /** Returns the report data for a run that was never stored. */
-    public static ReportModel of(Run run, ReportFormat format) {
+    public static ReportModel of(CheckRegistry registry, Run run, ReportFormat format) {
         return new ReportModel(
-                run, Optional.empty(), List.of(), format == ReportFormat.JSON ? Map.of() : CheckPages.of(run.checks()));
+                run,
+                Optional.empty(),
+                List.of(),
+                format == ReportFormat.JSON ? Map.of() : CheckPages.of(registry, run.checks()));
     }
 
     private static List<TrendPoint> trend(Archive archive, Run run) {

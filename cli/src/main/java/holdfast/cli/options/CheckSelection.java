@@ -1,7 +1,7 @@
 package holdfast.cli.options;
 
 import holdfast.check.Check;
-import holdfast.checks.Catalogue;
+import holdfast.check.CheckRegistry;
 import holdfast.cli.console.UsageError;
 import holdfast.problem.Problems;
 import holdfast.text.Glob;
@@ -56,28 +56,25 @@ public final class CheckSelection {
     }
 
     /** Returns the selected checks in catalog order. */
-    public List<Check<?>> checks() {
+    public List<Check<?>> checks(CheckRegistry registry) {
+        List<Check<?>> all = registry.all();
         for (String glob : ids) {
-            if (Catalogue.ALL.stream().noneMatch(check -> matches(glob, check))) {
+            if (registry.find(glob).isEmpty() && all.stream().noneMatch(check -> matches(glob, check))) {
                 throw new UsageError("unknown check '%s' (see 'holdfast checks')%s"
-                        .formatted(
-                                glob,
-                                Problems.hint(
-                                        glob,
-                                        Catalogue.ALL.stream().map(Check::id).toList())));
+                        .formatted(glob, Problems.hint(glob, registry.ids())));
             }
         }
         // Same as Ansible.
         boolean everything = tags.contains("all");
         Set<String> known = new TreeSet<>();
-        Catalogue.ALL.forEach(check -> known.addAll(tagsOf(check)));
+        all.forEach(check -> known.addAll(tagsOf(check)));
         for (String tag : everything ? List.<String>of() : tags) {
-            requireTag(tag, known);
+            requireTag(registry, tag, known);
         }
         for (String tag : skipTags) {
-            requireTag(tag, known);
+            requireTag(registry, tag, known);
         }
-        List<Check<?>> selected = Catalogue.ALL.stream()
+        List<Check<?>> selected = all.stream()
                 .filter(check -> ids.isEmpty() || ids.stream().anyMatch(glob -> matches(glob, check)))
                 .filter(check ->
                         tags.isEmpty() || everything || tagsOf(check).stream().anyMatch(tags::contains))
@@ -89,9 +86,9 @@ public final class CheckSelection {
         return selected;
     }
 
-    private static void requireTag(String tag, Set<String> known) {
+    private static void requireTag(CheckRegistry registry, String tag, Set<String> known) {
         if (!known.contains(tag)) {
-            if (Catalogue.ALL.stream().anyMatch(check -> check.id().equals(tag))) {
+            if (registry.find(tag).isPresent()) {
                 throw new UsageError("'%s' is a check ID, not a tag; use --checks %s".formatted(tag, tag));
             }
             throw new UsageError("unknown tag '%s' (valid tags: %s)%s"

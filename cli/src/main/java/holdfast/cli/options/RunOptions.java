@@ -1,5 +1,6 @@
 package holdfast.cli.options;
 
+import holdfast.check.CheckRegistry;
 import holdfast.check.Severity;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
@@ -191,20 +192,20 @@ public final class RunOptions {
      *
      * @param selection the check selection as arguments; empty for all
      */
-    public Run.Context context(InventoryOptions inventory, List<Host> hosts, String selection) {
+    public Run.Context context(InventoryOptions inventory, List<Host> hosts, CheckRegistry registry, String selection) {
         return new Run.Context(
                         Version.number(),
                         Operator.name(),
                         Operator.machine(),
                         inventory.sources,
-                        Inventory.policyDigest(hosts),
+                        registry.policyDigest(Inventory.policyDigest(hosts)),
                         inventory.limit == null ? "" : inventory.limit,
                         series(inventory, selection))
                 .with(PolicySummary.of(Inventory.policies(hosts)));
     }
 
     /** Identifies the inventory, hosts and checks. Only runs that share them form a trend. */
-    private String series(InventoryOptions inventory, String selection) {
+    public String series(InventoryOptions inventory, String selection) {
         return Stream.of(
                         series == null ? String.join(" ", absolute(inventory.sources)) : series,
                         inventory.limit == null ? "" : "-l " + inventory.limit,

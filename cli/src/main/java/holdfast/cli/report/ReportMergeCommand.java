@@ -1,5 +1,6 @@
 package holdfast.cli.report;
 
+import holdfast.check.CheckRegistry;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
@@ -11,6 +12,7 @@ import holdfast.cli.console.Version;
 import holdfast.cli.history.ReportData;
 import holdfast.cli.history.RunLookup;
 import holdfast.cli.history.ShardedRun;
+import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.HeadingOptions;
 import holdfast.cli.options.ResultOptions;
 import holdfast.cli.options.ScreenOptions;
@@ -75,6 +77,9 @@ final class ReportMergeCommand implements Callable<Integer> {
     private HeadingOptions heading = new HeadingOptions();
 
     @Mixin
+    private CheckSources sources;
+
+    @Mixin
     private ResultOptions result = new ResultOptions();
 
     @Option(
@@ -108,7 +113,8 @@ final class ReportMergeCommand implements Callable<Integer> {
         ShardMerge.mismatch(parts).ifPresent(why -> {
             throw new UsageError("cannot merge these reports: " + why);
         });
-        ShardMerge merge = ShardMerge.of(List.copyOf(parts.values()), ShardOptions.checks());
+        CheckRegistry registry = sources.loadOrBuiltIn(new Notices(environment, view.quiet));
+        ShardMerge merge = ShardMerge.of(List.copyOf(parts.values()), ShardOptions.checks(registry));
         Duration span = Duration.between(merge.run().startedAt(), merge.run().finishedAt());
         if (span.toHours() >= 6) {
             new Notices(environment, view.quiet)
@@ -123,10 +129,10 @@ final class ReportMergeCommand implements Callable<Integer> {
         }
         Optional<ReportFormat> reportFormat = ReportFormat.of(format);
         if (reportFormat.isEmpty()) {
-            new ConsoleView(screen, verbose, all, TypedCommand.NOTHING).show(merge.run());
+            new ConsoleView(screen, registry, verbose, all, TypedCommand.NOTHING).show(merge.run());
             return exitCode;
         }
-        ReportModel reported = heading.on(ReportData.of(merge.run(), reportFormat.get()));
+        ReportModel reported = heading.on(ReportData.of(registry, merge.run(), reportFormat.get()));
         return result.put(screen, file, reportFormat.get().render(reported)) ? exitCode : 1;
     }
 }

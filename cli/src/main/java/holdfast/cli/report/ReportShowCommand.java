@@ -1,5 +1,6 @@
 package holdfast.cli.report;
 
+import holdfast.check.CheckRegistry;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
@@ -11,6 +12,7 @@ import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.ReportData;
 import holdfast.cli.history.RunLookup;
+import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.Choice;
 import holdfast.cli.options.HeadingOptions;
 import holdfast.cli.options.ResultOptions;
@@ -90,6 +92,9 @@ final class ReportShowCommand implements Callable<Integer> {
     private ResultOptions result = new ResultOptions();
 
     @Mixin
+    private CheckSources sources;
+
+    @Mixin
     private StoreOptions options;
 
     @Option(
@@ -117,15 +122,21 @@ final class ReportShowCommand implements Callable<Integer> {
             Run run = archive.runs().run(wanted);
             Optional<RunLookup.ReferenceRun> reference = reference(archive, run, format);
             Optional<Drift> drift = reference.map(found -> Drift.between(found.run(), run, found.what()));
+            CheckRegistry registry = sources.describing(run, new Notices(environment, view.quiet));
             if (format.equals(CONSOLE)) {
                 // A report file may not be in the history.
                 String shown = RunLookup.isFile(wanted) ? Shell.word(wanted) : run.id() + options.typed();
-                new ConsoleView(screen, verbose, all, TypedCommand.of(RunOptions.program(), "report show " + shown))
+                new ConsoleView(
+                                screen,
+                                registry,
+                                verbose,
+                                all,
+                                TypedCommand.of(RunOptions.program(), "report show " + shown + sources.typed()))
                         .show(run, drift);
                 return 0;
             }
             ReportFormat reportFormat = ReportFormat.of(format).orElseThrow();
-            String text = reportFormat.render(heading.on(ReportData.of(archive, run, drift, reportFormat)));
+            String text = reportFormat.render(heading.on(ReportData.of(registry, archive, run, drift, reportFormat)));
             return result.put(screen, file, text) ? 0 : 1;
         }
     }

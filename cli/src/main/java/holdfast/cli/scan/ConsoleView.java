@@ -1,5 +1,6 @@
 package holdfast.cli.scan;
 
+import holdfast.check.CheckRegistry;
 import holdfast.check.Severity;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
@@ -34,6 +35,7 @@ public final class ConsoleView {
     private static final int INDENT = 6;
 
     private final Terminal terminal;
+    private final CheckRegistry registry;
     private final PrintStream out;
     private final StatusSymbols symbols;
     private final boolean verbose;
@@ -47,8 +49,9 @@ public final class ConsoleView {
      * @param all whether to show every check on every node; implied by {@code verbose}
      * @param typed the run's command line, for next-step hints
      */
-    public ConsoleView(Terminal terminal, boolean verbose, boolean all, TypedCommand typed) {
+    public ConsoleView(Terminal terminal, CheckRegistry registry, boolean verbose, boolean all, TypedCommand typed) {
         this.terminal = terminal;
+        this.registry = registry;
         this.out = terminal.out();
         this.symbols = new StatusSymbols(terminal);
         this.verbose = verbose;
@@ -89,7 +92,7 @@ public final class ConsoleView {
             showBriefly(run);
             out.println();
         } else {
-            new Overview(terminal, typed, check -> false).showUnplanned(run);
+            new Overview(terminal, registry, typed, check -> false).showUnplanned(run);
         }
     }
 
@@ -110,7 +113,7 @@ public final class ConsoleView {
             out.println();
             reasons(run);
         } else {
-            new Overview(terminal, typed, inFull).show(run);
+            new Overview(terminal, registry, typed, inFull).show(run);
         }
         clusters(run);
         run.discovery().ifPresent(this::discovery);
@@ -493,7 +496,7 @@ public final class ConsoleView {
                         String.join(", ", parts),
                         String.format(Locale.ROOT, "%.1f", seconds)));
         if (!all) {
-            Overview.worstFailure(run)
+            Overview.worstFailure(registry, run)
                     .ifPresent(worst ->
                             Text.wrap("  worst: ", worst, terminal.columns()).forEach(out::println));
         }

@@ -1,6 +1,6 @@
 package holdfast.cli.scan;
 
-import holdfast.checks.Catalogue;
+import holdfast.check.CheckRegistry;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.InventoryOptions;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Parameters;
 
 /** The hosts in {@code scan HOST...}, which stand for {@code -l} or {@code -i}. */
-final class HostArguments {
+public final class HostArguments {
 
     private static final Pattern FILE_NAME = Pattern.compile(".*/.*|.*\\.(ya?ml|ini|json|toml|html)");
     private static final Pattern ADDRESS = Pattern.compile("[\\d.]+|.*[@:].*");
@@ -35,8 +35,15 @@ final class HostArguments {
     /** The option that selects the same hosts in any command; empty if one option is not enough. */
     private Optional<String> equivalent = Optional.empty();
 
+    /** Returns the hosts that an option names. */
+    public static HostArguments of(List<String> hosts) {
+        HostArguments arguments = new HostArguments();
+        arguments.words = List.copyOf(hosts);
+        return arguments;
+    }
+
     /** Loads the inventory, and sets its options so that they select these hosts. */
-    Inventory load(InventoryOptions options) {
+    public Inventory load(InventoryOptions options, CheckRegistry registry) {
         if (words.isEmpty()) {
             return options.load();
         }
@@ -59,7 +66,7 @@ final class HostArguments {
                 .toList();
         List<String> others =
                 hosts.stream().filter(host -> !known.contains(host)).toList();
-        others.forEach(host -> validate(host, known, explicit));
+        others.forEach(host -> validate(host, known, explicit, registry));
         if (others.isEmpty()) {
             options.limit = String.join(",", hosts);
             equivalent = Optional.of(" -l " + Shell.word(options.limit));
@@ -82,13 +89,13 @@ final class HostArguments {
         return host.substring(host.lastIndexOf('@') + 1).replaceFirst("^([^:]+):\\d+$", "$1");
     }
 
-    private static void validate(String host, List<String> known, boolean explicit) {
+    private static void validate(String host, List<String> known, boolean explicit, CheckRegistry registry) {
         String shown = Clean.line(host, 200);
         if (FILE_NAME.matcher(host).matches() || new File(host).isFile()) {
             throw new UsageError("'%s' looks like a file, not a host; to use it as the inventory: holdfast scan -i %s"
                     .formatted(shown, Shell.word(shown)));
         }
-        if (Catalogue.ALL.stream().anyMatch(check -> check.id().equals(host))) {
+        if (registry.find(host).isPresent()) {
             throw new UsageError("'%s' is a check, not a host; to run only this check: holdfast scan --checks %s"
                     .formatted(shown, shown));
         }

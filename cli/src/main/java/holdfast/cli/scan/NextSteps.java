@@ -54,7 +54,7 @@ record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
                 .filter(finding -> finding.status() == Finding.Status.FAIL)
                 .max(Comparator.comparing(Finding::severity))
                 .ifPresent(worst -> {
-                    String explained = "%s checks %s".formatted(typed.program(), worst.check());
+                    String explained = "%s checks %s%s".formatted(typed.program(), worst.check(), typed.checkOptions());
                     if (all && hasMore && !fixed) {
                         lines.add("next: %s -v   or   %s".formatted(withoutReports(), explained));
                         return;

@@ -1,9 +1,9 @@
 package holdfast.cli.scan;
 
 import holdfast.check.Check;
+import holdfast.check.CheckRegistry;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
-import holdfast.checks.Catalogue;
 import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
@@ -50,6 +50,7 @@ final class Overview {
     private static final String INDENT = "    ";
 
     private final Terminal terminal;
+    private final CheckRegistry registry;
     private final PrintStream out;
     private final StatusSymbols symbols;
     private final StepPrinter steps;
@@ -60,8 +61,9 @@ final class Overview {
      *
      * @param inFull which failing checks can be shown with fix steps
      */
-    Overview(Terminal terminal, TypedCommand typed, Predicate<String> inFull) {
+    Overview(Terminal terminal, CheckRegistry registry, TypedCommand typed, Predicate<String> inFull) {
         this.terminal = terminal;
+        this.registry = registry;
         this.out = terminal.out();
         this.symbols = new StatusSymbols(terminal);
         this.inFull = inFull;
@@ -110,7 +112,7 @@ final class Overview {
     void show(Run run) {
         Consequences consequences = new Consequences(run);
         List<FindingGroup> reasons = consequences.independent();
-        List<CheckGroup> failing = failing(reasons);
+        List<CheckGroup> failing = failing(registry, reasons);
         List<CheckGroup> full = failing.stream()
                 .filter(group -> inFull.test(group.check()))
                 .limit(IN_FULL)
@@ -131,7 +133,7 @@ final class Overview {
         notProxmox(run);
         if (isClean(run, reasons)) {
             out.println("  " + symbols.of(Finding.Status.PASS) + " " + terminal.bold("no problems found")
-                    + (run.checks().size() < Catalogue.ALL.size()
+                    + (run.checks().size() < registry.ids().size()
                             ? " (%s selected)"
                                     .formatted(Plural.count(run.checks().size(), "check"))
                             : ""));
@@ -183,25 +185,23 @@ final class Overview {
     // ------------------------------------------------------------------ failures
 
     /** Groups the failures by check, most severe first. Nodes that fail a check differently share one headline. */
-    private static List<CheckGroup> failing(List<FindingGroup> reasons) {
+    private static List<CheckGroup> failing(CheckRegistry registry, List<FindingGroup> reasons) {
         Map<String, List<FindingGroup>> byCheck = new LinkedHashMap<>();
         reasons.stream()
                 .filter(reason -> reason.finding().status() == Finding.Status.FAIL)
                 .forEach(reason -> byCheck.computeIfAbsent(reason.finding().check(), check -> new ArrayList<>())
                         .add(reason));
         return byCheck.entrySet().stream()
-                .map(check -> new CheckGroup(problem(check.getKey(), check.getValue()), check.getValue()))
+                .map(check -> new CheckGroup(problem(registry, check.getKey(), check.getValue()), check.getValue()))
                 .sorted(Comparator.comparing(CheckGroup::severity).reversed())
                 .toList();
     }
 
-    /** Returns the catalog's problem statement, or the finding's message for a check that this version lacks. */
-    private static String problem(String id, List<FindingGroup> reasons) {
-        return Catalogue.ALL.stream()
-                .filter(check -> check.id().equals(id))
-                .findFirst()
+    /** Returns the check's problem statement, or the finding's message for a check that is not loaded. */
+    private static String problem(CheckRegistry registry, String id, List<FindingGroup> reasons) {
+        return registry.find(id)
                 .map(Check::definition)
-                .map(info -> info.problem())
+                .map(info -> Clean.line(info.problem(), 200))
                 .orElseGet(() ->
                         Clean.line(reasons.get(0).finding().message(), 200).replaceFirst(": .*", ""));
     }
@@ -465,8 +465,8 @@ final class Overview {
     }
 
     /** Summarizes the most severe failure for the end of the output. */
-    static Optional<String> worstFailure(Run run) {
-        return failing(new Consequences(run).independent()).stream()
+    static Optional<String> worstFailure(CheckRegistry registry, Run run) {
+        return failing(registry, new Consequences(run).independent()).stream()
                 .findFirst()
                 .map(group ->
                         "%s (%s)".formatted(group.headline(), group.everywhere().names(3)));

@@ -2,8 +2,9 @@ package holdfast.cli.scan;
 
 import holdfast.access.ApiUse;
 import holdfast.check.Check;
+import holdfast.check.CheckRegistry;
 import holdfast.check.Severity;
-import holdfast.checks.Catalogue;
+import holdfast.checks.TemplatesIndex;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.LiveProgress;
@@ -21,6 +22,7 @@ import holdfast.cli.history.StoredScanCache;
 import holdfast.cli.notify.Notifier;
 import holdfast.cli.notify.NotifyOptions;
 import holdfast.cli.options.CheckSelection;
+import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
@@ -91,6 +93,9 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     private CheckSelection selection = new CheckSelection();
 
     @Mixin
+    private CheckSources sources;
+
+    @Mixin
     private SshOptionGroup ssh;
 
     @Mixin
@@ -153,7 +158,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     }
 
     private String series() {
-        return options.context(inventory, List.of(), selection.words()).series();
+        return options.series(inventory, selection.words());
     }
 
     private Integer scan(Terminal screen, Notices notices, Notifier notifier) throws InterruptedException {
@@ -163,13 +168,16 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         shards.validate();
         List<RunOptions.ReportFile> files = options.files();
         ssh.validate();
-        List<Check<?>> checks = selection.checks();
-        Inventory loaded = named.load(inventory);
-        List<Host> selected = inventory.select(loaded);
+        CheckRegistry registry = sources.load();
         Consumer<String> facts = notices.once(options.verbose());
+        List<Check<?>> checks = sources.select(selection, registry, inventory.sources, notices);
+        Inventory loaded = named.load(inventory, registry);
+        List<Host> selected = inventory.select(loaded);
+        sources.ignored(inventory.sources).forEach(facts);
+        sources.validate(selected, notices);
         inventory.chosen().forEach(facts);
         loaded.notices(selected).forEach(facts);
-        Run.Context fullContext = options.context(inventory, selected, selection.words());
+        Run.Context fullContext = options.context(inventory, selected, registry, selection.words());
         Optional<Shard> shard = shards.shard().map(part -> part.withHosts(selected.size()));
         Run.Context context = shard.map(fullContext::of).orElse(fullContext);
         try (Archive archive = Archive.open(store, since.since != null || notify.isConfigured(), notices)) {
@@ -190,7 +198,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                 notices.error(
                         "no earlier run of the same hosts and checks to compare with; later scans can compare with this one");
             }
-            ScanResult scanned = collect(notices, archive, checks, loaded, hosts, context);
+            ScanResult scanned = collect(notices, archive, registry, checks, loaded, hosts, context);
             Run run = scanned.run();
             Optional<Drift> drift = reference.map(found -> Drift.between(found.run(), run, found.what()));
             // Look up the last run before this one is stored.
@@ -206,19 +214,27 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             if (shard.isPresent()) {
                 stored = archive.shards()
                         .storeShard(
-                                shards.round(shard.get(), context.series()), shard.get(), run, ShardOptions.checks());
+                                shards.round(shard.get(), context.series()),
+                                shard.get(),
+                                run,
+                                ShardOptions.checks(registry));
             } else {
                 archive.save(run, Optional.empty());
                 stored = new ShardedRun.StoreResult(Optional.of(run), Optional.empty());
             }
             archive.saveApiUsage(scanned.uses());
             Function<ReportFormat, ReportModel> reported = format -> options.heading.on(
-                    ReportData.of(archive, run, format == ReportFormat.JSON ? drift : compared, format));
+                    ReportData.of(registry, archive, run, format == ReportFormat.JSON ? drift : compared, format));
             if (options.printed().isPresent()) {
                 ReportFormat format = options.printed().get();
                 RunOptions.print(screen, format, reported.apply(format));
             } else {
-                new ConsoleView(screen, options.verbose(), options.all, named.asOption(options.typed(spec), spec))
+                new ConsoleView(
+                                screen,
+                                registry,
+                                options.verbose(),
+                                options.all,
+                                named.asOption(options.typed(spec), spec))
                         .show(run, drift, scanned.omitted());
             }
             // The shard that finishes last sends the notifications for the entire run.
@@ -244,6 +260,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     private ScanResult collect(
             Notices notices,
             Archive archive,
+            CheckRegistry registry,
             List<Check<?>> checks,
             Inventory loaded,
             List<Host> hosts,
@@ -262,7 +279,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                             checks,
                             options.forks.reads(),
                             live,
-                            new Templates(Catalogue.class.getClassLoader()))
+                            new Templates(TemplatesIndex.class.getClassLoader()))
                     .remembering(past);
             List<Assignment> assignments = ssh.assignments(hosts, notices, notices.once(options.verbose()));
             Scan.Result result = scan.run(assignments);
@@ -277,7 +294,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                             checks.stream().map(Check::id).toList(),
                             result.nodes(),
                             result.clusters())
-                    .withWaivers(Waivers.reviewed(loaded, assignments, result, started));
+                    .withWaivers(Waivers.reviewed(registry, loaded, assignments, result, started));
             if (discover) {
                 run = run.withDiscovery(Comparison.of(Candidates.of(loaded.hosts(), result)));
             }

@@ -1,7 +1,6 @@
 package holdfast.cli.scan;
 
-import holdfast.check.Check;
-import holdfast.checks.Catalogue;
+import holdfast.check.CheckRegistry;
 import holdfast.cli.console.InvalidOptionValueException;
 import holdfast.cli.console.UsageError;
 import holdfast.result.Shard;
@@ -75,10 +74,11 @@ public final class ShardOptions {
      * Returns what merging needs to know about the checks. Users and permissions are stored in files that all members
      * share.
      */
-    public static ShardMerge.Checks checks() {
+    public static ShardMerge.Checks checks(CheckRegistry registry) {
         return new ShardMerge.Checks(
-                Catalogue.ALL.stream().map(Check::id).toList(),
-                check -> check.startsWith("access.") && !check.equals("access.consistency"),
+                registry.ids(),
+                check ->
+                        registry.isBuiltIn(check) && check.startsWith("access.") && !check.equals("access.consistency"),
                 OF_EACH_MEMBER::contains);
     }
 }

@@ -1,7 +1,8 @@
 package holdfast.cli.scan;
 
 import holdfast.check.Check;
-import holdfast.checks.Catalogue;
+import holdfast.check.CheckRegistry;
+import holdfast.checks.TemplatesIndex;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
@@ -9,6 +10,7 @@ import holdfast.cli.console.Operator;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
+import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.SshOptionGroup;
@@ -88,6 +90,9 @@ public final class WaiveCommand implements Callable<Integer> {
     private InventoryOptions inventory;
 
     @Mixin
+    private CheckSources sources;
+
+    @Mixin
     private SshOptionGroup ssh;
 
     @Mixin
@@ -113,6 +118,7 @@ public final class WaiveCommand implements Callable<Integer> {
         ssh.validate();
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
+        sources.validate(hosts, new Notices(environment, false));
         policyFile();
         // A cluster's name is known only after its members were read.
         List<String> nodes = !on.isEmpty() && check instanceof Check.OfNode<?>
@@ -167,15 +173,13 @@ public final class WaiveCommand implements Callable<Integer> {
     }
 
     private Check<?> check() {
-        return Catalogue.ALL.stream()
-                .filter(check -> check.id().equals(id))
-                .findFirst()
-                .orElseThrow(() -> new UsageError("no check is named '%s'%s"
-                        .formatted(
-                                Clean.line(id, 80),
-                                Problems.hint(
-                                        id,
-                                        Catalogue.ALL.stream().map(Check::id).toList()))));
+        CheckRegistry registry = sources.load();
+        if (registry.find(id).isEmpty()) {
+            sources.ignored(inventory.sources).forEach(new Notices(environment, false));
+        }
+        return registry.find(id)
+                .orElseThrow(() -> new UsageError(
+                        "no check is named '%s'%s".formatted(Clean.line(id, 80), Problems.hint(id, registry.ids()))));
     }
 
     private LocalDate expiry() {
@@ -218,7 +222,7 @@ public final class WaiveCommand implements Callable<Integer> {
                             List.of(check),
                             forks.reads(),
                             notices.progress(),
-                            new Templates(Catalogue.class.getClassLoader()))
+                            new Templates(TemplatesIndex.class.getClassLoader()))
                     .remembering(archive.past(/* deep= */ true))
                     .run(ssh.assignments(hosts, notices, notices.once(false)));
             result.nodes()

@@ -1,7 +1,6 @@
 package holdfast.cli.scan;
 
-import holdfast.check.Check;
-import holdfast.checks.Catalogue;
+import holdfast.check.CheckRegistry;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -19,13 +18,17 @@ public final class Waivers {
 
     /** Reviews the waivers against all checks and all inventory hosts, whether selected or not. */
     public static List<WaiverReview> reviewed(
-            Inventory inventory, List<Assignment> assignments, Scan.Result result, Instant now) {
+            CheckRegistry registry,
+            Inventory inventory,
+            List<Assignment> assignments,
+            Scan.Result result,
+            Instant now) {
         return WaiverReview.of(
                 assignments,
                 result.nodes(),
                 result.clusters(),
                 new WaiverReview.KnownNames(
-                        Catalogue.ALL.stream().map(Check::id).toList(),
+                        registry.ids(),
                         inventory.hosts().stream().map(Host::name).toList()),
                 LocalDate.ofInstant(now, ZoneOffset.UTC));
     }

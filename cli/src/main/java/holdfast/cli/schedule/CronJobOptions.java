@@ -49,9 +49,9 @@ final class CronJobOptions {
             }
             put(secrets, credential.id(), credential.file());
         }
-        List<UnitArgument> arguments = planned.scan().mapped(file -> switch (file.use()) {
+        List<UnitArgument> arguments = planned.scan().withSingleCheckFiles().mapped(file -> switch (file.use()) {
             case INVENTORY -> CronJob.CONFIGURATION.resolve(key(configuration, requireSelfContained(file.file())));
-            case CONFIGURATION -> CronJob.CONFIGURATION.resolve(key(configuration, file.file()));
+            case CONFIGURATION, CHECKS -> CronJob.CONFIGURATION.resolve(key(configuration, file.file()));
             case SECRET -> CronJob.SECRETS.resolve(key(secrets, file.file()));
             case REPORT -> CronJob.REPORTS.resolve(name(file.file()));
             case STORE -> CronJob.STATE.resolve("holdfast").resolve(name(file.file()));

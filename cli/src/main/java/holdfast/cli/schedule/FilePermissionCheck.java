@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -44,6 +45,22 @@ record FilePermissionCheck(String who, int user, Set<Integer> groups) {
                             ? Optional.of(
                                     "%s is not readable by %s; check its owner and permissions".formatted(file, who))
                             : Optional.empty());
+        } catch (IOException e) {
+            return Optional.of("cannot access %s: %s".formatted(file, Reasons.of(e)));
+        }
+    }
+
+    /** Returns why a scan by this user would refuse a check file because of its owner, if so. */
+    Optional<String> trusting(Path file) {
+        try {
+            Path real = file.toRealPath();
+            for (Path entry : List.of(real, real.resolveSibling("."))) {
+                if (Files.getAttribute(entry, "unix:uid") instanceof Integer owner && owner != 0 && owner != user) {
+                    return Optional.of("%s must be owned by root or by %s, because checks run as root on the nodes"
+                            .formatted(entry.normalize(), who));
+                }
+            }
+            return Optional.empty();
         } catch (IOException e) {
             return Optional.of("cannot access %s: %s".formatted(file, Reasons.of(e)));
         }

@@ -1,6 +1,7 @@
 package holdfast.cli.schedule;
 
 import holdfast.cli.console.Environment;
+import holdfast.cli.settings.CheckDirectories;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.schedule.Schedule;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * What an installed service unit runs.
@@ -87,6 +89,19 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
         policies.stream()
                 .filter(file -> Files.notExists(Path.of(file)))
                 .forEach(file -> lines.add("missing     " + file));
+        List<String> checks = values(SettingKey.CHECKS_DIR);
+        if (!checks.isEmpty()) {
+            lines.add("checks      " + String.join(", ", checks) + " (read at every run)");
+        }
+        checks.stream()
+                .filter(directory -> Files.notExists(Path.of(directory)))
+                .forEach(directory -> lines.add("missing     " + directory));
+        Stream.concat(
+                        settings.get(SettingKey.CHECKS_DIR).stream().flatMap(setting -> setting.values().stream()),
+                        CheckDirectories.standard(settings).stream().map(Path::toString))
+                .filter(directory -> !real(checks).containsAll(real(List.of(directory))))
+                .forEach(directory ->
+                        lines.add("differs     the timer was installed without the checks in " + directory));
         for (SettingKey key : List.of(SettingKey.POLICY, SettingKey.INVENTORY)) {
             settings.get(key)
                     .filter(setting -> !real(setting.values()).equals(real(values(key))))

@@ -2,10 +2,13 @@ package holdfast.cli.schedule;
 
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.notify.NotifyOptions;
 import holdfast.cli.options.AnsibleOptions;
+import holdfast.cli.options.CheckFiles;
 import holdfast.cli.options.CheckSelection;
+import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.Credentials;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.RunOptions;
@@ -16,8 +19,10 @@ import holdfast.cli.scan.SinceOptions;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
+import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.Login;
+import holdfast.problem.Problems;
 import holdfast.schedule.Schedule;
 import holdfast.text.Clean;
 import holdfast.text.UnitArgument;
@@ -61,6 +66,8 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         CONFIGURATION,
         /** An input without secrets that may have group_vars and host_vars next to it. */
         INVENTORY,
+        /** A directory of check files, or one such file. */
+        CHECKS,
         /** An input that no other user should read. */
         SECRET,
         /** An output. */
@@ -126,6 +133,14 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                 || settings.get(SettingKey.NOTIFY).isPresent())) {
             if (!parsed.hasMatchedOption(key.option())) {
                 settings.get(key).ifPresent(setting -> add(all, parsed, setting));
+            }
+        }
+        List<Path> given = parsed.matchedOptionValue(SettingKey.CHECKS_DIR.option(), List.<Path>of());
+        for (Path directory : CheckSources.directories(settings, given)) {
+            Argument word = file(FileUse.CHECKS, "", directory.toString());
+            if (!all.contains(word)) {
+                all.add(new Argument.Text(SettingKey.CHECKS_DIR.option()));
+                all.add(word);
             }
         }
         Optional<Setting> named = inventory.inventory(settings);
@@ -244,6 +259,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                 file(FileUse.CONFIGURATION, "", value);
             case "--private-key", "--notify-secret", "--notify-password", "--vault-password-file" ->
                 file(FileUse.SECRET, "", value);
+            case "--checks-dir" -> file(FileUse.CHECKS, "", value);
             case "--extra-vars" -> variables(value);
             case "--limit" ->
                 value.startsWith("@") && !FAILED.matcher(value).matches()
@@ -334,6 +350,34 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                 .toList();
     }
 
+    /** Returns a copy that names each check file instead of its directory. */
+    ScanArguments withSingleCheckFiles() {
+        List<Argument> all = new ArrayList<>();
+        for (Argument word : words) {
+            if (word instanceof Argument.Named named && named.use() == FileUse.CHECKS) {
+                all.removeLast();
+            } else {
+                all.add(word);
+            }
+        }
+        for (Path file : checkFiles()) {
+            all.add(new Argument.Text(SettingKey.CHECKS_DIR.option()));
+            all.add(new Argument.Named(FileUse.CHECKS, "", file));
+        }
+        return new ScanArguments(all);
+    }
+
+    /** Returns the check files that the scan would load now. */
+    List<Path> checkFiles() {
+        return new CheckFiles(
+                        files().stream()
+                                .filter(file -> file.use() == FileUse.CHECKS)
+                                .map(Argument.Named::file)
+                                .toList(),
+                        new Problems())
+                .files();
+    }
+
     /** Returns the files that the arguments refer to. */
     List<Argument.Named> files() {
         return words.stream()
@@ -382,7 +426,8 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         SinceOptions since = mixin(parsed, "since", SinceOptions.class);
         since.validate();
         mixin(parsed, "ssh", SshOptionGroup.class).validate();
-        mixin(parsed, "selection", CheckSelection.class).checks();
+        CheckSources sources = mixin(parsed, "sources", CheckSources.class);
+        mixin(parsed, "selection", CheckSelection.class).checks(sources.load());
         NotifyOptions notify = mixin(parsed, "notify", NotifyOptions.class);
         notify.channels();
         StoreOptions store = mixin(parsed, "store", StoreOptions.class);
@@ -393,7 +438,11 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         }
         InventoryOptions inventory = mixin(parsed, "inventory", InventoryOptions.class);
         Inventory loaded = inventory.load();
-        List<Path> files = inventory.select(loaded).stream()
+        List<Host> hosts = inventory.select(loaded);
+        Notices notices = new Notices(environment, false);
+        sources.ignored(inventory.sources).forEach(notices);
+        sources.validate(hosts, notices);
+        List<Path> files = hosts.stream()
                 .map(host -> host.target(Login.NONE))
                 .flatMap(target -> Stream.concat(target.privateKey().stream(), filesAmong(target.sshArguments())))
                 .distinct()

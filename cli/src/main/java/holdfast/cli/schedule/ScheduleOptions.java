@@ -302,6 +302,7 @@ final class ScheduleOptions {
         for (ScanArguments.Argument.Named file : planned.scan().files()) {
             switch (file.use()) {
                 case CONFIGURATION, INVENTORY -> readable(who, file.file(), errors);
+                case CHECKS -> who.reading(file.file()).ifPresent(errors::add);
                 case SECRET ->
                     who.reading(file.file())
                             .map(why -> why + ", or pass it with --credential NAME=" + file.file()
@@ -324,6 +325,14 @@ final class ScheduleOptions {
                     }
                 }
             }
+        }
+        for (Path file : planned.scan().checkFiles()) {
+            who.reading(file)
+                    .or(() -> schedule.runner() instanceof Schedule.Runner.Dynamic
+                                    || schedule.runner() instanceof Schedule.Runner.Named
+                            ? who.trusting(file)
+                            : Optional.empty())
+                    .ifPresent(errors::add);
         }
         planned.needs()
                 .files()

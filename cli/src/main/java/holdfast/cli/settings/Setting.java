@@ -49,6 +49,7 @@ public record Setting(SettingKey key, List<String> values, Level level, String s
                     SSH_CONFIG,
                     PRIVATE_KEY,
                     TEMPLATES,
+                    CHECKS_DIR,
                     NOTIFY_PASSWORD,
                     NOTIFY_SECRET,
                     NOTIFY_CA,

@@ -15,6 +15,7 @@ public enum SettingKey {
     SSH_CONFIG("--ssh-config", Form.FILE, false),
     PRIVATE_KEY("--private-key", Form.FILE, true),
     TEMPLATES("--templates", Form.FILE, false),
+    CHECKS_DIR("--checks-dir", Form.FILES, false),
     FORKS("--forks", Form.FORKS, false),
     STORE("--store", Form.STORE, false),
     NOTIFY("--notify", Form.CHANNELS, false),

@@ -182,10 +182,17 @@ final class SettingsReader {
     }
 
     private static boolean isSafeEntry(Path path) throws IOException {
+        return hasSafeOwner(path) && !isWorldWritable(path);
+    }
+
+    static boolean hasSafeOwner(Path path) throws IOException {
         Path self = Path.of("/proc/self");
         Object owner = Files.getAttribute(path, "unix:uid");
-        return (owner.equals(0) || !Files.exists(self) || owner.equals(Files.getAttribute(self, "unix:uid")))
-                && !Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_WRITE);
+        return owner.equals(0) || !Files.exists(self) || owner.equals(Files.getAttribute(self, "unix:uid"));
+    }
+
+    static boolean isWorldWritable(Path path) throws IOException {
+        return Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_WRITE);
     }
 
     private Map<SettingKey, Setting> file(Path file, Level level, boolean trusted) {

@@ -1,0 +1,75 @@
+package holdfast.cli.checks;
+
+import holdfast.check.Check;
+import holdfast.check.CheckRegistry;
+import holdfast.checks.Pages;
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.console.Version;
+import holdfast.cli.options.CheckSources;
+import holdfast.problem.Problems;
+import holdfast.text.Clean;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Lists the checks, or describes one. */
+@Command(
+        name = "checks",
+        description = "List all checks, describe one, or write and test your own.",
+        mixinStandardHelpOptions = true,
+        versionProvider = Version.class,
+        subcommands = {ChecksNewCommand.class, ChecksTestCommand.class},
+        footer = {
+            "",
+            "Examples:",
+            "  holdfast checks",
+            "  holdfast checks sshd.root-login",
+            "  holdfast checks new site.crontab    # see docs/custom-checks.md"
+        })
+public final class ChecksCommand implements Callable<Integer> {
+
+    @Parameters(arity = "0..1", paramLabel = "ID", description = "Check to describe: its purpose, and how to fix it")
+    @Nullable
+    private String id;
+
+    @Mixin
+    private CheckSources sources;
+
+    private final Environment environment;
+
+    ChecksCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() {
+        PrintStream out = environment.terminal().out();
+        CheckRegistry registry = sources.load();
+        sources.ignored(List.of()).forEach(new Notices(environment, false));
+        String wanted = id;
+        if (wanted == null) {
+            int width = registry.ids().stream().mapToInt(String::length).max().orElse(0);
+            for (Check<?> check : registry.all()) {
+                out.println("%s%s  %-8s  %-7s  %s"
+                        .formatted(
+                                check.id(),
+                                " ".repeat(width - check.id().length()),
+                                check.definition().severity().label(),
+                                check instanceof Check.OfCluster ? "cluster" : "node",
+                                Clean.line(check.definition().title())));
+            }
+            return 0;
+        }
+        Check<?> check = registry.find(wanted)
+                .orElseThrow(() -> new UsageError("unknown check '%s' (see 'holdfast checks')%s"
+                        .formatted(wanted, Problems.hint(wanted, registry.ids()))));
+        out.println(Clean.block(Pages.text(registry, check)).stripTrailing());
+        return 0;
+    }
+}

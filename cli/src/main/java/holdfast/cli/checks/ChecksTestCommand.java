@@ -1,0 +1,203 @@
+package holdfast.cli.checks;
+
+import holdfast.check.Check;
+import holdfast.check.CheckRegistry;
+import holdfast.checkfile.CaseResult;
+import holdfast.checkfile.DataCheck;
+import holdfast.checks.TemplatesIndex;
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.ExitCode;
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.console.Version;
+import holdfast.cli.options.CheckFiles;
+import holdfast.cli.options.CheckSources;
+import holdfast.cli.options.ForksOption;
+import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.scan.HostArguments;
+import holdfast.cli.settings.Settings;
+import holdfast.inventory.Host;
+import holdfast.probe.Reading;
+import holdfast.probe.Source;
+import holdfast.problem.Problems;
+import holdfast.result.ClusterResult;
+import holdfast.result.Finding;
+import holdfast.result.NodeResult;
+import holdfast.run.Scan;
+import holdfast.session.Sessions;
+import holdfast.template.Templates;
+import holdfast.text.Clean;
+import holdfast.text.Plural;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Validates check files, runs their test cases, and shows what they read on a node. */
+@Command(
+        name = "test",
+        description = "Validate check files and run their test cases, and optionally run them on a node.",
+        mixinStandardHelpOptions = true,
+        versionProvider = Version.class,
+        sortOptions = false,
+        exitCodeListHeading = ExitCode.HEADING,
+        exitCodeList = {
+            "0:the files are valid and everything passed",
+            "1:a test case failed, or a check fails on a node",
+            "2:usage error or invalid file; no node was contacted",
+            "3:a node is unreachable or a result is unknown"
+        },
+        footer = {
+            "",
+            "With --on, the commands in the files run as root on the node. No fix is applied, and nothing is stored in the history.",
+            "",
+            "Examples:",
+            "  holdfast checks test checks.d/site.crontab.yml",
+            "  holdfast checks test checks.d --on pve1 -i fleet.yml"
+        })
+final class ChecksTestCommand implements Callable<Integer> {
+
+    @Parameters(paramLabel = "FILE", arity = "1..*", description = "Check file, or a directory of them")
+    private List<Path> paths = new ArrayList<>();
+
+    @Option(
+            names = "--on",
+            paramLabel = "NODE",
+            split = ",",
+            description =
+                    "Also show each fact's value and the result on this host or group, or on [USER@]HOST (repeatable)")
+    private List<String> on = new ArrayList<>();
+
+    @Mixin
+    private InventoryOptions inventory;
+
+    @Mixin
+    private SshOptionGroup ssh;
+
+    @Mixin
+    private ForksOption forks = new ForksOption();
+
+    private final Environment environment;
+
+    ChecksTestCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        CheckRegistry builtIn = environment.builtInChecks().get();
+        Problems problems = new Problems();
+        CheckFiles files = new CheckFiles(paths, problems);
+        if (!on.isEmpty()) {
+            files.requireSafe(Settings.ofProcess());
+        }
+        List<DataCheck> checks = files.read(builtIn);
+        problems.throwIfAny();
+        if (checks.isEmpty()) {
+            throw new UsageError("no checks were found; name a check file, or a directory with *.yml or *.yaml files");
+        }
+        if (on.isEmpty()) {
+            return runCases(checks);
+        }
+        ssh.validate();
+        List<Host> hosts = inventory.select(HostArguments.of(on).load(inventory, builtIn));
+        CheckSources.validate(checks, hosts);
+        int cases = runCases(checks);
+        return Math.max(cases, runOn(hosts, checks));
+    }
+
+    private int runCases(List<DataCheck> checks) {
+        int passed = 0;
+        int failed = 0;
+        for (DataCheck check : checks) {
+            List<CaseResult> results = check.runCases();
+            List<CaseResult> wrong =
+                    results.stream().filter(result -> !result.passed()).toList();
+            print("%s: %s"
+                    .formatted(
+                            check.check().id(),
+                            results.isEmpty()
+                                    ? "valid, no test cases"
+                                    : "%d of %s passed"
+                                            .formatted(
+                                                    results.size() - wrong.size(),
+                                                    Plural.count(results.size(), "test case"))));
+            wrong.forEach(result -> print("  %s: %s: expected %s, but the result is %s: %s"
+                    .formatted(result.where(), result.name(), result.expected(), result.actual(), result.message())));
+            passed += results.size() - wrong.size();
+            failed += wrong.size();
+        }
+        if (checks.size() > 1) {
+            print("%s, %s passed, %d failed"
+                    .formatted(Plural.count(checks.size(), "check"), Plural.count(passed, "test case"), failed));
+        }
+        return failed == 0 ? 0 : 1;
+    }
+
+    private int runOn(List<Host> hosts, List<DataCheck> checks) throws InterruptedException {
+        Notices notices = new Notices(environment, false);
+        inventory.chosen().forEach(notices.once(false));
+        Scan.Result result;
+        try (Sessions sessions = ssh.sessions(notices)) {
+            result = new Scan(
+                            sessions,
+                            checks.stream().<Check<?>>map(DataCheck::check).toList(),
+                            forks.reads(),
+                            notices.progress(),
+                            new Templates(TemplatesIndex.class.getClassLoader()))
+                    .forFix()
+                    .run(ssh.assignments(hosts, notices, notices.once(false)));
+        }
+        int code = 0;
+        for (int i = 0; i < result.nodes().size(); i++) {
+            code = Math.max(code, show(result.nodes().get(i), result.seen().get(i), result.clusters(), checks));
+        }
+        return code;
+    }
+
+    /** Prints a node's facts and results, and returns the exit code for them. */
+    private int show(NodeResult node, Scan.Seen seen, List<ClusterResult> clusters, List<DataCheck> checks) {
+        if (!(seen.source() instanceof Reading.Known<Source>(Source source))) {
+            print("");
+            print("%s could not be read: %s"
+                    .formatted(
+                            node.name(),
+                            node.error().map(NodeResult.NodeError::message).orElse("no output")));
+            return 3;
+        }
+        List<Finding> findings = Stream.concat(
+                        node.findings().stream(),
+                        clusters.stream()
+                                .filter(cluster -> cluster.members().contains(node.name()))
+                                .flatMap(cluster -> cluster.findings().stream()))
+                .toList();
+        int code = 0;
+        for (DataCheck check : checks) {
+            print("");
+            print("%s on %s".formatted(check.check().id(), node.name()));
+            check.trace(source, seen.assignment().policy()).forEach(line -> print("  " + line));
+            for (Finding finding : findings) {
+                if (finding.check().equals(check.check().id())) {
+                    print("  result: %s: %s".formatted(finding.status().label(), finding.message()));
+                    finding.advice().forEach(step -> print("  fix: " + step));
+                    code = Math.max(
+                            code,
+                            finding.status() == Finding.Status.UNKNOWN
+                                    ? 3
+                                    : finding.status() == Finding.Status.FAIL ? 1 : 0);
+                }
+            }
+        }
+        return code;
+    }
+
+    private void print(String line) {
+        environment.terminal().out().println(Clean.line(line, 2000));
+    }
+}

@@ -1,0 +1,125 @@
+package holdfast.cli.options;
+
+import holdfast.check.CheckRegistry;
+import holdfast.checkfile.CheckFile;
+import holdfast.checkfile.DataCheck;
+import holdfast.checks.Facts;
+import holdfast.cli.settings.CheckDirectories;
+import holdfast.cli.settings.Settings;
+import holdfast.problem.Problems;
+import holdfast.problem.SourceLocation;
+import holdfast.text.Reasons;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The check files in some directories, in a fixed order and each only once. */
+public final class CheckFiles {
+
+    private static final int MAX_CHECKS = 5000;
+    private static final String TOO_MANY =
+            "more than 5,000 checks; remove some, or split them into directories that are scanned separately";
+
+    private final Problems problems;
+    private final Set<Path> seen = new HashSet<>();
+    private final List<Path> directories = new ArrayList<>();
+    private final List<Path> files = new ArrayList<>();
+
+    /**
+     * Searches for the files.
+     *
+     * @param sources directories, or single files with any name
+     */
+    public CheckFiles(List<Path> sources, Problems problems) {
+        this.problems = problems;
+        sources.forEach(this::add);
+    }
+
+    public List<Path> files() {
+        return List.copyOf(files);
+    }
+
+    private void add(Path path) {
+        try {
+            if (files.size() > MAX_CHECKS || !seen.add(path.toRealPath())) {
+                return;
+            }
+            if (!Files.isDirectory(path)) {
+                files.add(path);
+                if (files.size() > MAX_CHECKS) {
+                    problems.add(new SourceLocation(path.toString(), 1, 0), TOO_MANY);
+                }
+                return;
+            }
+            directories.add(path);
+            try (Stream<Path> entries = Files.list(path)) {
+                entries.filter(CheckFiles::isRead).sorted().toList().forEach(this::add);
+            }
+        } catch (IOException | UncheckedIOException e) {
+            problems.add(SourceLocation.in(path.toString()), "cannot read checks: " + Reasons.of(e));
+        }
+    }
+
+    /** Editors add a suffix to their backups, or a prefix to their lock files. */
+    private static boolean isRead(Path entry) {
+        String name = String.valueOf(entry.getFileName()).toLowerCase(Locale.ROOT);
+        return !name.startsWith(".")
+                && !name.startsWith("#")
+                && !name.endsWith("~")
+                && (name.endsWith(".yml") || name.endsWith(".yaml") || Files.isDirectory(entry));
+    }
+
+    /** Adds a problem for each file and directory that another user could have written. */
+    public void requireSafe(Settings settings) {
+        Set<String> reported = new HashSet<>();
+        for (Path path : Stream.concat(directories.stream(), files.stream()).toList()) {
+            try {
+                CheckDirectories.unsafe(settings, path)
+                        .filter(reported::add)
+                        .ifPresent(why -> problems.add(SourceLocation.in(path.toString()), why));
+            } catch (IOException e) {
+                problems.add(SourceLocation.in(path.toString()), "cannot read checks: " + Reasons.of(e));
+            }
+        }
+    }
+
+    /** Reads the checks. Their ids must differ from each other and from those in the registry. */
+    public List<DataCheck> read(CheckRegistry builtIn) {
+        if (files.size() > MAX_CHECKS) {
+            return List.of();
+        }
+        Map<String, DataCheck> checks = new LinkedHashMap<>();
+        for (Path file : files) {
+            for (DataCheck check : CheckFile.read(file, Facts.ALL, problems)) {
+                String id = check.check().id();
+                DataCheck first = checks.get(id);
+                if (builtIn.find(id).isPresent()) {
+                    problems.add(
+                            check.where(),
+                            "%s is the id of a built-in check; choose another, such as site%s"
+                                    .formatted(id, id.substring(id.indexOf('.'))));
+                } else if (first != null) {
+                    problems.add(
+                            check.where(),
+                            "duplicate id %s, already defined at %s; rename or remove one of them"
+                                    .formatted(id, first.where()));
+                } else if (checks.size() == MAX_CHECKS) {
+                    problems.add(check.where(), TOO_MANY);
+                    return List.of();
+                } else {
+                    checks.put(id, check);
+                }
+            }
+        }
+        return List.copyOf(checks.values());
+    }
+}

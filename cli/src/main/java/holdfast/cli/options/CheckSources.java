@@ -1,0 +1,256 @@
+package holdfast.cli.options;
+
+import holdfast.check.Check;
+import holdfast.check.CheckRegistry;
+import holdfast.checkfile.DataCheck;
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.settings.CheckDirectories;
+import holdfast.cli.settings.Setting;
+import holdfast.cli.settings.SettingKey;
+import holdfast.cli.settings.Settings;
+import holdfast.inventory.Host;
+import holdfast.policy.Policy;
+import holdfast.problem.Problems;
+import holdfast.problem.ProblemsException;
+import holdfast.result.Run;
+import holdfast.text.Shell;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import picocli.CommandLine.Option;
+
+/** The option that adds checks from files, and the registry that results from it. */
+public final class CheckSources {
+
+    @Option(
+            names = "--checks-dir",
+            paramLabel = "DIR",
+            description =
+                    "Also load the check files in DIR, besides those in ~/.config/holdfast/checks.d and in a trusted project's checks.d (repeatable)")
+    private List<Path> given = new ArrayList<>();
+
+    private final Environment environment;
+
+    /** Whether recorded options were applied. They take precedence over the current settings. */
+    private boolean recorded;
+
+    /** The directories and checks that {@link #load} has read. */
+    private List<Path> directories = List.of();
+
+    private List<DataCheck> loaded = List.of();
+
+    private Settings settings = Settings.NONE;
+
+    public CheckSources(Environment environment) {
+        this.environment = environment;
+    }
+
+    /** Sets the option, for a command line that was not parsed. */
+    public CheckSources from(List<Path> option) {
+        given = List.copyOf(option);
+        return this;
+    }
+
+    /** Copies the option if the command line does not set it. */
+    public void unlessGiven(CheckSources other) {
+        recorded = given.isEmpty();
+        given = recorded ? other.given : given;
+    }
+
+    /** Returns the directories that a command reads if it has these values for the option. */
+    public static List<Path> directories(Settings settings, List<Path> option) {
+        Set<Path> all = new LinkedHashSet<>(
+                option.isEmpty()
+                        ? settings.get(SettingKey.CHECKS_DIR)
+                                .map(Setting::files)
+                                .orElse(List.of())
+                        : option);
+        all.addAll(CheckDirectories.standard(settings));
+        return List.copyOf(all);
+    }
+
+    /** Returns the loaded directories as arguments with absolute paths. */
+    public List<String> arguments() {
+        List<String> arguments = new ArrayList<>();
+        for (Path directory : directories) {
+            arguments.addAll(List.of(
+                    "--checks-dir", directory.toAbsolutePath().normalize().toString()));
+        }
+        return arguments;
+    }
+
+    /** Returns the option as it was typed, for a suggested command. */
+    public String typed() {
+        StringBuilder typed = new StringBuilder();
+        given.forEach(directory -> typed.append(" --checks-dir ").append(Shell.word(directory.toString())));
+        return typed.toString();
+    }
+
+    /**
+     * Returns the built-in checks and those from files.
+     *
+     * @throws ProblemsException with all errors in the files
+     */
+    public CheckRegistry load() {
+        CheckRegistry builtIn = environment.builtInChecks().get();
+        settings = Settings.ofProcess();
+        directories = recorded ? given : directories(settings, given);
+        if (directories.isEmpty()) {
+            return builtIn;
+        }
+        Problems problems = new Problems();
+        CheckFiles files = new CheckFiles(directories, problems);
+        files.requireSafe(settings);
+        problems.throwIfAny();
+        loaded = files.read(builtIn);
+        problems.throwIfAny();
+        return builtIn.with(loaded.stream().map(CheckSources::custom).toList());
+    }
+
+    private static CheckRegistry.Custom custom(DataCheck check) {
+        return new CheckRegistry.Custom(check.check(), check.where(), check.digest(), check.explanation());
+    }
+
+    /** Like {@link #load}, but returns only the built-in checks after an error. */
+    public CheckRegistry loadOrBuiltIn(Consumer<String> notices) {
+        try {
+            return load();
+        } catch (ProblemsException | UsageError e) {
+            loaded = List.of();
+            notices.accept(
+                    "the check files could not be loaded, so their descriptions are omitted; for the errors, run: %s checks%s"
+                            .formatted(RunOptions.program(), typed()));
+            return environment.builtInChecks().get();
+        }
+    }
+
+    /**
+     * Returns the checks that describe a stored run. Its files may have been changed or removed since, so a check with
+     * another title is left out, and its findings describe themselves.
+     */
+    public CheckRegistry describing(Run run, Consumer<String> notices) {
+        CheckRegistry builtIn = environment.builtInChecks().get();
+        if (run.checks().stream().allMatch(builtIn::isBuiltIn)) {
+            return builtIn;
+        }
+        loadOrBuiltIn(notices);
+        Map<String, String> titles = new HashMap<>();
+        run.findings().forEach(finding -> titles.putIfAbsent(finding.check(), finding.title()));
+        return builtIn.with(loaded.stream()
+                .filter(one -> one.check()
+                        .definition()
+                        .title()
+                        .equals(titles.get(one.check().id())))
+                .map(CheckSources::custom)
+                .toList());
+    }
+
+    /**
+     * Validates the loaded checks with the variables of these hosts' policies.
+     *
+     * @param notices receives the variables that no check declares
+     * @throws ProblemsException with all values that a check cannot use
+     */
+    public void validate(List<Host> hosts, Consumer<String> notices) {
+        Set<String> declared = new HashSet<>();
+        for (DataCheck check : loaded) {
+            declared.addAll(check.variables());
+        }
+        Set<String> unused = new TreeSet<>();
+        for (Host host : hosts) {
+            unused.addAll(host.policy().vars().keySet());
+        }
+        unused.removeAll(declared);
+        for (String name : unused) {
+            notices.accept("the policy sets the variable '%s', but no loaded check declares it%s"
+                    .formatted(name, Problems.hint(name, declared)));
+        }
+        if (!loaded.isEmpty()) {
+            validate(loaded, hosts);
+        }
+    }
+
+    /**
+     * Validates checks with each distinct policy.
+     *
+     * @throws ProblemsException with all values that a check cannot use
+     */
+    public static void validate(List<DataCheck> checks, List<Host> hosts) {
+        Problems problems = new Problems();
+        for (Policy policy : hosts.stream().map(Host::policy).distinct().toList()) {
+            checks.forEach(check -> check.validate(policy, problems));
+        }
+        problems.throwIfAny();
+    }
+
+    /** Returns the selected checks. If the selection is invalid, files that were not loaded may be the cause. */
+    public List<Check<?>> select(
+            CheckSelection selection, CheckRegistry registry, List<String> inventories, Consumer<String> notices) {
+        try {
+            return selection.checks(registry);
+        } catch (UsageError e) {
+            ignored(inventories).forEach(notices);
+            throw e;
+        }
+    }
+
+    /** Returns notes on the check files that were not loaded: those of the project, and those next to an inventory. */
+    public List<String> ignored(List<String> inventories) {
+        List<String> notes = new ArrayList<>();
+        Path project = CheckDirectories.ofProject(settings);
+        if (!recorded && isIgnored(project)) {
+            notes.add(
+                    "ignoring the checks in %s, because the directory is not trusted; review them, then add \"trust: %s\" to %s or use --checks-dir"
+                            .formatted(
+                                    project,
+                                    project.getParent(),
+                                    settings.userFile().map(Path::toString).orElse("~/.config/holdfast/config.yml")));
+        }
+        for (String source : inventories) {
+            File inventory = new File(source).getAbsoluteFile();
+            if (inventory.exists()) {
+                Path beside = new File(
+                                inventory.isDirectory() ? inventory : inventory.getParentFile(), CheckDirectories.NAME)
+                        .toPath()
+                        .normalize();
+                if (!beside.equals(project) && isIgnored(beside)) {
+                    notes.add("ignoring the checks next to the inventory; review them, then use --checks-dir "
+                            + Shell.word(beside.toString()));
+                }
+            }
+        }
+        for (Path directory : given) {
+            if (new CheckFiles(List.of(directory), new Problems()).files().isEmpty()) {
+                notes.add("%s contains no check files (*.yml, *.yaml)".formatted(directory));
+            }
+        }
+        return notes;
+    }
+
+    private boolean isIgnored(Path directory) {
+        if (!Files.isDirectory(directory)) {
+            return false;
+        }
+        try {
+            for (Path read : directories) {
+                if (directory.toRealPath().startsWith(read.toRealPath())) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            return true;
+        }
+    }
+}
