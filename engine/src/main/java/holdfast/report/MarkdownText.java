@@ -1,6 +1,7 @@
 package holdfast.report;
 
 import holdfast.text.Clean;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -21,7 +22,18 @@ final class MarkdownText {
 
     private static final String MARKS = "\\`*[]<>{}~^|\"&$@!#";
 
+    /** A fenced block or a simple code span, which are inert, or else the start of HTML, a link or an escape. */
+    private static final Pattern CODE_OR_MARK =
+            Pattern.compile("(?ms)(^```\\w*\\n[^`]*+```$|(?<!`)`[^`\\n]++`(?!`))|[<`\\\\]|(?<=])[(:]");
+
     private MarkdownText() {}
+
+    /** Keeps the headings, lists and code of a check's page, whose text may come from a user's file. */
+    static String withoutHtmlAndLinks(String page) {
+        return CODE_OR_MARK
+                .matcher(page)
+                .replaceAll(found -> Matcher.quoteReplacement((found.group(1) == null ? "\\" : "") + found.group()));
+    }
 
     /** Renders text for a table cell or a line: unchanged if it is plain words, otherwise as code. */
     static String inline(String text, int limit) {

@@ -156,7 +156,7 @@ final class SarifReport {
                         .orElse(plain(title))
                 + references;
         help.put("text", document);
-        help.put("markdown", document);
+        help.put("markdown", MarkdownText.withoutHtmlAndLinks(document));
         severity.ifPresent(known -> rule.putObject("defaultConfiguration").put("level", level(known)));
         ObjectNode properties = rule.putObject("properties");
         ArrayNode tags = properties.putArray("tags");

@@ -16,6 +16,7 @@ public record TypedCommand(String program, String line, String targetOptions) {
     /** Suppresses follow-up suggestions. */
     public static final TypedCommand NOTHING = new TypedCommand("", "", "");
 
+    /** The option and its value, as separate words or as one, in the quoting of {@code Shell.word}. */
     private static final Pattern CHECKS_DIR =
             Pattern.compile(" '?--checks-dir[= ](?:(?<='--checks-dir=)[^']*+')?(?:'[^']*+'|\\\\'|[^\\s'])*+");
 

@@ -2,6 +2,7 @@ package holdfast.cli.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.checks.Catalogue;
 import holdfast.cli.Invocation;
 import holdfast.cli.Launched;
 import holdfast.cli.Program;
@@ -188,5 +189,10 @@ final class CheckSourcesTest {
                 .contains(Stream.of("/extra", "/.config/holdfast/checks.d", "/fleet/checks.d")
                         .map(directory -> "--checks-dir " + home + directory)
                         .toList());
+    }
+
+    @Test
+    void policyDigestIsUnchangedWithoutFiles() {
+        assertThat(Catalogue.registry().with(List.of()).policyDigest("digest")).isEqualTo("digest");
     }
 }

@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SortedMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -88,7 +90,7 @@ final class CustomCheckTest {
                 .contains("Auditors &lt;img")
                 .doesNotContain("<img");
         assertThat(text(local("report show --format sarif --checks-dir CHECKS"), 0))
-                .contains("Auditors");
+                .contains("Auditors \\\\<img");
 
         text(
                 run("waive %s --on %s --until 30d --why ticket%s"
@@ -138,5 +140,15 @@ final class CustomCheckTest {
         Files.writeString(checks.resolve("second.yml"), CHECK.replace(ID, "site.second"));
         assertThat(text(run(shard.formatted(2)), 3)).contains("do not form a complete run", "check files");
         assertThat(text(local("report merge CHECKS/1.json CHECKS/2.json"), 2)).contains("check files");
+    }
+
+    @Test
+    void resumedFixLoadsTheRecordedDirectories() {
+        cluster.node(2).refuse();
+        Matcher id =
+                Pattern.compile("holdfast undo (\\S+)").matcher(text(run("fix --yes -t site --checks-dir CHECKS"), 3));
+        assertThat(id.find()).isTrue();
+        assertThat(text(local("fix --check --resume " + id.group(1)), 3))
+                .contains(cluster.node(2).name());
     }
 }

@@ -1,0 +1,19 @@
+package holdfast.cli.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.text.Shell;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class TypedCommandTest {
+
+    @ParameterizedTest
+    @ValueSource(strings = {"checks.d", "own checks", "sam's own checks"})
+    void suggestionsRepeatTheCheckDirectories(String directory) {
+        String options = " --checks-dir " + Shell.word(directory) + " " + Shell.word("--checks-dir=" + directory);
+        TypedCommand typed = TypedCommand.of("holdfast", "scan" + options + " -l 'a b'");
+        assertThat(typed.completed("holdfast fix")).isEqualTo("holdfast fix" + options);
+        assertThat(typed.completed("holdfast token list")).isEqualTo("holdfast token list");
+    }
+}
