@@ -10,6 +10,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.NullMarked;
 
 @AnalyzeClasses(packages = "holdfast", importOptions = ArchitectureTest.MainClassesOnly.class)
 final class ArchitectureTest {
+
+    private static final DescribedPredicate<JavaClass> JAVA_CHECKS =
+            assignableTo(Check.class).and(not(INTERFACES)).and(not(resideInAPackage("holdfast.checkfile")));
 
     /** Excludes test directories and test JARs. */
     static final class MainClassesOnly implements ImportOption {
@@ -295,7 +299,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule checks_are_final_and_described = classes()
-            .that(assignableTo(Check.class).and(not(INTERFACES)))
+            .that(JAVA_CHECKS)
             .should()
             .haveModifier(JavaModifier.FINAL)
             .andShould()
@@ -333,10 +337,8 @@ final class ArchitectureTest {
     static void catalog_lists_every_check_once_sorted_by_id(JavaClasses all) {
         assertThat(Catalogue.ALL)
                 .extracting(check -> check.getClass().getName())
-                .containsExactlyInAnyOrderElementsOf(all.stream()
-                        .filter(assignableTo(Check.class).and(not(INTERFACES)))
-                        .map(JavaClass::getName)
-                        .toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        all.stream().filter(JAVA_CHECKS).map(JavaClass::getName).toList());
         assertThat(Catalogue.ALL).extracting(Check::id).isSorted();
     }
 
