@@ -81,11 +81,9 @@ final class UnitFix {
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        // A start also starts dependencies, and its undo would stop what has come to depend on the unit.
         String recorded = Stream.concat(
                         does("start", "stop") ? Stream.of(id) : Stream.empty(),
-                        affected(does("start") ? "starts" : does("stop") ? "stops" : "")
-                                .map(row -> row.get(1)))
+                        affected(does("stop") ? "stops" : "").map(row -> row.get(1)))
                 .distinct()
                 .map(name -> " " + Shell.quote(name))
                 .collect(Collectors.joining());
@@ -98,7 +96,7 @@ final class UnitFix {
                 .collect(Collectors.joining(" && "));
         String start = "change=%s\n%s".formatted(Shell.quote(id + "." + String.join("-", verbs)), FUNCTIONS);
         Remedy.Steps steps = Remedy.steps(new Change.Run(
-                start + "record" + recorded + "\n" + commands,
+                start + "record" + recorded + "\n" + commands.replace("systemctl start ", "start "),
                 String.join(", ", verbs) + " " + id,
                 start + "restore",
                 List.of(),

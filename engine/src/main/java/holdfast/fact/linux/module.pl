@@ -15,7 +15,7 @@ sub entries {
 
 sub configuration {
     my %file = ("modules.softdep" => "$tree/modules.softdep");
-    for my $directory (qw(/etc /run /usr/local/lib /usr/lib /lib)) {
+    for my $directory ("/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib") {
         $file{$_} //= "$directory/modprobe.d/$_" for grep { /\.conf\z/ } entries("$directory/modprobe.d");
     }
     my %lines;

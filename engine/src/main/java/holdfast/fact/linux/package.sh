@@ -1,7 +1,7 @@
 # Installs and removes packages. What an undo needs is kept in $kept.
 export LC_ALL=C DEBIAN_FRONTEND=noninteractive
 umask 022
-kept=/var/lib/holdfast/.packages
+kept="/var/lib/holdfast/.packages"
 mkdir -p "$kept" || exit
 get() {
     apt-get -q -y -o DPkg::Lock::Timeout=60 -o Dpkg::Options::=--force-confold -o APT::Cmd::Pattern-Only=true \

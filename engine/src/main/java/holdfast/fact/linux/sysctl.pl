@@ -56,7 +56,7 @@ sub lines {
 # /run is left out, because it is empty after a boot.
 sub files {
     my %file;
-    for my $directory (qw(/etc /usr/local/lib /usr/lib /lib)) {
+    for my $directory ("/etc", "/usr/local/lib", "/usr/lib", "/lib") {
         $file{$_} //= "$directory/sysctl.d/$_" for grep { /\.conf\z/ } entries("$directory/sysctl.d");
     }
     lines("line", $file{$_}) for sort keys %file;

@@ -1,13 +1,12 @@
 # Arguments: unit names. Prints the state of each, and of the units that starting or stopping it would affect.
 my @stops = qw(RequiredBy RequisiteOf BoundBy ConsistsOf PropagatesStopTo);
-my @starts = qw(Requires Wants BindsTo);
 my @conflicts = qw(Conflicts ConflictedBy);
 my @shown = qw(Id LoadState ActiveState UnitFileState FragmentPath WantedBy);
 my %unit;
 
 sub show {
     my @names = @_;
-    my ($text, $status) = output("systemctl", "show", "--property=" . join(",", @shown, @stops, @starts, @conflicts), "--", @names);
+    my ($text, $status) = output("systemctl", "show", "--property=" . join(",", @shown, @stops, @conflicts), "--", @names);
     my @blocks = split /\n\n/, $text;
     give_up("systemctl: $text") if $status || @blocks != @names;
     $unit{ $names[$_] } = { $blocks[$_] =~ /^(\w+)=(.*)/mg } for 0 .. $#names;
@@ -41,7 +40,7 @@ sub affected {
     my ($name) = @_;
     my @found = map { ["stops", $_] } stopped_with($name);
     return @found if ($unit{$name}{ActiveState} // "") eq "active";
-    return (@found, (map { ["starts", $_] } changeable(listed($name, @starts))), map { ["conflicts", $_] } changeable(listed($name, @conflicts)));
+    return (@found, map { ["conflicts", $_] } changeable(listed($name, @conflicts)));
 }
 
 show(@ARGV);

@@ -8,10 +8,23 @@ links() { find /etc/systemd/system /run/systemd/system /etc/rc?.d -type l ! -nam
 record() { # UNIT...
     rm -rf "$kept" && mkdir -p "$kept" && true >"$kept/start" && true >"$kept/stop" || exit
     for unit; do
-        if systemctl is-active --quiet "$unit"; then echo "$unit" >>"$kept/start"; else echo "$unit" >>"$kept/stop"; fi
+        if systemctl is-active --quiet "$unit"; then printf '%s\n' "$unit" >>"$kept/start"; else printf '%s\n' "$unit" >>"$kept/stop"; fi
     done
     links >"$kept/.before" && mv "$kept/.before" "$kept/before" || exit
     trap 'links >"$kept/after"' EXIT
+}
+
+related() { systemctl show --value -p "$2" "$1" | tr ' ' '\n' | grep -E '^[^"]+\.(service|socket|timer|path)$'; }
+
+# The dependencies are read here, because a masked unit has none.
+start() {
+    for unit in $(related "$1" Conflicts,ConflictedBy); do
+        if systemctl is-active --quiet "$unit"; then echo "starting $1 would stop $unit"; return 1; fi
+    done
+    for unit in $(related "$1" Requires,Wants,BindsTo); do
+        systemctl is-active --quiet "$unit" || printf '%s\n' "$unit" >>"$kept/stop" || return
+    done
+    systemctl start "$1"
 }
 
 restore() {

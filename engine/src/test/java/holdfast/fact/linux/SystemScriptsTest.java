@@ -1,0 +1,167 @@
+package holdfast.fact.linux;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.change.Change;
+import holdfast.change.Remedy;
+import holdfast.check.Verdict;
+import holdfast.fact.Fact;
+import holdfast.probe.Output;
+import holdfast.probe.ProbeCommand;
+import holdfast.testkit.FactBench;
+import holdfast.testkit.ScriptNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the scripts of the system facts on files in a directory, with stand-ins for all programs that change anything. */
+class SystemScriptsTest {
+
+    @TempDir
+    private Path root;
+
+    private ScriptNode node() {
+        return new ScriptNode(root).moving("proc|sys|usr|lib|var");
+    }
+
+    private Verdict run(Fact<?> fact, String item) {
+        return new FactBench(fact).run(item, node()::run);
+    }
+
+    private static String failure(Verdict verdict) {
+        assertThat(verdict).isInstanceOf(Verdict.Fail.class);
+        return ((Verdict.Fail) verdict).because();
+    }
+
+    private static String refusal(Verdict verdict) {
+        return ((Remedy.Refused) ((Verdict.Fail) verdict).remedy().orElseThrow()).why();
+    }
+
+    private Output applyPackageFix(String item) {
+        String command = FactBench.changes(run(new PackageFact(), item), Change.Run.class)
+                .getFirst()
+                .command();
+        return node().run(new ProbeCommand("fix", command, Duration.ofSeconds(5)));
+    }
+
+    @Test
+    void sysctlFilesAreOrderedByNameAndMaskedFromEtc() throws IOException {
+        node().file("/proc/sys/kernel/sysrq", "0\n")
+                .file("/etc/sysctl.d/10-a.conf", "kernel.sysrq = 0\n")
+                .file("/usr/lib/sysctl.d/50-b.conf", "# comment\nkernel.sysrq = 438\n")
+                .file("/run/sysctl.d/90-c.conf", "kernel.sysrq = 1\n");
+        String item = "{sysctl: kernel.sys*, equals: 0}";
+        assertThat(failure(run(new SysctlFact(), item))).contains("is 438", "50-b.conf:2");
+        Files.createSymbolicLink(root.resolve("etc/sysctl.d/50-b.conf"), Path.of("/dev/null"));
+        assertThat(run(new SysctlFact(), item)).isInstanceOf(Verdict.Pass.class);
+    }
+
+    @Test
+    void secretSysctlValueStaysOnTheNode() {
+        node().file("/proc/sys/net/ipv4/tcp_fastopen_key", "c0ffee\n")
+                .file("/etc/sysctl.d/a.conf", "net.ipv4.tcp_fastopen_key = c0ffee\n");
+        Verdict verdict = new FactBench(new SysctlFact()).run("{sysctl: net.ipv4.*, equals: 0}", command -> {
+            Output output = node().run(command);
+            assertThat(output.stdout()).doesNotContain("c0ffee");
+            return output;
+        });
+        assertThat(verdict).isInstanceOf(Verdict.Unknown.class);
+    }
+
+    @Test
+    void moduleIsUnknownWithoutTheRunningKernelsFiles() {
+        node().file("/proc/sys/kernel/osrelease", "6.1\n")
+                .file("/proc/modules", "")
+                .program("modprobe", "echo 'insmod /lib/modules/6.1/kernel/fs/hfs/hfs.ko '; echo 'builtin unix'");
+        String item = "{module: hfs, loadable: false}";
+        assertThat(run(new ModuleFact(), item)).isInstanceOf(Verdict.Unknown.class);
+        node().file("/lib/modules/6.1/modules.builtin", "kernel/net/unix/unix.ko\n");
+        assertThat(failure(run(new ModuleFact(), item))).contains("hfs is loadable");
+    }
+
+    @Test
+    void mountThatAnotherHidesIsMissing() {
+        node().file("/proc/self/mountinfo", """
+                20 1 8:1 / / rw - ext4 /dev/sda1 rw
+                21 20 0:2 / /srv/log rw,noexec - tmpfs tmpfs rw
+                22 20 8:2 / /srv rw shared:1 - ext4 /dev/sda2 rw
+                23 22 0:3 / /srv/a\\040b rw - tmpfs lower rw
+                24 23 0:4 / /srv/a\\040b rw - tmpfs upper rw
+                """);
+        assertThat(failure(run(new MountFact(), "{mount: /srv/log, contains: noexec}")))
+                .contains("not a mount point");
+        assertThat(run(new MountFact(), "{mount: /srv/a b, source: upper}")).isInstanceOf(Verdict.Pass.class);
+    }
+
+    @Test
+    void activatedSocketBelongsToItsService() {
+        node().program("ss", """
+                echo 'tcp LISTEN 0 4096 [::]:111 [::]:* users:(("rpcbind",pid=9,fd=6),("systemd",pid=1,fd=37))'
+                echo 'udp UNCONN 0 0 127.0.0.53%lo:53 0.0.0.0:*'""");
+        assertThat(run(new ListeningFact(), "{listening: '*', where: {loopback: false}, program: rpcbind}"))
+                .isInstanceOf(Verdict.Pass.class);
+    }
+
+    @Test
+    void stopIsFollowedThroughOtherUnits() {
+        node().program("systemctl", """
+                shift 3
+                for unit; do
+                    printf 'Id=%s\\nLoadState=loaded\\nActiveState=active\\nUnitFileState=enabled\\n' "$unit"
+                    case $unit in a.*) echo BoundBy=b.service ;; b.*) echo RequiredBy=corosync.service ;; esac
+                    echo
+                done""");
+        assertThat(refusal(run(new UnitFact(), "{unit: a.service, active: false}")))
+                .contains("corosync.service");
+    }
+
+    private void packages(String simulation) {
+        node().program("dpkg-query", """
+                        case $1$3$4 in
+                        --show) tr : '\\t' <<END
+                        exim:installed:install:4:::mta:,
+                        ssmtp:installed:install:2:::mta:,
+                        libx:installed:install:1::::,
+                        app:installed:install:1::::, mta, libx (>= 1) | liby
+                        END
+                        ;;
+                        *Version*) echo 4 ;;
+                        *exim) echo installed ;;
+                        esac""")
+                .program("apt-get", """
+                        case "$*" in
+                        *' -s '*) echo '%s' ;;
+                        *download*) exit 100 ;;
+                        *' update') ;;
+                        *) touch @ROOT@/changed ;;
+                        esac""".formatted(simulation))
+                .program("dpkg", "exit 1")
+                .program("apt-mark", "exit 1")
+                .program("systemctl", "exit 1");
+    }
+
+    @Test
+    void onlyTheLastProviderOfDependencyIsNeeded() {
+        packages("");
+        assertThat(refusal(run(new PackageFact(), "{package: libx, installed: false}")))
+                .contains("needed by app");
+        assertThat(FactBench.changes(run(new PackageFact(), "{package: exim, installed: false}"), Change.Run.class))
+                .hasSize(1);
+    }
+
+    @Test
+    void packageFixStopsBeforeItChangesAnotherPackage() {
+        packages("Inst libx [1] (2 Debian)");
+        assertThat(applyPackageFix("{package: ed, installed: true}").stdout()).contains("remove or upgrade: libx");
+        packages("Remv app [1]");
+        assertThat(applyPackageFix("{package: exim, installed: false}").stdout())
+                .contains("also remove or install: app");
+        packages("Remv exim [4]");
+        assertThat(applyPackageFix("{package: exim, installed: false}").stdout())
+                .contains("cannot be downloaded");
+        assertThat(root.resolve("changed")).doesNotExist();
+    }
+}
