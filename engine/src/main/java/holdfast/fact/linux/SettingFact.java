@@ -156,19 +156,18 @@ public final class SettingFact implements Fact<Rows> {
     @Override
     public List<String> advice(Query query, List<Deviation> deviations) {
         SettingSource source = source(query);
+        String key = query.subject();
         if (source.syntax() == Syntax.PAM) {
             return List.of(
-                    source.file().startsWith("common-")
-                            ? "keep a root session open, change the profile of %s in /usr/share/pam-configs, then run: pam-auth-update"
-                                    .formatted(query.subject())
-                            : "keep a root session open, change the rule for %s in /etc/pam.d/%s, and test a login"
-                                    .formatted(query.subject(), source.file()));
+                    "keep a root session open, change the rule for %s, and test a login".formatted(key),
+                    "for a rule in /etc/pam.d/common-*, change its profile in /usr/share/pam-configs, then run: pam-auth-update");
+        }
+        if (source.syntax() == Syntax.SUDOERS) {
+            return List.of("keep a root session open, and change %s with visudo".formatted(key));
         }
         return List.of("change %s in %s%s"
                 .formatted(
-                        query.subject(),
-                        source.file(),
-                        source.isOnClusterFileSystem() ? " with the web interface or pvesh" : ""));
+                        key, source.file(), source.isOnClusterFileSystem() ? " with the web interface or pvesh" : ""));
     }
 
     private static Reading<SettingValues> values(Rows state, Query query) {
