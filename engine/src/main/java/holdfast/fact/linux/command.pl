@@ -14,8 +14,9 @@ sub start_command {
         # Its own process group, so that a timeout also ends the programs that it started.
         setpgrp;
         chdir "/";
-        open(STDOUT, ">&", $child_out) and open(STDERR, ">&", $child_err) and exec "/bin/sh", "-c", $command;
-        exit 127;
+        open(STDOUT, ">&", $child_out) or exit 127;
+        open(STDERR, ">&", $child_err) or exit 127;
+        exec "/bin/sh", "-c", $command or exit 127;
     }
     $running{$pid} = { subject => $subject, limit => $limit, until => time + $limit, pipes => [$out, $err], texts => ["", ""] };
     return;
