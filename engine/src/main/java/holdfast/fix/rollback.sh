@@ -74,7 +74,7 @@ restore() {
         rm -f -- "$path" || return 1
         remove_made "$1"
     else
-        if [ ! -d "$dir" ]; then mkdir -p -- "$dir"; fi
+        if [ ! -d "$dir" ]; then (umask 022 && mkdir -p -- "$dir"); fi
         case $path in
         /etc/pve/*)
             # pmxcfs sets owners and modes by path.

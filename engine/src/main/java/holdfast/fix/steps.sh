@@ -298,6 +298,18 @@ writable() {
     case $(stat -c %A /etc/pve/local) in lr-x*) fail no-quorum 'this node has no quorum: /etc/pve cannot be written' ;; esac
 }
 
+# Removes $dir and its parents if they are empty and a confirmed run created them.
+remove_created() {
+    for record in "$BASE"/*/files/*/made; do
+        [ -s "$record" ] && grep -qsx confirmed "${record%/files/*}/outcome" || continue
+        IFS= read -r made <"$record"
+        case $dir/ in "$made"/*) ;; *) continue ;; esac
+        empty=$dir
+        while rmdir -- "$empty" 2>/dev/null && [ "$empty" != "$made" ]; do empty=${empty%/*}; done
+        [ -d "$made" ] || rm -f "$record"
+    done
+}
+
 # put NUMBER EXPECTED DIGEST MODE LOCK: replaces a file with the Base64 content on standard input.
 put() {
     hold_back
@@ -312,6 +324,7 @@ put() {
     printf '%s\n' "$3" >"$S/files/$1/after" && true >"$S/files/$1/began" && sync "$S/files/$1" || fail space "$S cannot be written: is the disk full?"
     if [ "$3" = absent ]; then
         rm -f -- "$path" || fail io "$path cannot be removed"
+        remove_created
     else
         if [ ! -d "$dir" ]; then
             # Record the topmost missing directory: the rollback removes nothing above it.

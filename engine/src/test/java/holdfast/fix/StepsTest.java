@@ -388,6 +388,21 @@ final class StepsTest {
     }
 
     @Test
+    void undoRemovesOnlyTheDirectoriesThatTheFixCreated() throws IOException {
+        Path existing = Files.createDirectory(node.resolve("etc/site"));
+        Path[] files = {existing.resolve("new/deep/a"), existing.resolve("new/deep/b"), existing.resolve("c")};
+        for (String run : List.of(RUN, OTHER)) {
+            prepare(run, files);
+            for (int i = 0; i < files.length; i++) {
+                Optional<String> text = run.equals(RUN) ? Optional.of("text") : Optional.empty();
+                assertThat(put(run, i, files[i], text).exit()).isZero();
+            }
+            assertThat(sh(script(run).call("confirm")).output()).contains("@outcome confirmed");
+        }
+        assertThat(existing).isEmptyDirectory();
+    }
+
+    @Test
     void rollbackKeepsDirectoryThatIsNowInUse() throws IOException {
         Path file = node.resolve("etc/chrony/sources.d/holdfast.sources");
         prepare(RUN, file);

@@ -170,12 +170,6 @@ record SettingFix(SettingValues values) {
         }
         SettingEdit edit = new SettingEdit(source, values.name(), lines);
         changes.add(new Change.EditFile(edit.path(), edit, true));
-        if (!values.of(Kind.TARGET).getLast().value().isEmpty()) {
-            String directory = edit.path().substring(0, edit.path().lastIndexOf('/'));
-            changes.add(new Change.SideEffect(
-                    "create " + directory,
-                    "[ ! -d %1$s ] || rmdir --ignore-fail-on-non-empty %1$s".formatted(Shell.quote(directory))));
-        }
         if (!source.activation().isEmpty()) {
             changes.add(new Change.Reload(source.activation(), "load the new settings of " + source.name())
                     .manual(source.activation().replaceFirst("^if .* && (.*); fi$", "$1")));

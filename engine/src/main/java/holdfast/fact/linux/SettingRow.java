@@ -16,7 +16,7 @@ record SettingRow(Kind kind, String file, int line, String scope, String value, 
         SET,
         /** The line of login.defs that PAM modules use. */
         FIRST,
-        /** The file that a fix writes. Rows after it override it. It has a value if its directory is missing. */
+        /** The file that a fix writes. Rows after it override it. */
         TARGET,
         /** A use of the program that reads the source, such as a PAM rule with its module. */
         MODULE,

@@ -63,10 +63,6 @@ each_subject(sub {
         my ($name, $kind, $path, $number, $scope, $value, @more) = @$entry;
         next if defined $name && $name ne $key;
         not_understood($path, $number) if $kind eq "invalid";
-        if ($kind eq "target") {
-            my $directory = $path =~ s{/[^/]*\z}{}r;
-            $value = -e $directory ? "" : "no-directory";
-        }
         row($kind, $path, $number // 0, $scope, without_secrets($value // ""), @more);
     }
 });

@@ -326,15 +326,6 @@ final class SettingFactTest {
     }
 
     @Test
-    void undoRemovesOnlyADirectoryThatTheFixCreated() {
-        assertThat(fix("Storage", "journald", "persistent").toString())
-                .containsPattern("rmdir .*/etc/systemd/journald.conf.d");
-
-        node.with("/etc/systemd/journald.conf.d/site.conf", "");
-        assertThat(fix("Storage", "journald", "persistent").toString()).doesNotContain("rmdir");
-    }
-
-    @Test
     void editReplacesEveryLineOfTheKeyAndKeepsTheOthers() throws EditException {
         assertThat(edit(fix("UMASK", "login.defs", "027"))
                         .edit()
