@@ -121,10 +121,14 @@ public final class CommandFact implements Fact<Rows> {
         if (query.option("json").isEmpty()) {
             return Reading.known(List.of(observation(name, exit, Reading.known(output.strip()))));
         }
-        return JsonPath.find(output, query.option("json").get())
-                .then(found -> Reading.known(found.entrySet().stream()
-                        .map(value -> observation(name + " at " + value.getKey(), exit, value.getValue()))
-                        .toList()));
+        return JsonPath.find(
+                        output, query.option("json").get(), query.attributes().contains(OUTPUT))
+                // Without an item, the conditions on the exit code would not be tested.
+                .then(found -> found.isEmpty() && exit != 0
+                        ? Reading.unknown("it failed with exit code %d", exit)
+                        : Reading.known(found.entrySet().stream()
+                                .map(value -> observation(name + " at " + value.getKey(), exit, value.getValue()))
+                                .toList()));
     }
 
     private static Observation observation(String name, int exit, Reading<String> output) {

@@ -18,17 +18,26 @@ import org.jspecify.annotations.Nullable;
 /** Selects values in a JSON document by a path of keys, list indexes and {@code *}. The path "." is the document. */
 final class JsonPath {
 
+    private static final Reading<String> ABSENT = new Reading.Unknown<>("there is no such value");
+    private static final Reading<String> OBJECT = new Reading.Unknown<>("it is an object: add a key or * to the path");
+    private static final Reading<String> MISMATCH =
+            new Reading.Unknown<>("the path does not fit the structure of the output");
+
     private JsonPath() {}
 
     static boolean isValid(String path) {
         return path.equals(".") || (path.length() <= 200 && path.matches("\\.?[^.\\[\\]$]+(\\.[^.\\[\\]]+)*"));
     }
 
-    /** Returns the values by their paths. A list at the end of the path counts as its items. */
-    static Reading<Map<String, Reading<String>>> find(String json, String path) {
+    /**
+     * Returns the values by their paths. A list at the end of the path counts as its items.
+     *
+     * @param comparesValues false if only their existence matters, so that an entry must not stand for an absent value
+     */
+    static Reading<Map<String, Reading<String>>> find(String json, String path, boolean comparesValues) {
         Problems problems = new Problems();
         Optional<Value> document = Json.read("output", json, problems);
-        if (document.isEmpty()) {
+        if (document.isEmpty() || json.isBlank()) {
             // The parser's message would quote the output.
             return Reading.unknown("the output is not valid JSON");
         }
@@ -36,6 +45,17 @@ final class JsonPath {
         List<String> steps =
                 Stream.of(path.split("\\.")).filter(step -> !step.isEmpty()).toList();
         walk(document.get(), "", steps, false, found);
+        if (comparesValues) {
+            return Reading.known(found);
+        }
+        if (found.values().stream().allMatch(ABSENT::equals)) {
+            return Reading.known(Map.of());
+        }
+        for (Map.Entry<String, Reading<String>> entry : found.entrySet()) {
+            if (entry.getValue() instanceof Reading.Unknown<String>(var why) && !OBJECT.equals(entry.getValue())) {
+                return Reading.unknown("at %s: %s", entry.getKey(), why);
+            }
+        }
         return Reading.known(found);
     }
 
@@ -50,16 +70,21 @@ final class JsonPath {
             List<String> steps,
             boolean isOneOfMany,
             Map<String, Reading<String>> found) {
-        if (value == null || value.isNull() || (value instanceof Scalar && !steps.isEmpty())) {
+        String place = at.isEmpty() ? "." : at;
+        String step = steps.isEmpty() ? "*" : steps.getFirst();
+        if (value == null
+                || value.isNull()
+                || (value instanceof Sequence list && list.items().isEmpty())) {
             if (isOneOfMany) {
-                found.put(at, new Reading.Unknown<>("there is no such value"));
+                found.put(at, ABSENT);
             }
         } else if (value instanceof Scalar scalar) {
-            found.put(at.isEmpty() ? "." : at, Reading.known(scalar.text()));
+            found.put(place, steps.isEmpty() ? Reading.known(scalar.text()) : MISMATCH);
         } else if (steps.isEmpty() && value instanceof Mapping) {
-            found.put(at.isEmpty() ? "." : at, new Reading.Unknown<>("it is an object: add a key or * to the path"));
+            found.put(place, OBJECT);
+        } else if (value instanceof Sequence && !step.matches("\\*|\\d+")) {
+            found.put(place, MISMATCH);
         } else {
-            String step = steps.isEmpty() ? "*" : steps.getFirst();
             List<String> rest = steps.subList(Math.min(1, steps.size()), steps.size());
             Map<String, Value> children = children(value);
             for (String key : step.equals("*") ? children.keySet() : Set.of(step)) {

@@ -57,6 +57,31 @@ final class CommandFactTest {
         assertThat(verdict.getClass().getSimpleName()).as(verdict.because()).isEqualTo(result);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            [{"a":1},{"a":2}]       ; *.b    ; exists: true  ; Fail
+            [{"a":1},{"a":2}]       ; *.b    ; exists: false ; Pass
+            [{"a":1},{"b":2}]       ; *.b    ; exists: true  ; Unknown
+            [{"b":{}},{"b":2}]      ; *.b    ; exists: true  ; Pass
+            [{"b":[1]},{"b":[]}]    ; *.b    ; equals: 1     ; Unknown
+            [{"b":1}]               ; b      ; exists: false ; Unknown
+            {"data":"access error"} ; data.* ; exists: false ; Unknown
+            ''                      ; b      ; exists: false ; Unknown
+            """)
+    void jsonOfAnotherShapeIsNoPass(String json, String path, String condition, String result) {
+        ScriptNode node = new ScriptNode(root).program("status", "echo '%s'".formatted(json));
+        Verdict verdict = bench.run("{command: status, json: '%s', %s}".formatted(path, condition), node::run);
+        assertThat(verdict.getClass().getSimpleName()).as(verdict.because()).isEqualTo(result);
+    }
+
+    @Test
+    void failedCommandWithoutTheJsonValueIsNoPass() {
+        Verdict verdict = bench.run(
+                "{command: 'echo {}; exit 2', json: errors, exit_code: 0, if_missing: pass}",
+                new ScriptNode(root)::run);
+        assertThat(verdict).isInstanceOf(Verdict.Unknown.class);
+    }
+
     @Test
     void slowCommandDoesNotAffectTheOthers() {
         String many = Stream.iterate(0, i -> i + 1)
