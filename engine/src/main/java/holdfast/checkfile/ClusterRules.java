@@ -107,7 +107,11 @@ final class ClusterRules {
                         return value;
                     }
                     String name = item.name().equals(requirement.query().subject())
-                                    || requirement.fact().takesShell()
+                                    || (requirement.fact().takesShell()
+                                            && requirement
+                                                    .query()
+                                                    .option("json")
+                                                    .isEmpty())
                             ? ""
                             : item.name() + " ";
                     lines.add(name

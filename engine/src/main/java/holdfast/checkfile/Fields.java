@@ -146,8 +146,33 @@ final class Fields {
     /** Returns a pattern. A variable inside it matches literally; one that is the entire value is a pattern. */
     Optional<String> pattern(Value value, String key) {
         return literal(value, key)
+                .filter(text -> !REFERENCE.matcher(text).matches() || hasSingleValues(value.where(), text))
                 .flatMap(text -> replaced(
                         value.where(), text, REFERENCE.matcher(text).matches() ? part -> part : Patterns::quote));
+    }
+
+    /** Like {@link #texts}, for names. A list inside a name is an error, because its joined items would match nothing. */
+    Optional<List<String>> names(Value value, String key) {
+        boolean isValid = (value instanceof Sequence list ? list.items() : List.of(value))
+                .stream()
+                        .allMatch(item -> !(item instanceof Scalar name)
+                                || REFERENCE.matcher(name.text()).matches()
+                                || hasSingleValues(item.where(), name.text()));
+        return isValid ? texts(value, key) : Optional.empty();
+    }
+
+    private boolean hasSingleValues(SourceLocation where, String text) {
+        Optional<String> list = REFERENCE
+                .matcher(text)
+                .results()
+                .filter(found -> found.group(1).isEmpty())
+                .map(found -> found.group(2))
+                .filter(name ->
+                        variables.values().getOrDefault(name, List.of("")).size() != 1)
+                .findFirst();
+        list.ifPresent(name ->
+                problems.add(where, "the variable '%s' must have exactly one value here, not a list".formatted(name)));
+        return list.isEmpty();
     }
 
     /** Returns a value or a list of values. A variable that is an entire value contributes all of its items. */

@@ -130,9 +130,12 @@ final class Requirement<S> implements Rule {
             case Reading.Unknown<List<Observation>>(var why) ->
                 Result.of(Result.Status.UNKNOWN, subject() + " could not be read: " + why);
             case Reading.Known<List<Observation>>(var items) -> {
+                if (terms.isNegated() && !items.isEmpty()) {
+                    yield noneOf(items, observer);
+                }
                 Result result = items.isEmpty() ? missing(observer) : present(items, observer);
                 boolean isExplicit = terms.presence() == Presence.REQUIRED || terms.presence() == Presence.FORBIDDEN;
-                yield terms.isNegated() && (isExplicit || !items.isEmpty()) ? inverted(result) : result;
+                yield terms.isNegated() && isExplicit ? inverted(result) : result;
             }
         };
     }
@@ -237,6 +240,9 @@ final class Requirement<S> implements Rule {
                                 item.map(found -> value(found, attribute) instanceof Reading.Known<String>(var value)
                                         ? value
                                         : null))
+                        .filter(value -> !fact.isIdentifier(attribute)
+                                || terms.conditions().stream()
+                                        .anyMatch(other -> other.attribute().equals(attribute) && other.names(value)))
                         .ifPresent(value -> wanted.put(attribute.name(), value));
             }
         }
@@ -250,6 +256,19 @@ final class Requirement<S> implements Rule {
                 messages,
                 List.of(new Result.Fault(summary, actual, ids, fact.advice(query, deviations))),
                 () -> terms.isNegated() ? Optional.empty() : observer.fix(this, deviations));
+    }
+
+    /** Under {@code not:}, no item may satisfy the conditions. One item that does not must not hide the others. */
+    private Result noneOf(List<Observation> items, Observer observer) {
+        Result outcome = Result.PASS;
+        for (Observation item : items) {
+            Result result = inverted(present(List.of(item), observer));
+            if (result.status() == Result.Status.FAIL) {
+                return result;
+            }
+            outcome = outcome.status() == Result.Status.PASS ? result : outcome;
+        }
+        return outcome;
     }
 
     private Result inverted(Result result) {

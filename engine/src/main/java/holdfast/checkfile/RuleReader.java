@@ -96,7 +96,7 @@ final class RuleReader {
     Optional<List<String>> subjects(Fact<?> fact, Mapping map) {
         String kind = fact.schema().name();
         Value subject = map.get(kind).orElseThrow();
-        return fact.takesShell() ? fields.shell(subject, kind).map(List::of) : fields.texts(subject, kind);
+        return fact.takesShell() ? fields.shell(subject, kind).map(List::of) : fields.names(subject, kind);
     }
 
     Map<String, String> options(Fact<?> fact, Mapping map) {
@@ -111,7 +111,7 @@ final class RuleReader {
         return options;
     }
 
-    /** A list of subjects is short for one requirement for each. */
+    /** A list of subjects is short for one requirement for each, also under {@code not:}. */
     private <S> Optional<Rule> requirements(Fact<S> fact, Mapping map, boolean isNegated, boolean isNested) {
         FactSchema schema = fact.schema();
         ConditionReader conditions = new ConditionReader(fact, fields);
@@ -172,7 +172,7 @@ final class RuleReader {
             return fields.error(
                     map.where(), "the list for '%s' is empty: give at least one item".formatted(schema.name()));
         }
-        return Optional.of(rules.size() == 1 ? rules.getFirst() : new Rule.Group(isNegated, rules));
+        return Optional.of(rules.size() == 1 ? rules.getFirst() : new Rule.Group(false, rules));
     }
 
     private Requirement.Presence presence(Mapping map) {

@@ -67,6 +67,11 @@ public final class Condition {
         };
     }
 
+    /** Whether the condition lists the value, rather than a range that includes it. */
+    public boolean names(String value) {
+        return (matcher == Matcher.EQUALS || matcher == Matcher.ONE_OF) && isListed(value);
+    }
+
     /** Returns the value closest to {@code found} that satisfies all conditions, if they name one. */
     public static Optional<String> target(List<Condition> conditions, Optional<String> found) {
         Optional<String> adjusted = found;

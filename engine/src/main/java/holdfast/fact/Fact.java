@@ -61,6 +61,11 @@ public interface Fact<S> {
         return Optional.empty();
     }
 
+    /** Whether the attribute's numbers identify things, so that a fix must not use the limit of a range. */
+    default boolean isIdentifier(Attribute attribute) {
+        return false;
+    }
+
     /** Returns the manual steps for deviations that have no fix. */
     default List<String> advice(Query query, List<Deviation> deviations) {
         return List.of();

@@ -41,7 +41,7 @@ public final class Patterns {
     /** An upper bound that assumes that all repeated groups are nested. */
     private static double expansion(String pattern) {
         double groups = 1;
-        double single = 1;
+        double single = pattern.length();
         for (MatchResult repetition : REPETITION.matcher(pattern).results().toList()) {
             int count = Math.max(1, Integer.parseInt(repetition.group(2)));
             if (repetition.group(1).isEmpty()) {

@@ -64,6 +64,10 @@ final class RulesTest {
             {not: {file: /gone, exists: true}}                           | pass    | not file /gone
             {not: {any: [{file: /bad, uid: 0}, {file: /good, uid: 0}]}}  | fail    | file /good
             {not: {all: [{file: /bad, uid: 0}, {file: /good, uid: 0}]}}  | pass    | or
+            {not: {file: /many/*, mode: 0666}}                           | fail    | not allowed
+            {not: {file: /many/*, mode: 0777}}                           | pass    | not file /many/*
+            {not: {file: [/good, /bad], uid: 7}}                         | fail    | not allowed: file /bad
+            {not: {file: [/good, /hung], uid: 7}}                        | unknown | /hung
             {not: {not: {file: /bad, uid: 0}}}                           | fail    | is 7
             """)
     void requirementGivesItsResult(String item, String status, String message) {
@@ -78,6 +82,39 @@ final class RulesTest {
         DataCheck check = bench.load("require: [{command: c, at_most: 10}]\n"
                 + "tests: [{given: [{command: c, output: '%s'}], then: pass}]".formatted(output));
         assertThat(check.runCases().getFirst().actual()).isEqualTo(status);
+    }
+
+    @Test
+    void membersWithSwappedJsonValuesDiffer() {
+        DataCheck check = bench.load("""
+                scope: cluster
+                require: [{command: c, json: '*', same_on_all_members: true}]
+                tests:
+                  - given: {a: [{command: c, output: '{"x":1,"y":0}'}], b: [{command: c, output: '{"x":0,"y":1}'}]}
+                    then: fail
+                """);
+        assertThat(check.runCases()).allMatch(CaseResult::passed);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {file: /a, not_matches: '${names}'} | the variable 'names' must have exactly one value
+            {file: '/${names}', exists: false}  | the variable 'names' must have exactly one value
+            {file: '/[^a]', exists: false}      | unsupported character class
+            """)
+    void itemThatCouldNeverMatchIsRejected(String item, String error) {
+        assertThat(bench.errors("vars: {names: [a, b]}\nrequire: [%s]".formatted(item)))
+                .singleElement()
+                .asString()
+                .contains(error);
+    }
+
+    @Test
+    void repeatedLongGroupIsRejected() {
+        assertThat(bench.errors("require: [{file: /a, matches: '((%s){30}){30}'}]".formatted("a".repeat(500))))
+                .singleElement()
+                .asString()
+                .contains("the pattern is too large");
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Files by path or glob: their type, ownership, mode, age and content. */
 public final class FileFact implements Fact<Rows> {
@@ -56,6 +57,9 @@ public final class FileFact implements Fact<Rows> {
             Set.of(Deviation.EXISTS, "content", "mode", "owner", "group", "uid", "gid");
     private static final String BEHIND_LINK = "behind_link";
 
+    /** The classes that file.pl expands. */
+    private static final Pattern CHARACTER_CLASS = Pattern.compile("\\[!?[A-Za-z0-9_.-]+]");
+
     @Override
     public FactSchema schema() {
         return SCHEMA;
@@ -69,6 +73,10 @@ public final class FileFact implements Fact<Rows> {
         }
         if (path.matches(".*\\{.*,.*}.*")) {
             return Optional.of("braces are not expanded in '%s': give a list of paths".formatted(path));
+        }
+        if (CHARACTER_CLASS.matcher(path).replaceAll("").contains("[")) {
+            return Optional.of(
+                    "unsupported character class in '%s': use a form such as [a-z] or [!0-9]".formatted(path));
         }
         return query.option(TEMPLATE).flatMap(template -> FileWrites.problem(path, false));
     }
@@ -165,6 +173,11 @@ public final class FileFact implements Fact<Rows> {
         }
         permissions.change().ifPresent(changes::add);
         return Optional.of(Remedy.steps(changes.toArray(Change[]::new)));
+    }
+
+    @Override
+    public boolean isIdentifier(Attribute attribute) {
+        return attribute.type() != ValueType.MODE;
     }
 
     /** A file is created, but never removed. */

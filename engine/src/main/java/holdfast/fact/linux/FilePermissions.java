@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 final class FilePermissions {
 
     private static final int MAX_FILES = 500;
+    private static final int SETUID_OR_SETGID = 06000;
 
     /**
      * Arguments for each file: path, the mode bits to keep, the bits to set, owner and group. chown(1) and chmod(1)
@@ -66,6 +67,11 @@ final class FilePermissions {
                 .map(file -> Integer.parseInt(value(file, "mode"), 8))
                 .orElse(0);
         int after = mode.map(wanted -> Integer.parseInt(wanted, 8)).orElse(before);
+        if ((owner.isPresent() || group.isPresent())
+                && (before & after & SETUID_OR_SETGID) != 0
+                && !value(deviation.found().orElseThrow(), "type").equals("directory")) {
+            return Optional.of("a new owner or group would clear the setuid or setgid bit of " + path);
+        }
         // Only the bits that differ are changed, so that the fixes of several checks add up.
         append(apply, path, ~(before & ~after), after & ~before, owner, group);
         deviation.found().ifPresent(file -> {

@@ -23,6 +23,10 @@ public final class FileWrites {
     private static final Pattern NOT_RESTORABLE = Pattern.compile(
             "/etc/(pve|corosync)/corosync\\.conf|/etc/pve/(local|qemu-server|lxc|openvz)/.*|/(proc|sys|dev)/.*");
 
+    /** The cluster file system, and the links into it that Proxmox VE creates. */
+    private static final Pattern SHARED =
+            Pattern.compile("/etc/pve/.*|/etc/ceph/ceph\\.conf|/root/\\.ssh/authorized_keys");
+
     private static final Pattern NETWORK =
             Pattern.compile("/etc/(network/interfaces.*|systemd/network/.*|nftables\\.conf|iptables/.*)");
 
@@ -44,6 +48,11 @@ public final class FileWrites {
         }
         if (NOT_RESTORABLE.matcher(path).matches()) {
             return Optional.of("a fix cannot write %s, because a rollback could not restore it".formatted(path));
+        }
+        if (SHARED.matcher(path).matches()) {
+            return Optional.of(
+                    "a fix cannot write %s, because all cluster members share it and the fix is verified on one node only; change it with the Proxmox VE tools"
+                            .formatted(path));
         }
         if (!reloads && NETWORK.matcher(path).matches()) {
             return Optional.of(("a change to %s would take effect at the next boot, without a rollback timer; "

@@ -15,8 +15,8 @@ sub entries {
     return @names;
 }
 
-# A directory and everything below it, without following links or entering other file systems.
-sub tree {
+# Everything below a directory, without following links or entering other file systems.
+sub below {
     my ($folder, $device) = @_;
     my @all = ($folder);
     for (my $i = 0; $i < @all; $i++) {
@@ -24,7 +24,7 @@ sub tree {
         $device //= $at[0];
         push @all, map { "$all[$i]/$_" } entries($all[$i]) if @at && -d _ && $at[0] == $device;
     }
-    return @all;
+    return @all[1 .. $#all];
 }
 
 sub name_pattern {
@@ -41,7 +41,7 @@ sub expand {
     my @names = grep { length } split m{/}, $glob;
     while (defined(my $name = shift @names)) {
         if ($name eq "**") {
-            @found = map { @names ? grep { !-l && -d } tree($_) : splice @{[tree($_)]}, 1 } @found;
+            @found = map { @names ? ($_, grep { !-l && -d } below($_)) : below($_) } @found;
         } elsif ($name =~ /[*?[]/) {
             my $pattern = name_pattern($name);
             my @deeper;

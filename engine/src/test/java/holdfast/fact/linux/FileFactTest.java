@@ -61,6 +61,7 @@ final class FileFactTest {
         assertThat(names("@/d/**/*.conf")).containsExactly("a.conf", "b.conf", "sub/c.conf");
         assertThat(names("@/d/**"))
                 .containsExactly(".hidden.conf", "a.conf", "a.txt", "b.conf", "loop", "sub", "sub/c.conf");
+        assertThat(names("@/d/loop/**/*.txt")).containsExactly("loop/a.txt");
         assertThat(run("{file: '@/none/*', max_mode: 0600}").because()).startsWith("no file matches");
     }
 
@@ -156,6 +157,35 @@ final class FileFactTest {
                         .edit()
                         .mode())
                 .isEqualTo("0640");
+    }
+
+    @Test
+    void limitOfARangeIsNotUsedAsTheOwner() throws IOException {
+        file("a", "rw-r--r--", "");
+        assertThat(((Verdict.Fail) run("{file: @/a, min_uid: 4000000000}")).remedy())
+                .isEmpty();
+        assertThat(FactBench.changes(run("{file: @/a, uid: 4000000000}"), Change.Run.class))
+                .hasSize(1);
+    }
+
+    @Test
+    void ownerOfASetuidFileIsNotChanged() throws IOException {
+        Files.setAttribute(file("a", "rwxr-xr-x", ""), "unix:mode", 04755);
+        assertThat(((Verdict.Fail) run("{file: @/a, group: other}")).remedy())
+                .get()
+                .isInstanceOf(Remedy.Refused.class);
+        assertThat(FactBench.changes(run("{file: @/a, group: other, max_mode: 0755}"), Change.Run.class))
+                .hasSize(1);
+    }
+
+    @Test
+    void clusterFileSystemIsNotWritten() {
+        for (String path : List.of("/etc/pve/firewall/cluster.fw", "/root/.ssh/authorized_keys")) {
+            assertThat(bench.errors("require: [{file: /a, uid: 0}]\nfix: [{line: a, in: %s}]".formatted(path)))
+                    .singleElement()
+                    .asString()
+                    .contains("all cluster members");
+        }
     }
 
     @Test
