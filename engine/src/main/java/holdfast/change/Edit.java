@@ -23,4 +23,9 @@ public interface Edit {
     default String mode() {
         return "0644";
     }
+
+    /** Whether the path may contain a symbolic link. Where a user can create one, it could point to any file. */
+    default boolean followsLinks() {
+        return true;
+    }
 }

@@ -10,13 +10,14 @@ import holdfast.probe.Reading;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Evaluates a check with {@code scope: cluster}: its requirements on each member, and the comparison of members. */
@@ -99,8 +100,11 @@ final class ClusterRules {
     private static Reading<String> values(Requirement<?> requirement, Observer observer) {
         FactSchema schema = requirement.fact().schema();
         return requirement.selected(observer).then(items -> {
-            Set<String> lines = new TreeSet<>();
-            for (Observation item : items) {
+            // The order of one item's values matters, such as the running one and that after a boot.
+            Set<String> lines = new LinkedHashSet<>();
+            for (Observation item : items.stream()
+                    .sorted(Comparator.comparing(Observation::name))
+                    .toList()) {
                 for (Attribute attribute : requirement.fact().compared()) {
                     Reading<String> value = requirement.value(item, attribute);
                     if (!(value instanceof Reading.Known<String>(var text))) {

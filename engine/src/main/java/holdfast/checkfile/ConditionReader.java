@@ -114,6 +114,13 @@ final class ConditionReader {
             if (parsed.isEmpty()) {
                 return Optional.empty();
             }
+            if (!isPart
+                    && !attribute.choices().isEmpty()
+                    && !attribute.choices().contains(parsed.get())) {
+                return fields.error(
+                        value.where(),
+                        "%s must be one of %s, not '%s'".formatted(attribute.name(), attribute.description(), text));
+            }
             values.add(parsed.get());
         }
         try {

@@ -1,7 +1,9 @@
 package holdfast.checkfile;
 
 import holdfast.change.Edit;
+import holdfast.change.EditException;
 import holdfast.fact.Patterns;
+import holdfast.fact.linux.FileWrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +17,13 @@ import java.util.function.Predicate;
 record SetLine(String line, Optional<String> replaces, String mode) implements Edit {
 
     @Override
-    public String apply(Optional<String> current) {
+    public boolean followsLinks() {
+        return false;
+    }
+
+    @Override
+    public String apply(Optional<String> current) throws EditException {
+        FileWrites.requireNoSecret(current);
         String text = current.orElse("");
         List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
         if (lines.getLast().isEmpty()) {

@@ -237,6 +237,14 @@ public final class Planner {
     }
 
     private PlannedFile file(String path, List<Change> changes, RemoteFile look) throws PlanException {
+        if (!look.real().equals(path)
+                && changes.stream()
+                        .anyMatch(change -> change instanceof Change.EditFile edit
+                                && !edit.edit().followsLinks())) {
+            throw new PlanException(
+                    "%s leads to %s through a symbolic link".formatted(path, look.real()),
+                    "if that is the intended file, name it in the check");
+        }
         Optional<String> text = look.text();
         try {
             for (Change change : changes) {

@@ -46,6 +46,7 @@ final class CheckFileTest {
             {file: /a}                                  | 5:5: nothing is required here
             {file: [], exists: true}                    | file must not be an empty list
             {file: /a, owner: {one_of: []}}             | one_of must not be an empty list
+            {file: /a, where: {type: dir}, exists: false} | type must be one of file, directory
             {file: /a, owner: {}}                       | owner needs a value or a matcher
             {file: /a, owner: [a, b]}                   | use 'one_of' for a list
             {file: /a, mode: 0689}                      | 5:22: mode must be an octal mode

@@ -36,7 +36,7 @@ public final class SshdFact implements Fact<SshdFact.State> {
             List.of(
                     new Attribute("words", ValueType.WORDS, "The value as a list, such as of algorithms"),
                     new Attribute("user", ValueType.TEXT, "The user that logs in, such as root"),
-                    new Attribute("caller", ValueType.TEXT, "member, self, controller, admin, match or outside")),
+                    Attribute.choice("caller", "member", "self", "controller", "admin", "match", "outside")),
             List.of(),
             true);
 

@@ -33,8 +33,19 @@ public final class AccountsFact implements Fact<Reading<AccountTables>> {
     private static final List<Attribute> OF_BOTH = List.of(
             new Attribute("gid", NUMBER, "The id of the group, or of the user's primary group"),
             new Attribute("system", BOOLEAN, "Whether the id is below UID_MIN or GID_MIN, or is 65534"),
-            new Attribute("password", TEXT, "empty, locked or set"),
-            new Attribute("password_algorithm", TEXT, "yescrypt, sha512, sha256, bcrypt, md5, des, other or none"),
+            Attribute.choice("password", "empty", "locked", "set"),
+            Attribute.choice(
+                    "password_algorithm",
+                    "yescrypt",
+                    "gost-yescrypt",
+                    "scrypt",
+                    "bcrypt",
+                    "sha512",
+                    "sha256",
+                    "md5",
+                    "des",
+                    "other",
+                    "none"),
             new Attribute("shadowed", BOOLEAN, "Whether the password is in the shadow file"),
             new Attribute("duplicate_name", BOOLEAN, "Whether another entry has the same name"),
             new Attribute("duplicate_id", BOOLEAN, "Whether another entry has the same id"));

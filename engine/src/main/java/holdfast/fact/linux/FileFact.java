@@ -34,7 +34,7 @@ public final class FileFact implements Fact<Rows> {
             "An absolute path, which may contain *, ?, [a-z] and **",
             new Attribute("content", ValueType.CONTENT, "The text of the file"),
             List.of(
-                    new Attribute("type", ValueType.TEXT, "file, directory, socket, fifo, device, or link if broken"),
+                    Attribute.choice("type", "file", "directory", "socket", "fifo", "device", "link"),
                     new Attribute("owner", ValueType.TEXT, "The owner's name"),
                     new Attribute("group", ValueType.TEXT, "The group's name"),
                     new Attribute("uid", ValueType.NUMBER, "The owner's ID"),
@@ -48,7 +48,8 @@ public final class FileFact implements Fact<Rows> {
 
     private static final FactProbe<Rows> PROBE = new FactProbe<>(
             "file",
-            "sub secret_paths { qr'" + FileWrites.SECRET_PATHS + "' }\n" + ScriptFile.beside(FileFact.class, "file.pl"),
+            "sub secret_paths { qr'" + FileWrites.SECRET_PATHS + "' }\n" + "sub secret_text { qr'"
+                    + FileWrites.SECRET_TEXT + "' }\n" + ScriptFile.beside(FileFact.class, "file.pl"),
             Duration.ofSeconds(20),
             rows -> rows);
 

@@ -2,6 +2,7 @@ package holdfast.fact.linux;
 
 import holdfast.change.Change;
 import holdfast.change.Edit;
+import holdfast.change.EditException;
 import holdfast.change.SshdService;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,10 @@ public final class FileWrites {
             + "|^/var/backups/g?shadow|^/proc/.*/(environ|mem)$|(\\.key|_key|keyring|\\.secret|\\.netrc|\\.pgpass)$"
             + "|/id_[a-z0-9_]+$|/\\.gnupg/";
 
+    /** Text that is secret in any file. Valid in both Java and Perl. */
+    static final String SECRET_TEXT = "PRIVATE KEY-----|AGE-SECRET-KEY-|\\$(g?y|[1567]|2[aby]|apr1)\\$[^\\s:]{20}";
+
+    private static final Pattern SECRET_CONTENT = Pattern.compile(SECRET_TEXT);
     private static final Pattern SECRET = Pattern.compile(SECRET_PATHS);
     private static final Pattern PLAIN = Pattern.compile("(/[A-Za-z0-9._@:+-]+)+");
 
@@ -75,5 +80,12 @@ public final class FileWrites {
         return path.startsWith("/etc/sudoers")
                 ? List.of(write, new Change.Validate("visudo -c", "the complete sudo configuration"))
                 : List.of(write);
+    }
+
+    /** Refuses to edit a text that the plan and the journal must not contain. */
+    public static void requireNoSecret(Optional<String> text) throws EditException {
+        if (text.filter(content -> SECRET_CONTENT.matcher(content).find()).isPresent()) {
+            throw new EditException("it holds a private key or password hash, which would be stored in the journal");
+        }
     }
 }

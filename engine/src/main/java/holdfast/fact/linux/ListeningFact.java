@@ -37,7 +37,7 @@ public final class ListeningFact implements Fact<Reading<List<ListeningFact.Sock
             "A protocol and port, such as tcp/23, udp/* or *",
             new Attribute("port", ValueType.NUMBER, "The port"),
             List.of(
-                    new Attribute("protocol", ValueType.TEXT, "tcp or udp"),
+                    Attribute.choice("protocol", "tcp", "udp"),
                     new Attribute("address", ValueType.TEXT, "The local address; 0.0.0.0, :: or * for all"),
                     new Attribute(PROGRAM, ValueType.TEXT, "The process name, or kernel"),
                     new Attribute(LOOPBACK, ValueType.BOOLEAN, "Whether only the node itself can connect")),

@@ -42,6 +42,9 @@ public final class PackageFact implements Fact<Rows> {
                     + "|openssh-(server|client|sftp-server)|sudo|ifupdown2?|openvswitch-switch|systemd(-sysv|-boot)?|udev|dbus"
                     + "|apt|lvm2|mdadm|zfsutils-linux|open-iscsi|multipath-tools|qemu-server");
 
+    private static final Pattern FIREWALL = Pattern.compile(
+            "ufw|firewalld|ferm|shorewall6?|firehol|arno-iptables-firewall|(iptables|netfilter)-persistent");
+
     private static final String FUNCTIONS = ScriptFile.beside(PackageFact.class, "package.sh");
 
     private static final FactSchema SCHEMA = new FactSchema(
@@ -100,7 +103,7 @@ public final class PackageFact implements Fact<Rows> {
         return state.of(query.subject()).then(rows -> {
             if (rows.isEmpty()
                     && !query.subject().contains("*")
-                    && !query.attributes().isEmpty()) {
+                    && query.attributes().contains(INSTALLED)) {
                 return Reading.known(
                         List.of(Observation.of(query.subject(), Map.of(INSTALLED, "false", VERSION, Condition.UNSET))));
             }
@@ -118,13 +121,20 @@ public final class PackageFact implements Fact<Rows> {
 
     @Override
     public String describeMissing(Query query) {
-        return "no installed package matches " + query.subject();
+        return query.subject().contains("*")
+                ? "no installed package matches " + query.subject()
+                : query.subject() + " is not installed";
     }
 
     @Override
     public Optional<Remedy> fix(Rows state, Query query, List<Deviation> deviations) {
         if (!(state.of(query.subject()) instanceof Reading.Known<List<List<String>>>(var rows))) {
             return Optional.empty();
+        }
+        if (rows.isEmpty() && FIREWALL.matcher(query.subject()).matches()) {
+            return Optional.of(Remedy.refused(
+                    query.subject() + " manages the packet filter and could block cluster traffic",
+                    "use the Proxmox VE firewall, or install the package manually"));
         }
         if (rows.isEmpty()) {
             return Optional.of(

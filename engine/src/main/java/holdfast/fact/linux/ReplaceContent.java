@@ -1,13 +1,20 @@
 package holdfast.fact.linux;
 
 import holdfast.change.Edit;
+import holdfast.change.EditException;
 import java.util.Optional;
 
 /** Replaces the entire content of a file. An existing file keeps its mode. */
 public record ReplaceContent(String content, String mode) implements Edit {
 
     @Override
-    public String apply(Optional<String> current) {
+    public boolean followsLinks() {
+        return false;
+    }
+
+    @Override
+    public String apply(Optional<String> current) throws EditException {
+        FileWrites.requireNoSecret(current);
         return content;
     }
 

@@ -1,6 +1,6 @@
 # Reads files. Each subject is "+" (with content) or "-" (without), then an absolute path or glob.
 # Row: path, type, mode, uid, gid, owner, group, age, size, link target, whether the path has a link, content or reason.
-# Given: secret_paths.
+# Given: secret_paths and secret_text.
 my (%user, %group, %linked, $visited);
 my %types = (8 => "file", 4 => "directory", 10 => "link", 12 => "socket", 1 => "fifo", 2 => "device", 6 => "device");
 
@@ -75,7 +75,7 @@ sub content_of {
         return "!it is larger than 256 KiB" if length $text > 262_144;
     }
     return "!it holds a private key or password hash, which never leave the node"
-        if $text =~ /PRIVATE KEY-----|AGE-SECRET-KEY-/ || $text =~ /\$(?:g?y|[1567]|2[aby]|apr1)\$[^\s:]{20}/;
+        if $text =~ secret_text();
     return "=$text";
 }
 

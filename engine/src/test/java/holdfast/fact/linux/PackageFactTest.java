@@ -9,6 +9,8 @@ import org.junit.jupiter.api.Test;
 class PackageFactTest {
 
     private static final GivenRows NODE = new GivenRows(new PackageFact(), """
+            >firewalld
+            =
             >telnet
             =
             >rsync
@@ -28,6 +30,16 @@ class PackageFactTest {
         NODE.passes("{package: telnet, installed: false}");
         NODE.passes("{package: telnet, exists: false}");
         assertThat(NODE.failure("{package: telnet, version: {at_most: '1.0'}}")).contains("not installed");
+    }
+
+    @Test
+    void versionOfAMissingPackageFollowsIfMissing() {
+        NODE.passes("{package: telnet, version: {at_least: 4.1}, if_missing: pass}");
+    }
+
+    @Test
+    void secondFirewallIsNotInstalled() {
+        assertThat(NODE.refusal("{package: firewalld, installed: true}")).contains("could block cluster traffic");
     }
 
     @Test
