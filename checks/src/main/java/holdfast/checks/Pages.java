@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** Builds a check's page from its class and its Markdown file, for the docs and for {@code holdfast checks ID}. */
 public final class Pages {
@@ -32,9 +33,12 @@ public final class Pages {
                         check.id(),
                         check.definition().severity().label(),
                         scope(check),
-                        check.definition().tags().isEmpty()
-                                ? "none"
-                                : String.join(", ", check.definition().tags()),
+                        Stream.concat(
+                                        Stream.of(check.id()
+                                                .substring(0, check.id().indexOf('.'))),
+                                        check.definition().tags().stream())
+                                .distinct()
+                                .collect(joining(", ")),
                         custom.where(),
                         custom.explanation().strip(),
                         check.definition().references().isEmpty() ? "" : "\n## References\n\n" + references(check)))

@@ -68,6 +68,12 @@ public sealed interface Change {
      */
     record Run(String command, String purpose, String undo, List<String> touches, Duration limit, String manual)
             implements Change {
+        /**
+         * Ends an undo that expects its command to have succeeded, as rmdir does after mkdir. If both fail, the rollback
+         * completes with a note and does not keep the node locked.
+         */
+        public static final String UNLESS_FAILED = "\n# may fail if the step failed";
+
         public Run {
             touches = List.copyOf(touches);
         }

@@ -2,6 +2,7 @@ package holdfast.checkfile;
 
 import holdfast.change.Change;
 import holdfast.change.Remedy;
+import holdfast.change.SshdService;
 import holdfast.fact.Patterns;
 import holdfast.fact.ValueType;
 import holdfast.fact.linux.FileWrites;
@@ -70,6 +71,12 @@ final class StepReader {
             }
             phase = Math.max(phase, kind.get().phase);
             changes.addAll(step(kind.get(), map.orElseThrow()));
+        }
+        if (changes.contains(SshdService.RELOAD)) {
+            // The file's own steps would only repeat these.
+            changes.removeIf(change -> change instanceof Change.Reload reload
+                    ? reload.command().matches("systemctl reload sshd?(\\.service)?")
+                    : change.equals(new Change.Validate("sshd -t", "sshd -t")));
         }
         return Remedy.steps(changes.stream().distinct().toArray(Change[]::new));
     }
@@ -144,8 +151,12 @@ final class StepReader {
             fields.problems.add(map.where(), "timeout must be from 1s to %ds".formatted(MAX_SECONDS));
         }
         return fields.shell(value, "run")
-                .flatMap(command -> undo.map(reverse -> List.of(
-                        new Change.Run(command, brief(command), reverse, List.of(), Duration.ofSeconds(seconds)))));
+                .flatMap(command -> undo.map(reverse -> List.of(new Change.Run(
+                        command,
+                        brief(command),
+                        reverse + Change.Run.UNLESS_FAILED,
+                        List.of(),
+                        Duration.ofSeconds(seconds)))));
     }
 
     private Optional<String> path(Value value, String key) {

@@ -239,7 +239,12 @@ bad=$(grep -c '^@failed-to-restore' "$S/restore.log")
 
 for d in $(ls -d "$S"/commands/* 2>/dev/null | sort -r); do
     if [ -e "$d/began" ] && [ ! -e "$d/undone" ]; then
-        if timeout 300 /bin/sh "$d/undo" </dev/null 9>&-; then true >"$d/undone"; else
+        if timeout 300 /bin/sh "$d/undo" </dev/null 9>&-; then
+            true >"$d/undone"
+        elif [ -e "$d/failed" ] && grep -qx '# may fail if the step failed' "$d/undo"; then
+            true >"$d/undone"
+            echo "@note the undo of the failed step also failed; check that the step left nothing behind: $(cat "$d/purpose")"
+        else
             bad=$((bad + 1))
             echo "@failed-to-undo $(cat "$d/purpose")"
         fi

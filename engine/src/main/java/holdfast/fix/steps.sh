@@ -394,6 +394,7 @@ perform() {
     done
     let_go
     if [ "$status" != 0 ]; then
+        true >"$S/commands/$1/failed"
         tail -c 4000 "$S/commands/$1/output"
         fail command "$3: exit status $status"
     fi

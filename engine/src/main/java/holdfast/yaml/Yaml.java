@@ -156,7 +156,10 @@ public final class Yaml {
             return TAB;
         }
         if (problem.contains("mapping values are not allowed")) {
-            return "unexpected second \": \" on this line: quote the value, or start a new line";
+            return "unexpected second \": \" on this line: quote the value, start a new line, or reduce the indentation";
+        }
+        if (problem.startsWith("expected <block end>")) {
+            return "not valid YAML: this line does not continue the list or map above it; check its indentation and quotes";
         }
         if (problem.startsWith(GLOBAL_TAG)) {
             return "the tag " + problem.substring(GLOBAL_TAG.length()).replace("tag:yaml.org,2002:", "!!")

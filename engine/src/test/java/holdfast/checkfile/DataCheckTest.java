@@ -138,7 +138,7 @@ final class DataCheckTest {
         Verdict verdict = run(check, policy("vars: {servers: [x, y]}"));
         assertThat(FactBench.edited(verdict, Optional.empty())).isEqualTo("server x\nserver y\nsite FRA\n");
         assertThat(FactBench.changes(verdict, Change.Run.class).getFirst().undo())
-                .isEqualTo("site='FRA'; unregister \"$site\"");
+                .isEqualTo("site='FRA'; unregister \"$site\"" + Change.Run.UNLESS_FAILED);
         assertThat(FactBench.changes(verdict, Change.Reload.class).getFirst().command())
                 .startsWith("sh -c '");
         assertThat(((Remedy.Steps) ((Verdict.Fail) verdict).remedy().orElseThrow()).risk())

@@ -3,6 +3,7 @@ package holdfast.fix;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.change.Change;
 import holdfast.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -400,6 +402,17 @@ final class StepsTest {
             assertThat(sh(script(run).call("confirm")).output()).contains("@outcome confirmed");
         }
         assertThat(existing).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, true, undone", "true, true, incomplete", "false, false, incomplete"})
+    void failingUndoIsToleratedOnlyIfMarkedAndItsCommandFailed(String command, boolean isMarked, String outcome)
+            throws IOException {
+        prepare(RUN);
+        sh(script(RUN)
+                .callWithScript("false" + (isMarked ? Change.Run.UNLESS_FAILED : ""), "keep_undo", "000", "step")
+                .callWithScript(command, "perform", "000", "5", "step", ""));
+        assertThat(rollback(RUN).output()).contains("@outcome " + outcome);
     }
 
     @Test

@@ -49,7 +49,7 @@ final class YamlTest {
             value = {
                 "`a:\\n\\tb: 1` | `f:2:1: tabs are not allowed here: YAML requires spaces`",
                 "`a: 1\\na: 2` | `f:2:1: duplicate key \"a\": first defined on line 1`",
-                "`a: b: c` | `f:1:5: unexpected second \": \" on this line: quote the value, or start a new line`",
+                "`a: b: c` | `f:1:5: unexpected second \": \" on this line: quote the value, start a new line, or reduce the indentation`",
                 "`a: !!python/object:os.system x` | `f:1:4: the tag !!python/object:os.system is not supported: remove it`",
                 "`a: !!javax.script.ScriptEngineManager [1]` | `f:1:4: the tag !!javax.script.ScriptEngineManager is not supported: remove it`",
                 "`--- 1\\n--- 2` | `f:2:1: only one YAML document is allowed: remove the \"---\" that starts a second one`",

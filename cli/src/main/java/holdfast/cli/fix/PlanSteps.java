@@ -147,8 +147,12 @@ final class PlanSteps {
             return new PlanLine(action(file), name(file) + "   (by the command below; a backup stays on the node)");
         }
         return file.changes()
-                ? new PlanLine(action(file), name(file) + (file.before().isEmpty() ? "   (new)" : ""))
+                ? new PlanLine(action(file), name(file) + (file.before().isEmpty() ? created(file) : ""))
                 : new PlanLine("keep", name(file) + "   (already up to date)");
+    }
+
+    private static String created(PlannedFile file) {
+        return file.mode().equals("0644") ? "   (new)" : "   (new, mode %s)".formatted(file.mode());
     }
 
     private static String action(PlannedFile file) {

@@ -73,7 +73,10 @@ public final class FileWrites {
 
     /** Returns the edit, and the steps that make a change to sshd or sudo take effect while the timer runs. */
     public static List<Change> changes(String path, Edit edit) {
-        Change write = new Change.EditFile(path, edit, false);
+        Change.EditFile plain = new Change.EditFile(path, edit, false);
+        Change write = edit.mode().equals("0644")
+                ? plain
+                : plain.manual("%s\nif the file is new: chmod %s %s".formatted(plain.manual(), edit.mode(), path));
         if (path.startsWith("/etc/ssh/sshd_config")) {
             return List.of(write, SshdService.VALIDATE, SshdService.RELOAD);
         }
