@@ -1,8 +1,6 @@
 package holdfast.checkfile;
 
-import holdfast.change.Remedy;
 import holdfast.check.Verdict;
-import holdfast.fact.Deviation;
 import holdfast.fact.Observation;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
@@ -28,12 +26,6 @@ final class NodeView implements Observer {
 
         Reading<List<Observation>> observe(Source source) {
             return probe.read(source).then(state -> requirement.fact().observe(state, requirement.query()));
-        }
-
-        Optional<Remedy> fix(Source source, List<Deviation> deviations) {
-            return probe.read(source) instanceof Reading.Known<S>(var state)
-                    ? requirement.fact().fix(state, requirement.query(), deviations)
-                    : Optional.empty();
         }
     }
 
@@ -74,7 +66,11 @@ final class NodeView implements Observer {
     }
 
     @Override
-    public Optional<Remedy> fix(Requirement<?> requirement, List<Deviation> deviations) {
-        return Objects.requireNonNull(readers.get(requirement)).fix(source, deviations);
+    @SuppressWarnings("unchecked") // each reader is keyed by its own requirement
+    public <S> Optional<S> state(Requirement<S> requirement) {
+        Reader<S> reader = (Reader<S>) Objects.requireNonNull(readers.get(requirement));
+        return reader.probe().read(source) instanceof Reading.Known<S>(var state)
+                ? Optional.of(state)
+                : Optional.empty();
     }
 }

@@ -1,7 +1,5 @@
 package holdfast.checkfile;
 
-import holdfast.change.Remedy;
-import holdfast.fact.Deviation;
 import holdfast.fact.Observation;
 import holdfast.probe.Reading;
 import java.util.List;
@@ -12,8 +10,8 @@ interface Observer {
 
     Reading<List<Observation>> observe(Requirement<?> requirement);
 
-    /** Returns the fix of the requirement's kind of fact. */
-    default Optional<Remedy> fix(Requirement<?> requirement, List<Deviation> deviations) {
+    /** Returns the parsed output that the observations come from; empty for a test case. */
+    default <S> Optional<S> state(Requirement<S> requirement) {
         return Optional.empty();
     }
 }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Conditions on the items that one query finds. Every item must satisfy every condition. */
 final class Requirement<S> implements Rule {
@@ -50,6 +51,11 @@ final class Requirement<S> implements Rule {
     private final Query query;
     private final Terms terms;
     private final String summary;
+
+    /** The latest result, which the next node often shares. */
+    private volatile @Nullable Evaluated<S> last;
+
+    private record Evaluated<S>(S state, Result result) {}
 
     Requirement(Fact<S> fact, Query query, Terms terms) {
         this.fact = fact;
@@ -125,7 +131,21 @@ final class Requirement<S> implements Rule {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // nodes with identical output share one parsed state
     public Result evaluate(Observer observer) {
+        S state = observer.state(this).orElse(null);
+        Evaluated<S> known = last;
+        if (known != null && known.state() == state) {
+            return known.result();
+        }
+        Result result = compare(observer);
+        if (state != null) {
+            last = new Evaluated<>(state, result);
+        }
+        return result;
+    }
+
+    private Result compare(Observer observer) {
         return switch (selected(observer)) {
             case Reading.Unknown<List<Observation>>(var why) ->
                 Result.of(Result.Status.UNKNOWN, subject() + " could not be read: " + why);
@@ -251,11 +271,12 @@ final class Requirement<S> implements Rule {
 
     private Result failure(
             List<String> messages, String actual, List<FaultId> ids, List<Deviation> deviations, Observer observer) {
+        Optional<S> state = terms.isNegated() ? Optional.empty() : observer.state(this);
         return new Result(
                 Result.Status.FAIL,
                 messages,
                 List.of(new Result.Fault(summary, actual, ids, fact.advice(query, deviations))),
-                () -> terms.isNegated() ? Optional.empty() : observer.fix(this, deviations));
+                () -> state.flatMap(known -> fact.fix(known, query, deviations)));
     }
 
     /** Under {@code not:}, no item may satisfy the conditions. One item that does not must not hide the others. */

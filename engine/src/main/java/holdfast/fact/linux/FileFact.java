@@ -88,7 +88,11 @@ public final class FileFact implements Fact<Rows> {
     }
 
     private static String subject(Query query) {
-        return (query.attributes().contains("content") ? "+" : "-").concat(query.subject());
+        // Without ages and sizes, the output of most nodes is identical and is evaluated once.
+        Set<String> compared = query.attributes();
+        return (compared.contains("age") || compared.contains("size") ? "~" : "")
+                + (compared.contains("content") ? "+" : "-")
+                + query.subject();
     }
 
     @Override

@@ -1,4 +1,4 @@
-# Reads files. Each subject is "+" (with content) or "-" (without), then an absolute path or glob.
+# Reads files. Each subject is "~" if age and size are needed, "+" (with content) or "-" (without), then an absolute path or glob.
 # Row: path, type, mode, uid, gid, owner, group, age, size, link target, whether the path has a link, content or reason.
 # Given: secret_paths and secret_text.
 my (%user, %group, %linked, $visited);
@@ -80,7 +80,7 @@ sub content_of {
 }
 
 sub file_row {
-    my ($path, $with_content) = @_;
+    my ($path, $is_measured, $with_content) = @_;
     my @at = lstat $path or return is_missing() ? () : die "$path: $!\n";
     my $target = -l _ ? readlink $path : "";
     if (length $target) {
@@ -92,12 +92,13 @@ sub file_row {
     return row(
         $path, $types{$mode >> 12}, $mode & 4095, $uid, $gid,
         $user{$uid} //= getpwuid($uid) // $uid, $group{$gid} //= getgrgid($gid) // $gid,
-        time - $modified, $size, $target, has_link($path), $with_content ? content_of($path) : "!it was not read"
+        $is_measured ? (time - $modified, $size) : (0, 0),
+        $target, has_link($path), $with_content ? content_of($path) : "!it was not read"
     );
 }
 
 each_subject(sub {
-    my ($flag, $glob) = unpack "a a*", $_[0];
+    my ($is_measured, $flag, $glob) = $_[0] =~ /^(~?)(.)(.*)/s;
     $visited = 0;
-    file_row($_, $flag eq "+") for expand($glob);
+    file_row($_, $is_measured, $flag eq "+") for expand($glob);
 });
