@@ -1,0 +1,183 @@
+# Logs and file integrity. The journal is the logging system unless rsyslog is running.
+
+- id: cis.journal-service
+  title: The journal is running
+  problem: The journal is not running
+  severity: high
+  tags: [logging]
+  why: &logs-why Logs are the only record of an intrusion or a failure.
+  require:
+    - {unit: systemd-journald.service, active: true, masked: false}
+  advice: systemctl unmask systemd-journald && systemctl start systemd-journald
+
+- id: cis.journal-no-forwarding
+  title: The journal does not forward to a missing syslog daemon
+  problem: The journal forwards to syslog, but rsyslog is not running
+  severity: low
+  tags: [logging]
+  why: *logs-why
+  applies_to:
+    when:
+      - {unit: rsyslog.service, active: false}
+      - {unit: syslog-ng.service, active: false}
+  require:
+    - {setting: ForwardToSyslog, in: journald, equals: "no", if_missing: pass}
+  fix: auto
+
+- id: cis.journal-persistent
+  title: The journal is always stored on disk
+  problem: The journal is not configured as persistent
+  severity: medium
+  tags: [logging]
+  why: *logs-why
+  require:
+    - {setting: Storage, in: journald, equals: persistent}
+  fix: auto
+
+- id: cis.journal-compressed
+  title: The journal compresses large entries
+  problem: The journal does not compress entries
+  severity: low
+  tags: [logging]
+  why: *logs-why
+  require:
+    - {setting: Compress, in: journald, not_equals: "no"}
+  advice: remove Compress=no from the journald configuration
+
+- id: cis.journal-upload-installed
+  title: The journal can be sent to a collector
+  problem: The tools to send the journal to a collector are missing
+  severity: low
+  tags: [logging]
+  why: &remote-why An intruder with root access can delete local logs.
+  applies_to:
+    when:
+      - {unit: rsyslog.service, active: false}
+  require:
+    - {package: systemd-journal-remote, installed: true}
+  advice: apt install systemd-journal-remote
+
+- id: cis.journal-upload
+  title: The journal is sent to a collector
+  problem: The journal is not sent to a collector
+  severity: low
+  tags: [logging]
+  why: *remote-why
+  applies_to:
+    when:
+      - {unit: rsyslog.service, active: false}
+  require:
+    - {unit: systemd-journal-upload.service, active: true, enabled: true}
+  advice: set URL in /etc/systemd/journal-upload.conf, and enable systemd-journal-upload
+
+- id: cis.journal-receiver
+  title: The node receives no journals from other hosts
+  problem: The node receives journals from other hosts
+  severity: low
+  tags: [logging]
+  why: &receiver-why A node should not accept log data from the network.
+  require:
+    - {unit: [systemd-journal-remote.socket, systemd-journal-remote.service], active: false, enabled: false}
+  advice: move the collector to a guest, and disable systemd-journal-remote.socket
+
+- id: cis.single-syslog
+  title: At most one syslog daemon is running
+  problem: Two syslog daemons are running
+  severity: low
+  tags: [logging]
+  why: *logs-why
+  require:
+    - any: [{unit: rsyslog.service, active: false}, {unit: syslog-ng.service, active: false}]
+  advice: disable rsyslog or syslog-ng
+
+- id: cis.rsyslog-service
+  title: rsyslog starts at boot where it is used
+  problem: rsyslog is running but not enabled
+  severity: low
+  tags: [logging]
+  why: *logs-why
+  applies_to:
+    when:
+      - {unit: rsyslog.service, active: true}
+  require:
+    - {unit: rsyslog.service, enabled: true}
+  fix: auto
+
+- id: cis.rsyslog-input
+  title: The journal forwards to rsyslog
+  problem: The journal does not forward to rsyslog
+  severity: low
+  tags: [logging]
+  why: *logs-why
+  applies_to:
+    when:
+      - {unit: rsyslog.service, active: true}
+  require:
+    - {setting: ForwardToSyslog, in: journald, equals: "yes"}
+  fix: auto
+
+- id: cis.rsyslog-file-mode
+  title: rsyslog creates private log files
+  problem: rsyslog creates log files that other users can read
+  severity: low
+  tags: [logging]
+  why: &private-why Logs can contain user names, addresses and mistyped passwords.
+  applies_to:
+    when:
+      - {unit: rsyslog.service, active: true}
+  require:
+    - any:
+        - {file: /etc/rsyslog.conf, matches: &private '(?i)^\s*\$FileCreateMode\s+0[0246][04]0\b'}
+        - {file: "/etc/rsyslog.d/*.conf", where: {matches: *private}, exists: true}
+    - file: [/etc/rsyslog.conf, "/etc/rsyslog.d/*.conf"]
+      not_matches: '(?i)^[^#\n]*FileCreateMode[\s="]+0(\d\d[1-7]|\d[123567]\d)'
+      if_missing: pass
+  advice: set $FileCreateMode 0640 in /etc/rsyslog.conf
+
+- id: cis.rsyslog-receiver
+  title: rsyslog receives no messages from other hosts
+  problem: rsyslog receives messages from other hosts
+  severity: low
+  tags: [logging]
+  why: *receiver-why
+  applies_to:
+    when:
+      - {unit: rsyslog.service, active: true}
+  require:
+    - {listening: "*", where: {program: rsyslogd, loopback: false, port: {at_most: 32767}}, exists: false}
+  advice: remove the imudp and imtcp inputs from the rsyslog configuration
+
+- id: cis.log-permissions
+  title: Log files are private
+  problem: Log files are readable by every user
+  severity: low
+  tags: [logging]
+  why: *private-why
+  require:
+    - file: ["/var/log/*", "/var/log/*/*"]
+      where: {type: file, path: {not_matches: '^/var/log/(apt/|wtmp|btmp|lastlog|README)'}}
+      max_mode: "0640"
+      if_missing: pass
+  advice: run chmod o-rwx on the files, and set create 0640 for them in /etc/logrotate.d so that the mode is kept
+
+- id: cis.aide
+  title: A file integrity checker is available
+  problem: The file integrity checker AIDE is missing
+  severity: low
+  tags: [logging]
+  why: &integrity-why A comparison with known checksums reveals changed system files.
+  require:
+    - {package: [aide, aide-common], installed: true}
+  advice: install aide and aide-common, and exclude guest storage, /etc/pve and network mounts before the first run
+
+- id: cis.aide-schedule
+  title: AIDE runs daily
+  problem: AIDE does not run daily
+  severity: low
+  tags: [logging]
+  why: *integrity-why
+  require:
+    - any:
+        - {unit: dailyaidecheck.timer, active: true, enabled: true}
+        - {file: /etc/cron.daily/aide, min_mode: "0100"}
+  advice: initialize the database with aideinit, and enable its daily job

@@ -1,0 +1,255 @@
+# sshd and sudo.
+
+- id: cis.sshd-config-permissions
+  title: Permissions of the sshd configuration are at most 0600
+  problem: Wrong owner or excessive permissions on the sshd configuration
+  severity: low
+  tags: [permissions]
+  why: &ssh-files-why These files decide who can log in, and identify the node.
+  require:
+    - {file: [/etc/ssh/sshd_config, "/etc/ssh/sshd_config.d/*.conf"], owner: root, group: root, max_mode: "0600", if_missing: pass}
+  fix: auto
+
+- id: cis.ssh-host-keys
+  title: Permissions of the private host keys are at most 0600
+  problem: Wrong owner or excessive permissions on the private host keys
+  severity: high
+  tags: [permissions]
+  why: *ssh-files-why
+  require:
+    - {file: "/etc/ssh/ssh_host_*_key", owner: root, group: root, max_mode: "0600", if_missing: skip}
+  fix: auto
+
+- id: cis.ssh-public-host-keys
+  title: Permissions of the public host keys are at most 0644
+  problem: Wrong owner or excessive permissions on the public host keys
+  severity: low
+  tags: [permissions]
+  why: *ssh-files-why
+  require:
+    - {file: "/etc/ssh/ssh_host_*_key.pub", owner: root, group: root, max_mode: "0644", if_missing: skip}
+  fix: auto
+
+- id: cis.sshd-users
+  title: SSH logins are limited to listed users or groups
+  problem: SSH has no list of allowed or denied users
+  severity: low
+  tags: [sshd]
+  why: Without a list, every account with a key or password can log in.
+  require:
+    - any:
+        - {sshd: AllowUsers, exists: true}
+        - {sshd: AllowGroups, exists: true}
+        - {sshd: DenyUsers, exists: true}
+        - {sshd: DenyGroups, exists: true}
+  advice: set AllowUsers or AllowGroups; include root from the cluster members, the break-glass users and the account that holdfast uses
+
+- id: cis.sshd-banner
+  title: SSH shows a banner before the login
+  problem: SSH shows no banner
+  severity: low
+  tags: [sshd]
+  why: A banner states the conditions of use.
+  require:
+    - any: [{sshd: Banner, equals: /etc/issue.net}, {sshd: Banner, matches: ^/}]
+  warning: the banner also appears in the task logs of migrations and replications
+  fix: auto
+
+- id: cis.sshd-post-quantum
+  title: SSH offers a post-quantum key exchange
+  problem: SSH offers no post-quantum key exchange
+  severity: low
+  tags: [sshd]
+  why: Recorded sessions could be decrypted by a future quantum computer.
+  require:
+    - {sshd: KexAlgorithms, matches: 'mlkem768x25519|sntrup761x25519'}
+  advice: add mlkem768x25519-sha256 and sntrup761x25519-sha512 to KexAlgorithms
+
+- id: cis.sshd-keepalive
+  title: SSH closes connections to unresponsive clients
+  problem: SSH keeps connections to unresponsive clients open
+  severity: low
+  tags: [sshd]
+  why: A connection whose client has gone keeps its session and privileges.
+  require:
+    - {sshd: ClientAliveInterval, at_most: 300}
+    - {sshd: ClientAliveCountMax, at_most: 3}
+  fix: auto
+
+- id: cis.sshd-host-based
+  title: SSH does not trust other hosts to authenticate users
+  problem: SSH allows host-based authentication
+  severity: medium
+  tags: [sshd]
+  why: One compromised host would give access to all that trust it.
+  require:
+    - {sshd: HostbasedAuthentication, equals: "no"}
+  fix: auto
+
+- id: cis.sshd-rhosts
+  title: SSH ignores users' .rhosts files
+  problem: SSH reads users' .rhosts files
+  severity: low
+  tags: [sshd]
+  why: They let users grant access to other hosts.
+  require:
+    - {sshd: IgnoreRhosts, equals: "yes"}
+  fix: auto
+
+- id: cis.sshd-login-time
+  title: SSH allows at most a minute to log in
+  problem: SSH allows more than a minute to log in
+  severity: low
+  tags: [sshd]
+  why: Unauthenticated connections occupy the slots for new logins.
+  require:
+    - {sshd: LoginGraceTime, at_most: 60}
+  fix: auto
+
+- id: cis.sshd-log-level
+  title: SSH logs every login
+  problem: The SSH log level is unsuitable
+  severity: low
+  tags: [sshd]
+  why: Lower levels omit logins, and debug levels expose private data.
+  require:
+    - {sshd: LogLevel, one_of: [INFO, VERBOSE]}
+  fix: auto
+
+- id: cis.sshd-attempts
+  title: SSH allows at most four attempts per connection
+  problem: SSH allows more than four attempts per connection
+  severity: low
+  tags: [sshd]
+  why: A low limit slows down password guessing.
+  require:
+    - {sshd: MaxAuthTries, at_most: 4}
+  advice: "set this in the policy, then run holdfast fix: sshd: {max_auth_tries: 4}"
+
+- id: cis.sshd-sessions
+  title: SSH allows at most ten sessions per connection
+  problem: SSH allows more than ten sessions per connection
+  severity: low
+  tags: [sshd]
+  why: One connection could otherwise exhaust resources.
+  require:
+    - {sshd: MaxSessions, at_most: 10}
+  fix: auto
+
+- id: cis.sshd-pending-logins
+  title: SSH limits unauthenticated connections
+  problem: SSH allows too many unauthenticated connections
+  severity: low
+  tags: [sshd]
+  why: Each unauthenticated connection uses a process.
+  require:
+    - any:
+        - {sshd: MaxStartups, equals: "10:30:60"}
+        - {sshd: MaxStartups, matches: '^([1-9]|10):([3-9]\d|100):([1-5]?\d|60)$'}
+  fix: auto
+
+- id: cis.sshd-empty-passwords
+  title: SSH rejects empty passwords
+  problem: SSH accepts empty passwords
+  severity: high
+  tags: [sshd]
+  why: An account without a password would be open to everyone.
+  require:
+    - {sshd: PermitEmptyPasswords, equals: "no"}
+  fix: auto
+
+- id: cis.sshd-user-environment
+  title: SSH ignores environment variables in key files
+  problem: SSH lets users set their environment
+  severity: low
+  tags: [sshd]
+  why: Variables such as LD_PRELOAD can bypass restrictions.
+  require:
+    - {sshd: PermitUserEnvironment, equals: "no"}
+  fix: auto
+
+- id: cis.sshd-pam
+  title: SSH applies the PAM account and session rules
+  problem: SSH does not use PAM
+  severity: low
+  tags: [sshd]
+  why: Without PAM, account expiry and limits are not enforced.
+  require:
+    - {sshd: UsePAM, equals: "yes"}
+  advice: set UsePAM yes in sshd_config, and test a login before you close the session
+
+- id: cis.sudo-installed
+  title: Administrators can use sudo
+  problem: sudo is missing
+  severity: low
+  tags: [sudo]
+  why: sudo lets administrators use their own accounts, and logs their commands.
+  require:
+    - {package: sudo, installed: true}
+  advice: set host.admin_user in the policy, and holdfast fix installs sudo with that account
+
+- id: cis.sudo-terminal
+  title: sudo runs commands in their own terminal
+  problem: sudo shares the user's terminal
+  severity: low
+  tags: [sudo]
+  why: A command could otherwise inject input into the terminal after it ends.
+  applies_to:
+    when:
+      - {package: sudo, installed: true}
+  require:
+    - {setting: use_pty, in: sudoers, equals: "yes"}
+  fix: auto
+
+- id: cis.sudo-log
+  title: sudo has its own log file
+  problem: sudo has no log file of its own
+  severity: low
+  tags: [sudo]
+  why: A separate file makes privileged commands easy to review.
+  applies_to:
+    when:
+      - {package: sudo, installed: true}
+  require:
+    - {setting: logfile, in: sudoers, matches: ^/}
+  fix:
+    - write: /etc/sudoers.d/holdfast-log
+      template: |
+        # Written by holdfast for the check cis.sudo-log.
+        Defaults logfile=/var/log/sudo.log
+    - write: /etc/logrotate.d/holdfast-sudo
+      template: |
+        # Written by holdfast for the check cis.sudo-log.
+        /var/log/sudo.log {
+            weekly
+            rotate 12
+            compress
+            missingok
+            notifempty
+        }
+
+- id: cis.sudo-authentication
+  title: sudo authenticates users by default
+  problem: sudo authentication is turned off by a Defaults line
+  severity: medium
+  tags: [sudo]
+  why: Without authentication, any process of the user can become root.
+  applies_to:
+    when:
+      - {package: sudo, installed: true}
+  require:
+    - {setting: authenticate, in: sudoers, equals: "yes"}
+  advice: remove !authenticate with visudo, after you have confirmed that those users have passwords
+
+- id: cis.sudo-timeout
+  title: sudo remembers a password for at most 15 minutes
+  problem: sudo remembers a password for too long
+  severity: low
+  tags: [sudo]
+  why: An unattended session keeps its privileges for that time.
+  applies_to:
+    when:
+      - {package: sudo, installed: true}
+  require:
+    - {setting: timestamp_timeout, in: sudoers, at_most: 15}
+  fix: auto

@@ -1,0 +1,301 @@
+# PAM and the password policy. They apply to Linux accounts, which includes the realm pam of the web interface.
+
+- id: cis.su-restricted
+  title: Ordinary users cannot use su
+  problem: Every user can try passwords with su
+  severity: low
+  tags: [pam]
+  why: su needs a shared password and does not log commands.
+  require:
+    - {setting: pam_wheel.so, in: pam/su, type: auth, control: {one_of: [required, requisite]}, arguments: {contains: use_uid, not_contains: [deny, trust]}}
+  warning: only root can still use su; administrators need sudo
+  fix:
+    - {line: auth required pam_wheel.so use_uid group=root, in: /etc/pam.d/su}
+
+- id: cis.pam-runtime-version
+  title: libpam-runtime supports the current modules
+  problem: libpam-runtime is outdated
+  severity: low
+  tags: [pam]
+  why: &version-why Older versions lack the options of the lockout and history modules.
+  require:
+    - {package: libpam-runtime, min_version: 1.5.2-6}
+  advice: upgrade the node
+
+- id: cis.pam-modules-version
+  title: libpam-modules supports the current modules
+  problem: libpam-modules is outdated
+  severity: low
+  tags: [pam]
+  why: *version-why
+  require:
+    - {package: libpam-modules, min_version: 1.5.2-6}
+  advice: upgrade the node
+
+- id: cis.pam-pwquality
+  title: New passwords are checked for quality
+  problem: New passwords are not checked for quality
+  severity: medium
+  tags: [pam]
+  why: &quality-why Weak passwords can be guessed through SSH or the web interface.
+  applies_to:
+    when:
+      - {package: libpam-pwquality, installed: true}
+  require:
+    - {setting: pam_pwquality.so, in: pam/common-password, type: password}
+  advice: pam-auth-update --enable pwquality
+
+- id: cis.pam-pwquality-installed
+  title: The password quality module is available
+  problem: The password quality module is missing
+  severity: medium
+  tags: [pam]
+  why: *quality-why
+  require:
+    - {package: libpam-pwquality, installed: true}
+  fix: auto
+
+- id: cis.pam-unix
+  title: Local accounts are handled by pam_unix
+  problem: pam_unix is missing from a PAM stack
+  severity: medium
+  tags: [pam]
+  why: Without it, local accounts cannot log in when a directory service is down.
+  require:
+    - {setting: pam_unix.so, in: pam/common-auth, exists: true}
+    - {setting: pam_unix.so, in: pam/common-account, exists: true}
+    - {setting: pam_unix.so, in: pam/common-password, exists: true}
+    - {setting: pam_unix.so, in: pam/common-session, exists: true}
+  advice: pam-auth-update --enable unix
+
+- id: cis.pam-faillock
+  title: Repeated wrong passwords lock an account
+  problem: Wrong passwords never lock an account
+  severity: medium
+  tags: [pam]
+  why: &lockout-why A temporary lockout slows down password guessing. It does not affect root or SSH keys.
+  require:
+    - {setting: pam_faillock.so, in: pam/common-auth, where: {arguments: {contains: preauth}}, exists: true}
+    - {setting: pam_faillock.so, in: pam/common-auth, where: {arguments: {contains: authfail}}, exists: true}
+    - {setting: pam_faillock.so, in: pam/common-account, exists: true}
+  warning: anyone who knows a user name can lock that user's password logins for a while; 'faillock --user NAME --reset' unlocks it
+  fix:
+    - write: /usr/share/pam-configs/holdfast-faillock-check
+      template: |
+        Name: Deny locked accounts (holdfast)
+        Default: yes
+        Priority: 1024
+        Auth-Type: Primary
+        Auth:
+          requisite pam_faillock.so preauth
+        Account-Type: Primary
+        Account:
+          required pam_faillock.so
+    - write: /usr/share/pam-configs/holdfast-faillock-count
+      template: |
+        Name: Count wrong passwords (holdfast)
+        Default: yes
+        Priority: 0
+        Auth-Type: Primary
+        Auth:
+          [default=die] pam_faillock.so authfail
+    - reload: env DEBIAN_FRONTEND=noninteractive pam-auth-update --package
+
+- id: cis.lockout-attempts
+  title: An account is locked after at most five wrong passwords
+  problem: The lockout limit is missing or above five attempts
+  severity: low
+  tags: [pam]
+  why: *lockout-why
+  require:
+    - {setting: deny, in: faillock, at_most: 5}
+  fix: auto
+
+- id: cis.lockout-time
+  title: A lockout lasts at least 15 minutes
+  problem: The lockout time is missing or below 15 minutes
+  severity: low
+  tags: [pam]
+  why: *lockout-why
+  require:
+    - {setting: unlock_time, in: faillock, at_least: 900}
+  fix: auto
+
+- id: cis.password-difference
+  title: A new password differs in at least two characters
+  problem: A new password can be almost the old one
+  severity: low
+  tags: [pam]
+  why: *quality-why
+  require:
+    - {setting: difok, in: pwquality, at_least: 2}
+  fix: auto
+
+- id: cis.password-length
+  title: Passwords have at least 14 characters
+  problem: Passwords can be shorter than 14 characters
+  severity: low
+  tags: [pam]
+  why: *quality-why
+  require:
+    - {setting: minlen, in: pwquality, at_least: 14}
+  fix: auto
+
+- id: cis.password-repeats
+  title: Passwords repeat a character at most three times
+  problem: Passwords can consist of repeated characters
+  severity: low
+  tags: [pam]
+  why: *quality-why
+  require:
+    - {setting: maxrepeat, in: pwquality, at_most: 3}
+  fix: auto
+
+- id: cis.password-sequences
+  title: Passwords contain no long sequences such as 1234
+  problem: Passwords can contain long sequences
+  severity: low
+  tags: [pam]
+  why: *quality-why
+  require:
+    - {setting: maxsequence, in: pwquality, at_most: 3}
+  fix: auto
+
+- id: cis.password-dictionary
+  title: Passwords are compared with a dictionary
+  problem: Passwords are not compared with a dictionary
+  severity: low
+  tags: [pam]
+  why: *quality-why
+  require:
+    - {setting: dictcheck, in: pwquality, at_least: 1}
+  fix: auto
+
+- id: cis.password-enforced
+  title: Weak passwords are rejected
+  problem: Weak passwords only cause a warning
+  severity: low
+  tags: [pam]
+  why: *quality-why
+  require:
+    - {setting: enforcing, in: pwquality, at_least: 1}
+  fix: auto
+
+- id: cis.password-root
+  title: The password rules also apply to root
+  problem: Root can set weak passwords
+  severity: low
+  tags: [pam]
+  why: *quality-why
+  require:
+    - {setting: enforce_for_root, in: pwquality, equals: "yes"}
+  fix: auto
+
+- id: cis.pam-pwhistory
+  title: Old passwords cannot be reused
+  problem: Old passwords can be reused
+  severity: low
+  tags: [pam]
+  why: &history-why An old password may have been disclosed.
+  require:
+    - {setting: pam_pwhistory.so, in: pam/common-password, type: password}
+  fix:
+    - write: /usr/share/pam-configs/holdfast-pwhistory
+      template: |
+        Name: Reject old passwords (holdfast)
+        Default: yes
+        Priority: 512
+        Password-Type: Primary
+        Password:
+          requisite pam_pwhistory.so remember=24 enforce_for_root use_authtok
+        Password-Initial:
+          requisite pam_pwhistory.so remember=24 enforce_for_root
+    - reload: env DEBIAN_FRONTEND=noninteractive pam-auth-update --package
+
+- id: cis.history-length
+  title: The last 24 passwords are remembered
+  problem: Fewer than 24 passwords are remembered
+  severity: low
+  tags: [pam]
+  why: *history-why
+  applies_to:
+    when:
+      - {setting: pam_pwhistory.so, in: pam/common-password, exists: true}
+  require:
+    - {setting: remember, in: pwhistory, at_least: 24}
+  advice: add remember=24 to the arguments of pam_pwhistory
+
+- id: cis.history-root
+  title: The password history also applies to root
+  problem: Root can reuse old passwords
+  severity: low
+  tags: [pam]
+  why: *history-why
+  applies_to:
+    when:
+      - {setting: pam_pwhistory.so, in: pam/common-password, exists: true}
+  require:
+    - {setting: enforce_for_root, in: pwhistory, equals: "yes"}
+  advice: add enforce_for_root to the arguments of pam_pwhistory
+
+- id: cis.history-token
+  title: The history check uses the password that passed the quality check
+  problem: The history check prompts for its own password
+  severity: low
+  tags: [pam]
+  why: &token-why Otherwise the module prompts again, and the password that is stored may not be the one that was checked.
+  require:
+    - {setting: pam_pwhistory.so, in: pam/common-password, where: {earlier_modules: {contains: pam_pwquality.so}}, arguments: {contains: use_authtok}, if_missing: skip}
+  advice: add use_authtok to the arguments of pam_pwhistory
+
+- id: cis.unix-token
+  title: pam_unix stores the password that was checked
+  problem: pam_unix prompts for its own password
+  severity: low
+  tags: [pam]
+  why: *token-why
+  require:
+    - {setting: pam_unix.so, in: pam/common-password, where: {earlier_modules: {matches: 'pam_pw(quality|history)'}}, arguments: {contains: use_authtok}, if_missing: skip}
+  advice: add use_authtok to the arguments of pam_unix in common-password
+
+- id: cis.pam-nullok
+  title: PAM rejects empty passwords
+  problem: PAM accepts empty passwords
+  severity: medium
+  tags: [pam]
+  why: An account whose password is removed would be open at the console and in the web interface.
+  require:
+    - {setting: pam_unix.so, in: pam/common-auth, arguments: {not_contains: nullok}, if_missing: skip}
+  fix:
+    - run: sed -i -E '/^auth.*pam_unix\.so/s/\snullok\b//' /etc/pam.d/common-auth
+      undo: sed -i -E '/^auth.*pam_unix\.so/{/nullok/!s/pam_unix\.so/& nullok/}' /etc/pam.d/common-auth
+
+- id: cis.unix-history
+  title: pam_unix keeps no password history of its own
+  problem: pam_unix stores old passwords as MD5 hashes
+  severity: low
+  tags: [pam]
+  why: pam_unix stores old passwords with a weak hash. pam_pwhistory does not.
+  require:
+    - {setting: pam_unix.so, in: pam/common-password, arguments: {not_matches: 'remember='}, if_missing: skip}
+  advice: remove remember= from the arguments of pam_unix
+
+- id: cis.unix-hash
+  title: pam_unix hashes passwords with yescrypt or SHA-512
+  problem: pam_unix uses a weak or unspecified hash
+  severity: low
+  tags: [pam]
+  why: &hash-why A slow hash makes stolen password files harder to crack.
+  require:
+    - {setting: pam_unix.so, in: pam/common-password, arguments: {matches: '\b(yescrypt|sha512)\b'}, if_missing: skip}
+  advice: add yescrypt to the arguments of pam_unix in common-password
+
+- id: cis.password-hash
+  title: The account tools hash passwords with yescrypt or SHA-512
+  problem: The account tools use a weak hash
+  severity: medium
+  tags: [pam]
+  why: *hash-why
+  require:
+    - {setting: ENCRYPT_METHOD, in: login.defs, one_of: [YESCRYPT, SHA512]}
+  fix: auto
