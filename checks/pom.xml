@@ -28,6 +28,9 @@
         </includes>
       </resource>
       <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
         <!-- A check's page and scripts are stored next to its class. -->
         <directory>src/main/java</directory>
         <includes>

@@ -9,6 +9,8 @@ import holdfast.fact.linux.ListeningFact;
 import holdfast.fact.linux.ModuleFact;
 import holdfast.fact.linux.MountFact;
 import holdfast.fact.linux.PackageFact;
+import holdfast.fact.linux.RoutingFact;
+import holdfast.fact.linux.SearchFact;
 import holdfast.fact.linux.SettingFact;
 import holdfast.fact.linux.SysctlFact;
 import holdfast.fact.linux.UnitFact;
@@ -25,6 +27,8 @@ public final class Facts {
             new ModuleFact(),
             new MountFact(),
             new PackageFact(),
+            new RoutingFact(),
+            new SearchFact(),
             new SettingFact(),
             new SshdFact(),
             new SysctlFact(),

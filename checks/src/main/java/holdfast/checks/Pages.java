@@ -19,13 +19,13 @@ public final class Pages {
 
     /** Returns the page of any check in the registry as Markdown. */
     public static String text(CheckRegistry registry, Check<?> check) {
-        return registry.custom(check.id())
-                .map(custom -> """
+        return registry.explanation(check.id())
+                .map(explanation -> """
                         # %s
 
                         `%s`, severity %s, scope %s, tags %s
 
-                        Defined in %s
+                        %s
 
                         %s
                         %s""".formatted(
@@ -39,10 +39,20 @@ public final class Pages {
                                         check.definition().tags().stream())
                                 .distinct()
                                 .collect(joining(", ")),
-                        custom.where(),
-                        custom.explanation().strip(),
+                        registry.custom(check.id())
+                                .map(custom -> "Defined in " + custom.where())
+                                .orElseGet(() -> controls(registry, check)),
+                        explanation.strip(),
                         check.definition().references().isEmpty() ? "" : "\n## References\n\n" + references(check)))
                 .orElseGet(() -> text(check));
+    }
+
+    private static String controls(CheckRegistry registry, Check<?> check) {
+        return registry.frameworks().stream()
+                .flatMap(framework -> framework.controls().stream()
+                        .filter(control -> control.checks().contains(check.id()))
+                        .map(control -> framework.name() + " " + control.number()))
+                .collect(joining(", ", "Controls: ", ""));
     }
 
     private static String scope(Check<?> check) {
@@ -90,9 +100,7 @@ public final class Pages {
 
     /** Returns the explanation of any check in the registry. */
     public static String explanation(CheckRegistry registry, Check<?> check) {
-        return registry.custom(check.id())
-                .map(CheckRegistry.Custom::explanation)
-                .orElseGet(() -> explanation(check));
+        return registry.explanation(check.id()).orElseGet(() -> explanation(check));
     }
 
     /**

@@ -1,8 +1,12 @@
 package holdfast.check;
 
+import holdfast.framework.Framework;
+import holdfast.problem.Problems;
+import holdfast.problem.ProblemsException;
 import holdfast.problem.SourceLocation;
 import holdfast.text.Digests;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +27,16 @@ public final class CheckRegistry {
     private final Map<String, Check<?>> checks;
     private final Map<String, Custom> custom;
 
-    private CheckRegistry(Map<String, Check<?>> checks, Map<String, Custom> custom) {
+    private final Map<String, String> explanations;
+    private final List<Framework> frameworks;
+
+    private CheckRegistry(
+            Map<String, Check<?>> checks,
+            Map<String, Custom> custom,
+            Map<String, String> explanations,
+            List<Framework> frameworks) {
+        this.explanations = explanations;
+        this.frameworks = frameworks;
         this.checks = checks;
         this.custom = custom;
     }
@@ -34,7 +47,7 @@ public final class CheckRegistry {
         for (Check<?> check : builtIn) {
             add(checks, check);
         }
-        return new CheckRegistry(checks, Map.of());
+        return new CheckRegistry(checks, Map.of(), Map.of(), List.of());
     }
 
     /** Returns a copy that also has these checks, whose ids must be new. */
@@ -45,7 +58,39 @@ public final class CheckRegistry {
             add(all, one.check());
             fromFiles.put(one.check().id(), one);
         }
-        return new CheckRegistry(all, fromFiles);
+        return new CheckRegistry(all, fromFiles, explanations, frameworks);
+    }
+
+    /**
+     * Returns a copy with frameworks and their own checks.
+     *
+     * @param own the Markdown for the page of each check
+     * @throws ProblemsException if a check from the user's files has the id of one of them
+     */
+    public CheckRegistry with(List<Framework> selected, Map<Check<?>, String> own) {
+        Map<String, Check<?>> all = new TreeMap<>(checks);
+        Map<String, String> pages = new HashMap<>();
+        Problems problems = new Problems();
+        own.forEach((check, page) -> {
+            custom(check.id())
+                    .ifPresent(same -> problems.add(
+                            same.where(),
+                            "%s is the id of a built-in check: use the area site or local".formatted(check.id())));
+            all.put(check.id(), check);
+            pages.put(check.id(), page);
+        });
+        problems.throwIfAny();
+        return new CheckRegistry(all, custom, pages, List.copyOf(selected));
+    }
+
+    /** The selected frameworks. */
+    public List<Framework> frameworks() {
+        return frameworks;
+    }
+
+    /** Returns the Markdown for the page of a check that is defined in YAML. */
+    public Optional<String> explanation(String id) {
+        return custom(id).map(Custom::explanation).or(() -> Optional.ofNullable(explanations.get(id)));
     }
 
     private static void add(Map<String, Check<?>> checks, Check<?> check) {

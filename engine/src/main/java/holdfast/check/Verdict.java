@@ -19,6 +19,12 @@ public sealed interface Verdict {
     /** Introduces the exemption in the message of a pass or skip. Stored findings are recognized by it. */
     String EXEMPTED = "exempted by policy";
 
+    /** Starts the message of a check that is skipped because the node needs the opposite. The reason follows. */
+    String DEVIATION = "deviation: ";
+
+    /** The message of a framework's check on a node whose policy does not select that framework. */
+    String NO_FRAMEWORK = "the framework is not selected for this node";
+
     String because();
 
     /**

@@ -37,6 +37,8 @@ public final class CheckFile {
             "why",
             "references",
             "advice",
+            "warning",
+            "deviation",
             "applies_to",
             "scope",
             RuleReader.SAME,
@@ -176,6 +178,8 @@ public final class CheckFile {
     private static void scope(Mapping map, Rules rules, Fields fields) {
         map.get("scope").ifPresent(value -> fields.choice(value, "scope", List.of("node", "cluster")));
         if (DataCheck.isForCluster(map)) {
+            map.get("deviation")
+                    .ifPresent(value -> fields.problems.add(value.where(), "'deviation' needs 'scope: node'"));
             map.get("fix")
                     .ifPresent(fix -> fields.problems.add(
                             fix.where(),

@@ -81,6 +81,11 @@ public final class CheckSchema {
         key(keys, "why", VALUE, "One or two sentences for the report");
         key(keys, "references", VALUES, "The sources of the requirement");
         key(keys, "advice", VALUES, "The manual steps that a failure shows");
+        key(keys, "warning", VALUE, "A consequence of the fix, which the plan shows");
+        ObjectNode deviation =
+                object(key(keys, "deviation", "Accepts a failure on nodes that need it"), "reason", "when");
+        key(deviation, "reason", VALUE, "Why these nodes need it");
+        key(deviation, "when", ITEMS, "Items that identify these nodes");
         ObjectNode applies = object(key(keys, "applies_to", "The check is skipped on other nodes"));
         flag(applies, "proxmox", "Whether Proxmox VE must be installed");
         key(applies, "debian", VALUES, "The major releases, such as [12, 13]");

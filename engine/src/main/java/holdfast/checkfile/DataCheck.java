@@ -96,7 +96,15 @@ public final class DataCheck {
                     .append(String.join(", ", new TreeSet<>(variables())))
                     .append(".\n");
         }
+        defaults.exception()
+                .ifPresent(exception -> text.append("\nA failure is an accepted deviation if ")
+                        .append(Clean.line(exception.reason()))
+                        .append(".\n"));
         text.append("\n## How to fix it\n\n");
+        defaults.warning()
+                .ifPresent(warning -> text.append("After the fix, ")
+                        .append(Clean.line(warning))
+                        .append(".\n\n"));
         defaults.advice().forEach(step -> text.append(Clean.block(step)).append("\n\n"));
         return text.append(
                         source.get("fix").isPresent()
@@ -158,9 +166,7 @@ public final class DataCheck {
             return switch (node) {
                 case Reading.Unknown<NodeView>(var why) -> new Verdict.Unknown(why);
                 case Reading.Known<NodeView>(var view) ->
-                    view.inapplicable()
-                            .orElseGet(() ->
-                                    view.rules().verdict(view.rules().require().evaluate(view)));
+                    view.inapplicable().orElseGet(() -> view.rules().evaluate(view));
             };
         }
     }

@@ -7,7 +7,6 @@ import holdfast.proxmox.NodeFacts;
 import holdfast.yaml.Value.Mapping;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * The systems that a check applies to.
@@ -18,8 +17,6 @@ import java.util.regex.Pattern;
 record Platform(Optional<Boolean> proxmox, List<String> debian) {
 
     static final Platform ANY = new Platform(Optional.empty(), List.of());
-
-    private static final Pattern RELEASE = Pattern.compile("Debian GNU/Linux (\\d+).*");
 
     static Platform read(Mapping map, Fields fields) {
         fields.allowOnly(map, List.of("proxmox", "debian", "when"), "'applies_to'");
@@ -57,8 +54,7 @@ record Platform(Optional<Boolean> proxmox, List<String> debian) {
         if (node.os().isEmpty()) {
             return Optional.of(Verdict.unknown("the Debian release is unknown: /etc/os-release could not be read"));
         }
-        java.util.regex.Matcher release = RELEASE.matcher(node.os());
-        return release.matches() && debian.contains(release.group(1))
+        return node.debianRelease().filter(debian::contains).isPresent()
                 ? Optional.empty()
                 : Optional.of(new Verdict.NotApplicable(
                         "applies to Debian " + String.join(", ", debian) + " only, and this node runs " + node.os()));

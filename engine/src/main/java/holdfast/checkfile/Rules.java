@@ -21,19 +21,34 @@ import java.util.stream.Stream;
  * What a check requires and how it is fixed, for one set of variables.
  *
  * @param when the rules that decide whether the check applies
+ * @param exception when a failure is an accepted deviation
  * @param steps the explicit fix
  * @param unset the variables that need a value before the check can be evaluated
  */
 record Rules(
         Optional<Rule.Group> when,
         Rule.Group require,
+        Optional<Exemption> exception,
         boolean fixesAutomatically,
         Optional<Remedy.Steps> steps,
         List<String> advice,
+        Optional<String> warning,
         Set<String> unset,
         Verdict.Pass pass) {
 
     private static final int SHOWN = 3;
+
+    /** The value of {@code deviation:}. */
+    record Exemption(String reason, Rule.Group when) {
+
+        static Optional<Exemption> read(Mapping map, Map<String, Fact<?>> facts, Fields fields) {
+            fields.allowOnly(map, List.of("reason", "when"), "'deviation'");
+            Optional<String> reason = fields.required(map, "reason").flatMap(value -> fields.text(value, "reason"));
+            return fields.required(map, "when")
+                    .map(list -> new RuleReader(facts, fields, false).read(list, "when"))
+                    .flatMap(when -> reason.map(text -> new Exemption(text, when)));
+        }
+    }
 
     /** Reads the parts of a check that can contain variables. */
     static Rules read(Mapping check, Map<String, Fact<?>> facts, Fields fields) {
@@ -65,11 +80,15 @@ record Rules(
         return new Rules(
                 when,
                 require,
+                check.get("deviation")
+                        .flatMap(value -> fields.map(value, "deviation"))
+                        .flatMap(map -> Exemption.read(map, facts, fields)),
                 isAuto,
                 fix.filter(Sequence.class::isInstance).map(list -> new StepReader(fields).read(list)),
                 check.get("advice")
                         .flatMap(value -> fields.texts(value, "advice"))
                         .orElse(List.of()),
+                check.get("warning").flatMap(value -> fields.text(value, "warning")),
                 Set.copyOf(fields.unset()),
                 new Verdict.Pass("as required: " + Clean.line(require.summary(), 300)));
     }
@@ -77,7 +96,9 @@ record Rules(
     /** The requirements to read; none while a variable is unset. */
     Stream<Requirement<?>> requirements() {
         return unset.isEmpty()
-                ? Stream.concat(when.stream().flatMap(Rule::requirements), require.requirements())
+                ? Stream.of(when, Optional.of(require), exception.map(Exemption::when))
+                        .flatMap(Optional::stream)
+                        .flatMap(Rule::requirements)
                 : Stream.empty();
     }
 
@@ -97,6 +118,21 @@ record Rules(
         });
     }
 
+    /** Evaluates the requirements on a node that the check applies to. */
+    Verdict evaluate(Observer observer) {
+        Result result = require.evaluate(observer);
+        if (result.status() != Result.Status.FAIL || exception.isEmpty()) {
+            return verdict(result);
+        }
+        Result needed = exception.get().when().evaluate(observer);
+        return switch (needed.status()) {
+            case PASS ->
+                new Verdict.NotApplicable(Verdict.DEVIATION + exception.get().reason());
+            case UNKNOWN -> unknown(needed);
+            case FAIL, SKIP -> verdict(result);
+        };
+    }
+
     Verdict verdict(Result result) {
         return switch (result.status()) {
             case PASS ->
@@ -114,7 +150,7 @@ record Rules(
         Result.Fault first = result.faults().getFirst();
         // A command or file can affect logins in ways that its text does not show, so every fix is guarded.
         Optional<Remedy> remedy = (fixesAutomatically ? result.remedy().get() : steps.map(Remedy.class::cast))
-                .map(fix -> fix instanceof Remedy.Steps changes ? changes.guarded() : fix);
+                .map(fix -> fix instanceof Remedy.Steps changes ? warned(changes.guarded()) : fix);
         Verdict.Fail fail = new Verdict.Fail(
                 sentence(messages),
                 first.expected(),
@@ -130,6 +166,10 @@ record Rules(
                 remedy,
                 List.of());
         return FaultId.addTo(fail, result.faults().stream().flatMap(fault -> fault.ids().stream()));
+    }
+
+    private Remedy.Steps warned(Remedy.Steps changes) {
+        return warning.map(text -> changes.noting("%s", Clean.line(text, 400))).orElse(changes);
     }
 
     private static Verdict unknown(Result result) {

@@ -171,8 +171,7 @@ record TestCase(SourceLocation where, String name, Rules rules, Map<String, Obse
     }
 
     private Verdict onNode(Observer node) {
-        return rules.inapplicable(node)
-                .orElseGet(() -> rules.verdict(rules.require().evaluate(node)));
+        return rules.inapplicable(node).orElseGet(() -> rules.evaluate(node));
     }
 
     private Verdict onCluster() {

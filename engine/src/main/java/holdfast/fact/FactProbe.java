@@ -1,5 +1,6 @@
 package holdfast.fact;
 
+import holdfast.probe.CacheMode;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.ProbeCommand;
@@ -27,9 +28,14 @@ public final class FactProbe<S> {
      * @param parse runs once for each node
      */
     public FactProbe(String kind, String script, Duration limit, Function<Rows, S> parse) {
+        this(kind, script, limit, CacheMode.NOTHING, parse);
+    }
+
+    /** Creates a reader whose output can be reused. */
+    public FactProbe(String kind, String script, Duration limit, CacheMode recall, Function<Rows, S> parse) {
         String name = "fact." + kind;
         all = new Probe.Command<>(
-                new ProbeCommand(name, Perl.command(ROWS + script), limit),
+                new ProbeCommand(name, Perl.command(ROWS + script), limit, recall, ""),
                 output -> output.ok()
                         ? Reading.known(parse.apply(Rows.parse(output.stdout())))
                         : Reading.unknown("%s: %s", name, output.errorMessage()));

@@ -162,7 +162,7 @@ public final class Policies {
     private static String digested(Policy policy) {
         return canonical(policy).stream()
                 .filter(line -> !line.equals("host.admin_user: \"\"") && !line.equals("host.admin_keys: []"))
-                .filter(line -> !line.equals("vars: {}"))
+                .filter(line -> !line.equals("vars: {}") && !line.equals("frameworks: []"))
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 

@@ -28,11 +28,13 @@ public record Policy(
         Access access,
         Backup backup,
         List<Waiver> waivers,
-        Map<String, List<String>> vars) {
+        Map<String, List<String>> vars,
+        List<String> frameworks) {
 
     public Policy {
         waivers = List.copyOf(waivers);
         vars = Map.copyOf(vars);
+        frameworks = List.copyOf(frameworks);
     }
 
     /** Returns the users whose logins are examined: the break-glass users and the administrator account. */
@@ -64,7 +66,8 @@ public record Policy(
                 access,
                 backup,
                 waivers,
-                vars);
+                vars,
+                frameworks);
     }
 
     /** Returns a copy that also allows this run to remove tokens that an access list marks as in use. */
@@ -82,7 +85,8 @@ public record Policy(
                 access.revokingInUse(),
                 backup,
                 waivers,
-                vars);
+                vars,
+                frameworks);
     }
 
     /**

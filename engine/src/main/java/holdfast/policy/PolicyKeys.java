@@ -150,6 +150,7 @@ public final class PolicyKeys {
                 "a token such as ci@pve!deploy",
                 "tokens such as ci@pve!deploy",
                 "^[^\\s:/]+@[A-Za-z][A-Za-z0-9._-]+![A-Za-z][A-Za-z0-9._-]+$"),
+        FRAMEWORK("a framework: cis or hse", "frameworks: cis or hse", "^(cis(-debian1[23])?|hse(-pve[89])?)$"),
         REALM("a realm such as pam", "realms such as pam", "^[A-Za-z][A-Za-z0-9._-]+$"),
         NAME(
                 "a name (letters, digits, '.', '_' and '-')",
@@ -208,7 +209,8 @@ public final class PolicyKeys {
                 case LINE -> !text.isBlank() && text.length() <= 500 && text.equals(Clean.line(text));
                 case BACKUP_TARGET -> text.isEmpty() || BackupTarget.parse(text).isPresent();
                 case RECIPIENT -> Recipient.parse(text).isPresent();
-                case NAME, POOL, CLUSTER, FINGERPRINT, GUEST, BACKUP_KEY, SUDO_COMMAND -> text.matches(pattern);
+                case NAME, FRAMEWORK, POOL, CLUSTER, FINGERPRINT, GUEST, BACKUP_KEY, SUDO_COMMAND ->
+                    text.matches(pattern);
             };
             if (valid) {
                 return Optional.empty();
@@ -615,6 +617,11 @@ public final class PolicyKeys {
                     new Type.ListOf(Item.BACKUP_KEY),
                     p -> p.backup().keptKeys(),
                     "The fingerprints of the backup encryption keys that you have also stored outside the cluster, for example on paper."),
+            new Key(
+                    "frameworks",
+                    new Type.ListOf(Item.FRAMEWORK),
+                    Policy::frameworks,
+                    "The [benchmarks and guides](frameworks.md) whose checks are added. The node's Debian release selects the version."),
             new Key(
                     "vars",
                     new Type.Variables(),

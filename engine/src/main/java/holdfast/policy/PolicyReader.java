@@ -422,7 +422,8 @@ final class PolicyReader {
                 list(s, "waivers").stream().map(Waiver.class::cast).toList(),
                 s.keySet().stream()
                         .filter(path -> path.startsWith(VARIABLE))
-                        .collect(Collectors.toMap(path -> path.substring(VARIABLE.length()), path -> texts(s, path))));
+                        .collect(Collectors.toMap(path -> path.substring(VARIABLE.length()), path -> texts(s, path))),
+                texts(s, "frameworks"));
     }
 
     private static Policy.Access access(Map<String, Setting> s) {

@@ -14,14 +14,24 @@ import java.util.stream.Stream;
  *
  * @param profiles the names of the profiles; empty for a run from an older version
  * @param exemptions each setting that exempts something from a check, as {@code key: values}
+ * @param frameworks the names of the frameworks that were selected for any node
  */
-public record PolicySummary(List<String> profiles, List<String> exemptions) {
+public record PolicySummary(List<String> profiles, List<String> exemptions, List<String> frameworks) {
 
     public static final PolicySummary NONE = new PolicySummary(List.of(), List.of());
 
     public PolicySummary {
         profiles = profiles.stream().distinct().sorted().toList();
         exemptions = exemptions.stream().distinct().sorted().toList();
+        frameworks = frameworks.stream().distinct().sorted().toList();
+    }
+
+    public PolicySummary(List<String> profiles, List<String> exemptions) {
+        this(profiles, exemptions, List.of());
+    }
+
+    public PolicySummary withFrameworks(List<String> names) {
+        return new PolicySummary(profiles, exemptions, names);
     }
 
     /** Summarizes the policies by node name. An exemption that applies to only some nodes names them. */
@@ -43,7 +53,8 @@ public record PolicySummary(List<String> profiles, List<String> exemptions) {
     public static PolicySummary merged(List<PolicySummary> parts) {
         return new PolicySummary(
                 parts.stream().flatMap(part -> part.profiles.stream()).toList(),
-                parts.stream().flatMap(part -> part.exemptions.stream()).toList());
+                parts.stream().flatMap(part -> part.exemptions.stream()).toList(),
+                parts.stream().flatMap(part -> part.frameworks.stream()).toList());
     }
 
     private static Stream<String> exemptions(Policy policy) {

@@ -37,6 +37,8 @@ public record NodeFacts(String hostname, String os, String kernel, Map<String, S
 
     private static final Pattern ABSENT = Pattern.compile(".* (?:not-installed|config-files)");
 
+    private static final Pattern RELEASE = Pattern.compile("Debian GNU/Linux (\\d+).*");
+
     public NodeFacts {
         packages = Map.copyOf(packages);
     }
@@ -92,5 +94,11 @@ public record NodeFacts(String hostname, String os, String kernel, Map<String, S
     /** The version of pve-manager, such as {@code 8.4.21}. */
     public Optional<String> pveVersion() {
         return Optional.ofNullable(packages.get("pve-manager"));
+    }
+
+    /** The major release, such as {@code 13}; empty for any other system. */
+    public Optional<String> debianRelease() {
+        Matcher release = RELEASE.matcher(os);
+        return release.matches() ? Optional.of(release.group(1)) : Optional.empty();
     }
 }

@@ -1,6 +1,7 @@
 package holdfast.report;
 
 import holdfast.drift.Drift;
+import holdfast.framework.Framework;
 import holdfast.result.Run;
 import holdfast.result.TrendPoint;
 import java.util.LinkedHashMap;
@@ -15,10 +16,16 @@ import java.util.Optional;
  * @param drift the differences from an earlier run; empty if there is none
  * @param trend the runs of the series up to and including this one, oldest first; may be empty
  * @param checks the check pages by id, in catalog order; checks from another holdfast version may be missing
+ * @param frameworks the frameworks that the run selected
  * @param heading the heading of human-readable formats
  */
 public record ReportModel(
-        Run run, Optional<Drift> drift, List<TrendPoint> trend, Map<String, CheckPage> checks, Heading heading) {
+        Run run,
+        Optional<Drift> drift,
+        List<TrendPoint> trend,
+        Map<String, CheckPage> checks,
+        List<Framework> frameworks,
+        Heading heading) {
 
     public ReportModel {
         trend = List.copyOf(trend);
@@ -27,11 +34,16 @@ public record ReportModel(
 
     /** Creates the input for a report without a heading. */
     public ReportModel(Run run, Optional<Drift> drift, List<TrendPoint> trend, Map<String, CheckPage> checks) {
-        this(run, drift, trend, checks, Heading.NONE);
+        this(run, drift, trend, checks, List.of(), Heading.NONE);
     }
 
     /** Returns a copy with another heading. */
     public ReportModel withHeading(Heading other) {
-        return new ReportModel(run, drift, trend, checks, other);
+        return new ReportModel(run, drift, trend, checks, frameworks, other);
+    }
+
+    /** Returns a copy that also reports by the controls of these frameworks. */
+    public ReportModel withFrameworks(List<Framework> selected) {
+        return new ReportModel(run, drift, trend, checks, List.copyOf(selected), heading);
     }
 }

@@ -57,5 +57,6 @@ backup:
   guests_without: []
   offsite: []
   kept_keys: []
+frameworks: []
 vars: {}
 waivers: []

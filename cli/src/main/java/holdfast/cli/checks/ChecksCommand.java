@@ -8,6 +8,7 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.CheckSources;
+import holdfast.cli.options.FrameworkOption;
 import holdfast.problem.Problems;
 import holdfast.text.Clean;
 import java.io.PrintStream;
@@ -41,6 +42,9 @@ public final class ChecksCommand implements Callable<Integer> {
     @Mixin
     private CheckSources sources;
 
+    @Mixin
+    private FrameworkOption frameworks = new FrameworkOption();
+
     private final Environment environment;
 
     ChecksCommand(Environment environment) {
@@ -50,7 +54,8 @@ public final class ChecksCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintStream out = environment.terminal().out();
-        CheckRegistry registry = sources.load();
+        CheckRegistry registry =
+                frameworks.addTo(sources.load(), List.of(), id == null ? List.of() : List.of(id), sources);
         sources.ignored(List.of()).forEach(new Notices(environment, false));
         String wanted = id;
         if (wanted == null) {

@@ -131,10 +131,11 @@ public final class FixCommand implements Callable<Integer> {
         RecordedOptions recordedOptions = resume == null ? RecordedOptions.NONE : resume(resume);
         ssh.validate();
         Notices notices = new Notices(environment, options.screen.quiet);
-        CheckRegistry registry = sources.load();
-        List<Check<?>> checks = sources.select(selection, registry, inventory.sources, notices);
+        CheckRegistry available = sources.load();
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
+        CheckRegistry registry = selection.withFrameworks(available, hosts, sources);
+        List<Check<?>> checks = sources.select(selection, registry, inventory.sources, notices);
         List<String> quorumOverrides = fixing.overrides(screen);
         Templates templates = customTemplates.load();
         Consumer<String> facts = notices.once(options.verbose());
@@ -181,7 +182,8 @@ public final class FixCommand implements Callable<Integer> {
                                             ssh.arguments(),
                                             inventory.arguments(),
                                             customTemplates.arguments(),
-                                            sources.arguments())
+                                            sources.arguments(),
+                                            selection.frameworks.arguments())
                                     .flatMap(List::stream)
                                     .toList(),
                             recordedOptions.directory()));
@@ -230,6 +232,7 @@ public final class FixCommand implements Callable<Integer> {
             }
             recordedOptions.applyTo(customTemplates);
             recordedOptions.applyTo(sources);
+            recordedOptions.applyTo(selection.frameworks);
             if (inventory.limit == null) {
                 inventory.limit = String.join(",", left);
             }

@@ -3,6 +3,7 @@ package holdfast.cli.fix;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
 import holdfast.cli.options.CheckSources;
+import holdfast.cli.options.FrameworkOption;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.TemplatesOption;
@@ -142,5 +143,10 @@ final class RecordedOptions {
     /** Applies the recorded directories of check files. */
     void applyTo(CheckSources sources) {
         group(CheckSources.class).ifPresent(sources::unlessGiven);
+    }
+
+    /** Applies the recorded frameworks. */
+    void applyTo(FrameworkOption frameworks) {
+        group(FrameworkOption.class).ifPresent(frameworks::unlessGiven);
     }
 }

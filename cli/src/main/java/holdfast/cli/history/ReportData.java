@@ -24,16 +24,18 @@ public final class ReportData {
             CheckRegistry registry, Archive archive, Run run, Optional<Drift> drift, ReportFormat format) {
         return format == ReportFormat.JSON
                 ? new ReportModel(run, drift, List.of(), Map.of())
-                : new ReportModel(run, drift, trend(archive, run), CheckPages.of(registry, run.checks()));
+                : new ReportModel(run, drift, trend(archive, run), CheckPages.of(registry, run.checks()))
+                        .withFrameworks(registry.frameworks());
     }
 
     /** Returns the report data for a run that was never stored. */
     public static ReportModel of(CheckRegistry registry, Run run, ReportFormat format) {
         return new ReportModel(
-                run,
-                Optional.empty(),
-                List.of(),
-                format == ReportFormat.JSON ? Map.of() : CheckPages.of(registry, run.checks()));
+                        run,
+                        Optional.empty(),
+                        List.of(),
+                        format == ReportFormat.JSON ? Map.of() : CheckPages.of(registry, run.checks()))
+                .withFrameworks(registry.frameworks());
     }
 
     private static List<TrendPoint> trend(Archive archive, Run run) {

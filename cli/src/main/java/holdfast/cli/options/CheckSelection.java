@@ -3,6 +3,7 @@ package holdfast.cli.options;
 import holdfast.check.Check;
 import holdfast.check.CheckRegistry;
 import holdfast.cli.console.UsageError;
+import holdfast.inventory.Host;
 import holdfast.problem.Problems;
 import holdfast.text.Glob;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that select checks. */
@@ -37,6 +39,16 @@ public final class CheckSelection {
             description = "Skip checks with any of these tags or areas")
     private List<String> skipTags = new ArrayList<>();
 
+    @Mixin
+    public FrameworkOption frameworks = new FrameworkOption();
+
+    /** Returns the registry with the frameworks that this selection or the hosts' policies ask for. */
+    public CheckRegistry withFrameworks(CheckRegistry registry, List<Host> hosts, CheckSources sources) {
+        List<String> mentioned = new ArrayList<>(ids);
+        mentioned.addAll(tags);
+        return frameworks.addTo(registry, hosts, mentioned, sources);
+    }
+
     /** Uses the given checks unless the command line selects some. */
     public void unlessGiven(List<String> checks) {
         if (ids.isEmpty() && tags.isEmpty() && skipTags.isEmpty()) {
@@ -46,7 +58,11 @@ public final class CheckSelection {
 
     /** Returns the selection as command-line arguments; empty for all checks. */
     public String words() {
-        return Stream.of(words("--checks", ids), words("-t", tags), words("--skip-tags", skipTags))
+        return Stream.of(
+                        String.join(" ", frameworks.arguments()),
+                        words("--checks", ids),
+                        words("-t", tags),
+                        words("--skip-tags", skipTags))
                 .filter(words -> !words.isEmpty())
                 .collect(Collectors.joining(" "));
     }

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The option that adds checks from files, and the registry that results from it. */
@@ -118,6 +119,11 @@ public final class CheckSources {
         return builtIn.with(loaded.stream().map(CheckSources::custom).toList());
     }
 
+    /** Includes the checks of frameworks in {@link #validate}. */
+    void alsoValidate(List<DataCheck> checks) {
+        loaded = Stream.concat(loaded.stream(), checks.stream()).toList();
+    }
+
     private static CheckRegistry.Custom custom(DataCheck check) {
         return new CheckRegistry.Custom(check.check(), check.where(), check.digest(), check.explanation());
     }
@@ -140,7 +146,8 @@ public final class CheckSources {
      * another title is left out, and its findings describe themselves.
      */
     public CheckRegistry describing(Run run, Consumer<String> notices) {
-        CheckRegistry builtIn = environment.builtInChecks().get();
+        CheckRegistry builtIn = FrameworkOption.including(
+                environment.builtInChecks().get(), run.context().policy().frameworks());
         if (run.checks().stream().allMatch(builtIn::isBuiltIn)) {
             return builtIn;
         }
@@ -148,6 +155,7 @@ public final class CheckSources {
         Map<String, String> titles = new HashMap<>();
         run.findings().forEach(finding -> titles.putIfAbsent(finding.check(), finding.title()));
         return builtIn.with(loaded.stream()
+                .filter(one -> !builtIn.isBuiltIn(one.check().id()))
                 .filter(one -> one.check()
                         .definition()
                         .title()
@@ -172,6 +180,8 @@ public final class CheckSources {
             unused.addAll(host.policy().vars().keySet());
         }
         unused.removeAll(declared);
+        // The variables of a framework are in use whenever it is selected.
+        unused.removeIf(name -> name.startsWith("cis_") && declared.stream().noneMatch(one -> one.startsWith("cis_")));
         for (String name : unused) {
             notices.accept("the policy sets the variable '%s', but no loaded check declares it%s"
                     .formatted(name, Problems.hint(name, declared)));

@@ -7,6 +7,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
+import holdfast.framework.Framework;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.policy.PolicySummary;
@@ -201,7 +202,10 @@ public final class RunOptions {
                         registry.policyDigest(Inventory.policyDigest(hosts)),
                         inventory.limit == null ? "" : inventory.limit,
                         series(inventory, selection))
-                .with(PolicySummary.of(Inventory.policies(hosts)));
+                .with(PolicySummary.of(Inventory.policies(hosts))
+                        .withFrameworks(registry.frameworks().stream()
+                                .map(Framework::name)
+                                .toList()));
     }
 
     /** Identifies the inventory, hosts and checks. Only runs that share them form a trend. */

@@ -168,11 +168,12 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         shards.validate();
         List<RunOptions.ReportFile> files = options.files();
         ssh.validate();
-        CheckRegistry registry = sources.load();
+        CheckRegistry available = sources.load();
         Consumer<String> facts = notices.once(options.verbose());
-        List<Check<?>> checks = sources.select(selection, registry, inventory.sources, notices);
-        Inventory loaded = named.load(inventory, registry);
+        Inventory loaded = named.load(inventory, available);
         List<Host> selected = inventory.select(loaded);
+        CheckRegistry registry = selection.withFrameworks(available, selected, sources);
+        List<Check<?>> checks = sources.select(selection, registry, inventory.sources, notices);
         sources.ignored(inventory.sources).forEach(facts);
         sources.validate(selected, notices);
         inventory.chosen().forEach(facts);

@@ -12,6 +12,7 @@ import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.ForksOption;
+import holdfast.cli.options.FrameworkOption;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
@@ -173,7 +174,7 @@ public final class WaiveCommand implements Callable<Integer> {
     }
 
     private Check<?> check() {
-        CheckRegistry registry = sources.load();
+        CheckRegistry registry = new FrameworkOption().addTo(sources.load(), List.of(), List.of(id), sources);
         if (registry.find(id).isEmpty()) {
             sources.ignored(inventory.sources).forEach(new Notices(environment, false));
         }

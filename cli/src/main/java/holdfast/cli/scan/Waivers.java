@@ -1,6 +1,8 @@
 package holdfast.cli.scan;
 
 import holdfast.check.CheckRegistry;
+import holdfast.checks.Library;
+import holdfast.cli.options.FrameworkOption;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -23,12 +25,18 @@ public final class Waivers {
             List<Assignment> assignments,
             Scan.Result result,
             Instant now) {
+        // A waiver for a framework's check is valid in a run without that framework.
+        List<String> families = assignments.stream()
+                .flatMap(node -> node.policy().waivers().stream())
+                .flatMap(waiver -> Library.familyOf(waiver.check()).stream())
+                .distinct()
+                .toList();
         return WaiverReview.of(
                 assignments,
                 result.nodes(),
                 result.clusters(),
                 new WaiverReview.KnownNames(
-                        registry.ids(),
+                        FrameworkOption.including(registry, families).ids(),
                         inventory.hosts().stream().map(Host::name).toList()),
                 LocalDate.ofInstant(now, ZoneOffset.UTC));
     }

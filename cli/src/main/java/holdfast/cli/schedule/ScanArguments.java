@@ -1,5 +1,6 @@
 package holdfast.cli.schedule;
 
+import holdfast.check.CheckRegistry;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -427,7 +428,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         since.validate();
         mixin(parsed, "ssh", SshOptionGroup.class).validate();
         CheckSources sources = mixin(parsed, "sources", CheckSources.class);
-        mixin(parsed, "selection", CheckSelection.class).checks(sources.load());
+        CheckRegistry available = sources.load();
         NotifyOptions notify = mixin(parsed, "notify", NotifyOptions.class);
         notify.channels();
         StoreOptions store = mixin(parsed, "store", StoreOptions.class);
@@ -440,6 +441,8 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
         Notices notices = new Notices(environment, false);
+        CheckSelection selection = mixin(parsed, "selection", CheckSelection.class);
+        selection.checks(selection.withFrameworks(available, hosts, sources));
         sources.ignored(inventory.sources).forEach(notices);
         sources.validate(hosts, notices);
         List<Path> files = hosts.stream()

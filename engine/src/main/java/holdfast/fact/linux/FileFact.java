@@ -35,6 +35,7 @@ public final class FileFact implements Fact<Rows> {
             new Attribute("content", ValueType.CONTENT, "The text of the file"),
             List.of(
                     Attribute.choice("type", "file", "directory", "socket", "fifo", "device", "link"),
+                    new Attribute("path", ValueType.TEXT, "The path that the glob matched"),
                     new Attribute("owner", ValueType.TEXT, "The owner's name"),
                     new Attribute("group", ValueType.TEXT, "The group's name"),
                     new Attribute("uid", ValueType.NUMBER, "The owner's ID"),
@@ -117,6 +118,7 @@ public final class FileFact implements Fact<Rows> {
                 "",
                 "",
                 Map.ofEntries(
+                        known("path", row.get(0)),
                         known("type", row.get(1)),
                         known("mode", ValueType.mode(Integer.parseInt(row.get(2)))),
                         known("uid", row.get(3)),

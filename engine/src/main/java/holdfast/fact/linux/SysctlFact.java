@@ -40,7 +40,7 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
                     PERSISTENT, "false accepts a parameter that no file sets, if its running value is correct")),
             true);
 
-    private static final FactProbe<State> PROBE = new FactProbe<>(
+    static final FactProbe<State> PROBE = new FactProbe<>(
             "sysctl", ScriptFile.beside(SysctlFact.class, "sysctl.pl"), Duration.ofSeconds(15), State::new);
 
     /** The running values, and the parsed files. */

@@ -234,7 +234,12 @@ public final class JsonReader {
                                                 .map(Value::text)
                                                 .orElse(""))),
                                 run.optional("profiles").isPresent()
-                                        ? new PolicySummary(run.texts("profiles"), run.texts("exemptions"))
+                                        ? new PolicySummary(
+                                                run.texts("profiles"),
+                                                run.texts("exemptions"),
+                                                run.optional("frameworks").isPresent()
+                                                        ? run.texts("frameworks")
+                                                        : List.of())
                                         : PolicySummary.NONE),
                         run.at("selection").texts("checks"),
                         root.list("nodes", JsonReader::node),

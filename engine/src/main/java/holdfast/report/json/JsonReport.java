@@ -128,6 +128,9 @@ public final class JsonReport {
             strings(json.putArray("profiles"), run.context().policy().profiles());
             strings(json.putArray("exemptions"), run.context().policy().exemptions());
         }
+        if (!run.context().policy().frameworks().isEmpty()) {
+            strings(json.putArray("frameworks"), run.context().policy().frameworks());
+        }
         json.put("series", run.context().series());
         JsonObject selection = json.putObject("selection");
         selection.put("limit", run.context().limit());

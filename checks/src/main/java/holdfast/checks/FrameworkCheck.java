@@ -1,0 +1,65 @@
+package holdfast.checks;
+
+import holdfast.check.Check;
+import holdfast.check.CheckDefinition;
+import holdfast.check.Evaluator;
+import holdfast.check.Verdict;
+import holdfast.framework.Framework;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.proxmox.NodeFacts;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+
+/** A check that applies only to nodes for which one of its frameworks is selected and matches the Debian release. */
+final class FrameworkCheck<F> implements Check.OfNode<Function<Policy, Verdict>> {
+
+    private static final Verdict NOT_SELECTED = new Verdict.NotApplicable(Verdict.NO_FRAMEWORK);
+
+    private final Check.OfNode<F> check;
+    private final List<Framework> frameworks;
+    private final Set<String> everywhere;
+
+    FrameworkCheck(Check.OfNode<F> check, List<Framework> frameworks, Set<String> everywhere) {
+        this.check = check;
+        this.frameworks = frameworks;
+        this.everywhere = everywhere;
+    }
+
+    @Override
+    public CheckDefinition definition() {
+        return check.definition();
+    }
+
+    @Override
+    public Probe<Function<Policy, Verdict>> probe(Policy policy) {
+        List<String> releases = frameworks.stream()
+                .filter(framework -> framework.isSelectedBy(everywhere) || framework.isSelectedBy(policy.frameworks()))
+                .map(Framework::debian)
+                .toList();
+        if (releases.isEmpty()) {
+            return new Probe.Several<>(List.of(), source -> any -> NOT_SELECTED);
+        }
+        Probe<F> own = check.probe(policy);
+        Verdict otherRelease = Verdict.notApplicable("applies to Debian %s only", String.join(" and ", releases));
+        return new Probe.Several<>(
+                List.of(own, NodeFacts.PROBE), source -> any -> switch (NodeFacts.PROBE.read(source)) {
+                    case Reading.Unknown<NodeFacts>(var why) -> new Verdict.Unknown(why);
+                    case Reading.Known<NodeFacts>(var node) -> {
+                        if (node.os().isEmpty()) {
+                            yield Verdict.unknown("the Debian release is unknown: /etc/os-release could not be read");
+                        }
+                        yield node.debianRelease().filter(releases::contains).isPresent()
+                                ? Evaluator.node(check, own, source, policy)
+                                : otherRelease;
+                    }
+                });
+    }
+
+    @Override
+    public Verdict evaluate(Function<Policy, Verdict> result, Policy policy) {
+        return result.apply(policy);
+    }
+}

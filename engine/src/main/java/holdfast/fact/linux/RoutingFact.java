@@ -1,0 +1,63 @@
+package holdfast.fact.linux;
+
+import holdfast.fact.Attribute;
+import holdfast.fact.Fact;
+import holdfast.fact.FactSchema;
+import holdfast.fact.Observation;
+import holdfast.fact.Query;
+import holdfast.fact.ValueType;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Whether the node routes packets or depends on router advertisements, from the evidence that sysctl fixes use. */
+public final class RoutingFact implements Fact<SysctlFact.State> {
+
+    private static final FactSchema SCHEMA = new FactSchema(
+            "routing",
+            "ipv4 or ipv6",
+            new Attribute(
+                    "used",
+                    ValueType.BOOLEAN,
+                    "The node has forwarded packets, or is configured to route or translate them"),
+            List.of(new Attribute("autoconfigured", ValueType.BOOLEAN, "A route comes from a router advertisement")),
+            List.of(),
+            false);
+
+    @Override
+    public FactSchema schema() {
+        return SCHEMA;
+    }
+
+    @Override
+    public Optional<String> problem(Query query) {
+        return query.subject().matches("ipv[46]") ? Optional.empty() : Optional.of("routing must be ipv4 or ipv6");
+    }
+
+    @Override
+    public Probe<SysctlFact.State> probe(Query query, Policy policy) {
+        // The script examines the routing only if a forwarding parameter is read.
+        return SysctlFact.PROBE.reading("net/ipv4/ip_forward");
+    }
+
+    @Override
+    public Reading<List<Observation>> observe(SysctlFact.State state, Query query) {
+        return state.rows
+                .of("net/ipv4/ip_forward")
+                .then(any -> state.rows.of(":node"))
+                .then(rows -> {
+                    List<String> kinds = rows.stream().map(List::getFirst).toList();
+                    boolean isAdvertised = query.subject().equals("ipv6") && kinds.contains("advertised");
+                    return Reading.known(List.of(Observation.of(
+                            query.subject() + " routing",
+                            Map.of(
+                                    "used",
+                                    Boolean.toString(kinds.contains(query.subject())),
+                                    "autoconfigured",
+                                    Boolean.toString(isAdvertised)))));
+                });
+    }
+}

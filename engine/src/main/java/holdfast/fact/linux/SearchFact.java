@@ -1,0 +1,87 @@
+package holdfast.fact.linux;
+
+import holdfast.fact.Attribute;
+import holdfast.fact.Fact;
+import holdfast.fact.FactProbe;
+import holdfast.fact.FactSchema;
+import holdfast.fact.Observation;
+import holdfast.fact.Query;
+import holdfast.fact.Rows;
+import holdfast.fact.ValueType;
+import holdfast.policy.Policy;
+import holdfast.probe.CacheMode;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.probe.ScriptFile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A daily search of the system's own file systems. It never enters guest storage or other mounts. */
+public final class SearchFact implements Fact<Rows> {
+
+    private static final Map<String, String> KINDS =
+            Map.of("world_writable", "is writable by every user", "unowned", "has an unknown owner or group");
+
+    private static final FactSchema SCHEMA = new FactSchema(
+            "search",
+            "world_writable or unowned",
+            new Attribute("path", ValueType.TEXT, "The path of a match"),
+            List.of(),
+            List.of(),
+            false);
+
+    private static final FactProbe<Rows> PROBE = new FactProbe<>(
+            "search",
+            ScriptFile.beside(SearchFact.class, "search.pl"),
+            Duration.ofSeconds(90),
+            CacheMode.DAILY,
+            rows -> rows);
+
+    @Override
+    public FactSchema schema() {
+        return SCHEMA;
+    }
+
+    @Override
+    public Optional<String> problem(Query query) {
+        return KINDS.containsKey(query.subject())
+                ? Optional.empty()
+                : Optional.of("search must be world_writable or unowned");
+    }
+
+    /** One search finds all kinds, so its cached output does not depend on the selected checks. */
+    @Override
+    public Probe<Rows> probe(Query query, Policy policy) {
+        return PROBE.reading();
+    }
+
+    @Override
+    public Reading<List<Observation>> observe(Rows state, Query query) {
+        return state.of(query.subject()).then(rows -> {
+            long omitted = Long.parseLong(rows.getLast().getFirst()) - (rows.size() - 1);
+            List<Observation> found = new ArrayList<>();
+            rows.subList(0, rows.size() - 1)
+                    .forEach(row -> found.add(Observation.of(row.getFirst(), Map.of("path", row.getFirst()))));
+            if (omitted != 0) {
+                // A filter must not pass because the matches that violate it were left out.
+                found.add(Observation.of("...", Map.of())
+                        .in("each of %d more".formatted(omitted))
+                        .with("path", Reading.unknown("only the first matches are listed")));
+            }
+            return Reading.known(found);
+        });
+    }
+
+    @Override
+    public String describePresent(Query query, Observation found) {
+        return found.label() + " " + KINDS.get(query.subject());
+    }
+
+    @Override
+    public String describeMissing(Query query) {
+        return "no file " + KINDS.get(query.subject());
+    }
+}

@@ -1,0 +1,51 @@
+# Searches the system's own file systems. Rows: a path for each match, then the number of matches.
+# A path is excluded by name before it is examined, so that a hung mount is never touched.
+my ($most_entries, $most_shown) = (2_000_000, 40);
+my %skip = map { $_ => 1 } qw(/proc /sys /dev /run /mnt /media /etc/pve /var/lib/vz /var/lib/lxc /var/lib/lxcfs
+    /var/lib/ceph /var/lib/docker /var/lib/containerd /var/lib/containers /var/lib/machines);
+my %system = map { $_ => 1 } qw(/ /boot /etc /home /opt /root /tmp /usr /usr/local /var /var/lib /var/log /var/log/audit /var/tmp);
+my %local = map { $_ => 1 } qw(ext2 ext3 ext4 xfs btrfs zfs f2fs tmpfs overlay);
+
+my %type;
+for (split /\n/, slurp("/proc/self/mounts") // give_up("/proc/self/mounts: $!")) {
+    my (undef, $path, $type) = split / /;
+    $type{$path =~ s/\\([0-7]{3})/chr oct $1/ger} = $type;
+}
+$skip{$_} = 1 for grep { !$system{$_} || !$local{$type{$_}} } keys %type;
+give_up("the root file system is not a local one") if $skip{"/"};
+give_up("/etc/pve is not mounted, so the paths of the guest storages are unknown") if -e "/usr/bin/pmxcfs" && !-e "/etc/pve/local";
+$skip{s{(?<=.)/+\z}{}r =~ s{/+}{/}gr} = 1 for needed("/etc/pve/storage.cfg") =~ /^\s+(?:path|mountpoint)\s+(\/.*?)\s*$/mg;
+
+my (%found, %count, %user, %group, $entries);
+
+sub add_match {
+    my ($kind, $path) = @_;
+    push @{ $found{$kind} }, substr $path, 0, 400 if ++$count{$kind} <= $most_shown;
+    return;
+}
+
+# Returns whether the path is a directory. A file that has vanished (ENOENT) is no error.
+sub examine {
+    my ($path) = @_;
+    my (undef, undef, $mode, undef, $uid, $gid) = lstat $path or return $! == 2 ? 0 : give_up("$path: $!");
+    add_match("world_writable", $path) if $mode & 2 && (-f _ || (-d _ && !-k _));
+    my $is_directory = -d _;
+    add_match("unowned", $path) unless ($user{$uid} //= defined getpwuid $uid) && ($group{$gid} //= defined getgrgid $gid);
+    return $is_directory;
+}
+
+setpriority(0, 0, 19);
+my @folders = ("");
+while (defined(my $folder = pop @folders)) {
+    opendir(my $all, "$folder/") or $! == 2 ? next : give_up("$folder/: $!");
+    while (defined(my $name = readdir $all)) {
+        # vzdump copies a container to its temporary directory.
+        next if $name eq "." || $name eq ".." || $skip{"$folder/$name"} || $name =~ /^vzdumptmp\d/;
+        give_up("the system has more than $most_entries files") if ++$entries > $most_entries;
+        push @folders, "$folder/$name" if examine("$folder/$name");
+    }
+}
+
+for my $kind (qw(unowned world_writable)) {
+    subject($kind, sub { row($_) for sort @{ $found{$kind} // [] }; row($count{$kind} // 0) });
+}
