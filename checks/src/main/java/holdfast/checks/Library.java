@@ -43,10 +43,10 @@ public final class Library {
                 .toList();
     }
 
-    /** Returns the family that a check id, a glob of ids or a tag belongs to. */
+    /** Returns the family that a check id or a glob of ids belongs to. */
     public static Optional<String> familyOf(String id) {
         int dot = id.indexOf('.');
-        return Optional.of(dot < 0 ? id : id.substring(0, dot)).filter(FILES::containsKey);
+        return Optional.of(id.substring(0, Math.max(0, dot))).filter(FILES::containsKey);
     }
 
     /**

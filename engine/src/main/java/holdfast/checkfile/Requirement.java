@@ -70,7 +70,7 @@ final class Requirement<S> implements Rule {
     }
 
     String filterText() {
-        return terms.filter().isEmpty() ? "" : " with " + String.join(", ", phrases(terms.filter()));
+        return terms.filter().isEmpty() ? "" : " (where: " + String.join(", ", phrases(terms.filter())) + ")";
     }
 
     private List<String> phrases(List<Condition> conditions) {
@@ -165,7 +165,7 @@ final class Requirement<S> implements Rule {
             return Result.PASS;
         }
         String message =
-                terms.filter().isEmpty() ? fact.describeMissing(query) : subject() + " has no item" + filterText();
+                terms.filter().isEmpty() ? fact.describeMissing(query) : "nothing was found for " + subject() + filterText();
         if (terms.presence() == Presence.PASS || terms.presence() == Presence.SKIP) {
             return Result.of(terms.presence() == Presence.PASS ? Result.Status.PASS : Result.Status.SKIP, message);
         }

@@ -51,8 +51,8 @@ final class RulesTest {
             {file: [/good, /hung], uid: 0}                               | unknown | file /hung
             {file: [/bad, /hung], uid: 0}                                | fail    | /bad
             {file: /many/*, uid: 0}                                      | fail    | is 7
-            {file: /many/*, where: {uid: 0}, mode: 0600}                 | pass    | with uid 0
-            {file: /many/*, where: {uid: 9}, mode: 0600}                 | fail    | has no item with uid 9
+            {file: /many/*, where: {uid: 0}, mode: 0600}                 | pass    | (where: uid 0)
+            {file: /many/*, where: {uid: 9}, mode: 0600}                 | fail    | nothing was found for file /many/* (where: uid 9)
             {file: /many/*, where: {owner: a}, exists: false}            | unknown | the owner of
             {any: [{file: /hung, uid: 0}, {file: /good, uid: 0}]}        | pass    | or
             {any: [{file: /hung, uid: 0}, {file: /bad, uid: 0}]}         | unknown | /hung

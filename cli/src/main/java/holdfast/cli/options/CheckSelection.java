@@ -44,9 +44,8 @@ public final class CheckSelection {
 
     /** Returns the registry with the frameworks that this selection or the hosts' policies ask for. */
     public CheckRegistry withFrameworks(CheckRegistry registry, List<Host> hosts, CheckSources sources) {
-        List<String> mentioned = new ArrayList<>(ids);
-        mentioned.addAll(tags);
-        return frameworks.addTo(registry, hosts, mentioned, sources);
+        // Tags select no framework: cis is also a tag of built-in checks.
+        return frameworks.addTo(registry, hosts, ids, sources);
     }
 
     /** Uses the given checks unless the command line selects some. */

@@ -56,7 +56,7 @@ public final class FrameworkOption {
     /**
      * Adds the frameworks of this option and of the hosts' policies to a registry.
      *
-     * @param mentioned check ids, globs and tags; one from a framework's area selects it, unless a policy does
+     * @param mentioned check ids and globs; one from a framework's area selects it, unless a policy does
      */
     public CheckRegistry addTo(
             CheckRegistry registry, List<Host> hosts, Collection<String> mentioned, CheckSources sources) {

@@ -209,7 +209,7 @@
   title: IPv4 forwarding is off
   problem: IPv4 forwarding is not disabled persistently
   severity: medium
-  tags: [kernel]
+  tags: [ip]
   why: &forwarding-why A node that forwards packets connects networks that should be separate, such as those of guests and management.
   require:
     - {sysctl: [net.ipv4.ip_forward, net.ipv4.conf.all.forwarding], equals: 0}
@@ -224,7 +224,7 @@
   title: IPv4 forwarding is off for new interfaces
   problem: IPv4 forwarding is not disabled persistently for new interfaces
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: *forwarding-why
   require:
     - {sysctl: net.ipv4.conf.default.forwarding, equals: 0}
@@ -238,7 +238,7 @@
   title: IPv6 forwarding is off
   problem: IPv6 forwarding is not disabled persistently
   severity: medium
-  tags: [kernel]
+  tags: [ip]
   why: *forwarding-why
   require:
     - {sysctl: net.ipv6.conf.all.forwarding, equals: 0, if_missing: skip}
@@ -253,7 +253,7 @@
   title: IPv6 forwarding is off for new interfaces
   problem: IPv6 forwarding is not disabled persistently for new interfaces
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: *forwarding-why
   require:
     - {sysctl: net.ipv6.conf.default.forwarding, equals: 0, if_missing: skip}
@@ -267,7 +267,7 @@
   title: The node sends no ICMP redirects
   problem: Sending ICMP redirects is not disabled persistently
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: &redirects-why A forged ICMP redirect changes a host's routes and can divert its traffic.
   require:
     - {sysctl: net.ipv4.conf.all.send_redirects, equals: 0}
@@ -277,7 +277,7 @@
   title: The node sends no ICMP redirects on new interfaces
   problem: Sending ICMP redirects is not disabled persistently on new interfaces
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: *redirects-why
   require:
     - {sysctl: net.ipv4.conf.default.send_redirects, equals: 0}
@@ -287,7 +287,7 @@
   title: ICMP redirects are ignored
   problem: ICMP redirects are not ignored persistently
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: *redirects-why
   require:
     - {sysctl: net.ipv4.conf.all.accept_redirects, equals: 0}
@@ -297,7 +297,7 @@
   title: ICMP redirects are ignored on new interfaces
   problem: ICMP redirects are not ignored persistently on new interfaces
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: *redirects-why
   require:
     - {sysctl: net.ipv4.conf.default.accept_redirects, equals: 0}
@@ -307,7 +307,7 @@
   title: ICMP redirects from gateways are ignored
   problem: ICMP redirects from gateways are not ignored persistently
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: *redirects-why
   require:
     - {sysctl: net.ipv4.conf.all.secure_redirects, equals: 0}
@@ -317,7 +317,7 @@
   title: ICMP redirects from gateways are ignored on new interfaces
   problem: ICMP redirects from gateways are not ignored persistently on new interfaces
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: *redirects-why
   require:
     - {sysctl: net.ipv4.conf.default.secure_redirects, equals: 0}
@@ -327,7 +327,7 @@
   title: IPv4 source routes are rejected
   problem: IPv4 source routes are not rejected persistently
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: &source-why A source route lets the sender choose a path around filters.
   require:
     - {sysctl: net.ipv4.conf.all.accept_source_route, equals: 0}
@@ -337,7 +337,7 @@
   title: IPv4 source routes are rejected on new interfaces
   problem: IPv4 source routes are not rejected persistently on new interfaces
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: *source-why
   require:
     - {sysctl: net.ipv4.conf.default.accept_source_route, equals: 0}
@@ -347,7 +347,7 @@
   title: Packets with impossible addresses are logged
   problem: Logging of impossible addresses is not enabled persistently
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: &martians-why Such packets indicate address spoofing or a routing error.
   require:
     - {sysctl: net.ipv4.conf.all.log_martians, equals: 1}
@@ -357,7 +357,7 @@
   title: Packets with impossible addresses are logged on new interfaces
   problem: Logging of impossible addresses is not enabled persistently on new interfaces
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: *martians-why
   require:
     - {sysctl: net.ipv4.conf.default.log_martians, equals: 1}
@@ -367,7 +367,7 @@
   title: ICMPv6 redirects are ignored
   problem: ICMPv6 redirects are not ignored persistently
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: *redirects-why
   require:
     - {sysctl: net.ipv6.conf.all.accept_redirects, equals: 0, if_missing: skip}
@@ -377,7 +377,7 @@
   title: ICMPv6 redirects are ignored on new interfaces
   problem: ICMPv6 redirects are not ignored persistently on new interfaces
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: *redirects-why
   require:
     - {sysctl: net.ipv6.conf.default.accept_redirects, equals: 0, if_missing: skip}
@@ -387,7 +387,7 @@
   title: IPv6 source routes are rejected
   problem: IPv6 source routes are not rejected persistently
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: *source-why
   require:
     - {sysctl: net.ipv6.conf.all.accept_source_route, equals: 0, if_missing: skip}
@@ -397,7 +397,7 @@
   title: IPv6 source routes are rejected on new interfaces
   problem: IPv6 source routes are not rejected persistently on new interfaces
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: *source-why
   require:
     - {sysctl: net.ipv6.conf.default.accept_source_route, equals: 0, if_missing: skip}
@@ -407,7 +407,7 @@
   title: Router advertisements are ignored
   problem: Router advertisements are not ignored persistently
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: &advertisements-why Any host on the link, including a guest, can advertise itself as the node's router.
   require:
     - {sysctl: net.ipv6.conf.all.accept_ra, equals: 0, if_missing: skip}
@@ -423,7 +423,7 @@
   title: Router advertisements are ignored on new interfaces
   problem: Router advertisements are not ignored persistently on new interfaces
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: *advertisements-why
   require:
     - {sysctl: net.ipv6.conf.default.accept_ra, equals: 0, if_missing: skip}
@@ -439,7 +439,7 @@
   title: Invalid ICMP errors are not logged
   problem: Invalid ICMP errors are not ignored persistently
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: They could fill the log.
   require:
     - {sysctl: net.ipv4.icmp_ignore_bogus_error_responses, equals: 1}
@@ -449,7 +449,7 @@
   title: Pings to broadcast addresses get no reply
   problem: Pings to broadcast addresses are not ignored persistently
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: Replies to a forged broadcast amplify an attack on another host.
   require:
     - {sysctl: net.ipv4.icmp_echo_ignore_broadcasts, equals: 1}
@@ -459,7 +459,7 @@
   title: SYN cookies protect against connection floods
   problem: SYN cookies are not enabled persistently
   severity: medium
-  tags: [kernel]
+  tags: [ip]
   why: Without them, half-open connections can block SSH and the API.
   require:
     - {sysctl: net.ipv4.tcp_syncookies, equals: 1}
@@ -469,7 +469,7 @@
   title: The node has no wireless interface
   problem: The node has a wireless interface
   severity: low
-  tags: [kernel]
+  tags: [ip]
   why: A wireless link bypasses the wired network and its filters.
   require:
     - {file: /sys/class/net/*/wireless, exists: false}
