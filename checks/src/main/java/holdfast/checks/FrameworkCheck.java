@@ -43,7 +43,8 @@ final class FrameworkCheck<F> implements Check.OfNode<Function<Policy, Verdict>>
             return new Probe.Several<>(List.of(), source -> any -> NOT_SELECTED);
         }
         Probe<F> own = check.probe(policy);
-        Verdict otherRelease = Verdict.notApplicable("applies to Debian %s only", String.join(" and ", releases));
+        Verdict otherRelease =
+                Verdict.notApplicable("%s%s only", Verdict.OTHER_RELEASE, String.join(" and ", releases));
         return new Probe.Several<>(
                 List.of(own, NodeFacts.PROBE), source -> any -> switch (NodeFacts.PROBE.read(source)) {
                     case Reading.Unknown<NodeFacts>(var why) -> new Verdict.Unknown(why);

@@ -24,7 +24,7 @@ public @interface CheckInfo {
     /** Tags for {@code --tags}, in addition to the area, which is always a tag. */
     String[] tags() default {};
 
-    /** The sources of the requirement, such as {@code CIS Debian 12 5.1.20}. */
+    /** The sources of the requirement, such as {@code sshd_config(5) PermitRootLogin}. Controls belong in framework files. */
     String[] references();
 
     /** Whether the check is specific to Proxmox VE and is skipped on other machines. */

@@ -25,6 +25,9 @@ public sealed interface Verdict {
     /** The message of a framework's check on a node whose policy does not select that framework. */
     String NO_FRAMEWORK = "the framework is not selected for this node";
 
+    /** Starts the message of a check that is skipped because of the node's Debian release. */
+    String OTHER_RELEASE = "applies to Debian ";
+
     String because();
 
     /**

@@ -164,8 +164,9 @@ final class Requirement<S> implements Rule {
         if (terms.presence() == Presence.FORBIDDEN) {
             return Result.PASS;
         }
-        String message =
-                terms.filter().isEmpty() ? fact.describeMissing(query) : "nothing was found for " + subject() + filterText();
+        String message = terms.filter().isEmpty()
+                ? fact.describeMissing(query)
+                : "nothing was found for " + subject() + filterText();
         if (terms.presence() == Presence.PASS || terms.presence() == Presence.SKIP) {
             return Result.of(terms.presence() == Presence.PASS ? Result.Status.PASS : Result.Status.SKIP, message);
         }

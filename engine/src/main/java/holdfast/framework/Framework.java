@@ -56,4 +56,13 @@ public record Framework(
     public long automatable() {
         return controls.size() - count(Control.Coverage.MANUAL) - count(Control.Coverage.NOT_APPLICABLE);
     }
+
+    public long coveredOrDeviation() {
+        return count(Control.Coverage.COVERED) + count(Control.Coverage.DEVIATION);
+    }
+
+    /** The share of the automatable controls that are covered or are deviations, rounded down. */
+    public long coveragePercent() {
+        return 100 * coveredOrDeviation() / Math.max(1, automatable());
+    }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -28,6 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param controller the machine that performed the run
  * @param counts the finding counts; empty if there was no run
  * @param events the events to report
+ * @param showOptions the shell-quoted options that {@code report show} needs for this run
  */
 public record Notice(
         String id,
@@ -36,7 +38,8 @@ public record Notice(
         Optional<String> run,
         String controller,
         Optional<Counts> counts,
-        List<Notification.Event> events) {
+        List<Notification.Event> events,
+        String showOptions) {
 
     /** The schema name, used as the value of the {@code schema} field. */
     public static final String SCHEMA = "holdfast.notice/1";
@@ -46,6 +49,11 @@ public record Notice(
 
     private static final int MAX_JSON_EVENTS = 500;
     private static final int MAX_TEXT_EVENTS = 40;
+
+    /** If more checks than this have events, the text lists only the first groups, without messages. */
+    private static final int MANY_CHECKS = 20;
+
+    private static final int MAX_GROUPS = 15;
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     public Notice {
@@ -72,7 +80,13 @@ public record Notice(
                 run,
                 controller,
                 counts,
-                notification.events());
+                notification.events(),
+                "");
+    }
+
+    /** Returns a copy whose suggested command has these options. */
+    public Notice withShowOptions(String options) {
+        return new Notice(id, at, series, run, controller, counts, events, options);
     }
 
     /** Creates a notice without events, for testing delivery. */
@@ -84,7 +98,8 @@ public record Notice(
                 Optional.empty(),
                 controller,
                 Optional.empty(),
-                List.of());
+                List.of(),
+                "");
     }
 
     /** Returns a one-line summary of the events. */
@@ -111,12 +126,7 @@ public record Notice(
     /** Returns the human-readable text: the headline, a line for each of the first events, and the origin. */
     public String text() {
         StringBuilder text = new StringBuilder(headline()).append('\n').append('\n');
-        events.stream()
-                .limit(MAX_TEXT_EVENTS)
-                .forEach(event -> text.append("- ").append(line(event)).append('\n'));
-        if (events.size() > MAX_TEXT_EVENTS) {
-            text.append("- and ").append(events.size() - MAX_TEXT_EVENTS).append(" more\n");
-        }
+        lines().forEach(line -> text.append("- ").append(line).append('\n'));
         counts.ifPresent(known -> text.append('\n')
                 .append("%s (%d unreachable): %d passed, %d failed, %d unknown, %d waived\n"
                         .formatted(
@@ -135,22 +145,53 @@ public record Notice(
                         Clean.line(series, 300),
                         Clean.line(controller, 80),
                         run.map(id -> ", run " + Clean.line(id, 64)).orElse("")));
-        run.ifPresent(id ->
-                text.append("holdfast report show ").append(Clean.line(id, 64)).append('\n'));
+        run.ifPresent(id -> text.append("holdfast report show ")
+                .append(Clean.line(id, 64))
+                .append(Clean.line(showOptions))
+                .append('\n'));
         return text.toString();
     }
 
-    private static String line(Notification.Event event) {
+    private List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        int listed = 0;
+        if (events.stream().map(Notification.Event::check).distinct().count() > MANY_CHECKS) {
+            Map<List<Object>, List<Notification.Event>> groups = events.stream()
+                    .collect(Collectors.groupingBy(
+                            event -> List.of(event.check(), event.description(), event.severity()),
+                            LinkedHashMap::new,
+                            Collectors.toList()));
+            for (List<Notification.Event> same :
+                    groups.values().stream().limit(MAX_GROUPS).toList()) {
+                List<String> names = same.stream()
+                        .map(event -> event.subject().displayName())
+                        .toList();
+                lines.add(line(same.getFirst(), Plural.list(names, 3), ""));
+                listed += same.size();
+            }
+        } else {
+            events.stream()
+                    .limit(MAX_TEXT_EVENTS)
+                    .forEach(event -> lines.add(line(event, event.subject().displayName(), event.message())));
+            listed = lines.size();
+        }
+        if (listed < events.size()) {
+            lines.add("and %d more".formatted(events.size() - listed));
+        }
+        return lines;
+    }
+
+    private static String line(Notification.Event event, String where, String message) {
         return "%s%s: %s%s%s"
                 .formatted(
                         event.severity()
                                 .filter(severity -> event.change() != Notification.Change.ENDED)
                                 .map(severity -> severity.label().toUpperCase(Locale.ROOT) + " ")
                                 .orElse(""),
-                        Clean.line(event.subject().displayName(), 120),
+                        Clean.line(where, 120),
                         event.description(),
                         event.check().isEmpty() ? "" : ": " + Clean.line(event.check(), 80),
-                        event.message().isEmpty() ? "" : ": " + Clean.line(event.message(), 300));
+                        message.isEmpty() ? "" : ": " + Clean.line(message, 300));
     }
 
     /** Returns the JSON on one line, without a trailing newline. */

@@ -12,7 +12,7 @@ import java.util.List;
  * @param severity the severity of a failure
  * @param cluster whether the check applies to a cluster rather than a node
  * @param tags the tags that select the check
- * @param references the sources of the requirement, such as {@code CIS Debian 12 5.1.20}
+ * @param references the sources of the requirement, such as {@code sshd_config(5) PermitRootLogin}
  * @param text the rationale, the fix and its caveats, in Markdown
  */
 public record CheckPage(

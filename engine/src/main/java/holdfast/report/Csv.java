@@ -19,9 +19,13 @@ final class Csv {
 
     /** Adds a line, quoting and sanitizing every cell. */
     Csv line(List<String> cells) {
-        text.append(cells.stream().map(Csv::cell).collect(Collectors.joining(",")))
-                .append("\r\n");
+        text.append(text(cells));
         return this;
+    }
+
+    /** Returns one line with its line break. */
+    static String text(List<String> cells) {
+        return cells.stream().map(Csv::cell).collect(Collectors.joining(",", "", "\r\n"));
     }
 
     private static String cell(String value) {

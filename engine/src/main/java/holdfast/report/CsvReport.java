@@ -2,10 +2,15 @@ package holdfast.report;
 
 import holdfast.drift.Difference;
 import holdfast.policy.Waiver;
+import holdfast.result.Assessment;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
 import holdfast.result.Resolution;
 import holdfast.result.Run;
+import java.io.IOException;
+import java.io.Writer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,19 +52,31 @@ final class CsvReport {
 
     private CsvReport() {}
 
-    static String render(ReportModel reported) {
+    static void write(ReportModel reported, Writer out) throws IOException {
         DriftIndex changes = new DriftIndex(reported.drift());
-        Csv csv = new Csv().line(COLUMNS);
+        List<String> columns = new ArrayList<>(COLUMNS);
+        if (!reported.frameworks().isEmpty()) {
+            columns.addAll(CsvControls.COLUMNS);
+        }
+        out.write(Csv.text(columns));
         for (Scope subject : Scope.of(reported.run())) {
             for (Finding finding : subject.findings()) {
-                csv.line(row(reported.run(), subject, finding, changes.of(subject, finding.check())));
+                out.write(line(row(reported.run(), subject, finding, changes.of(subject, finding.check())), columns));
             }
-            if (subject.findings().isEmpty()) {
+            if (subject.findings().isEmpty() && subject.error().isPresent()) {
                 // Without this row, an unreachable node would be missing from the report.
-                subject.error().ifPresent(error -> csv.line(errorRow(reported.run(), subject, error)));
+                out.write(line(errorRow(reported.run(), subject, subject.error().get()), columns));
             }
         }
-        return csv.toString();
+        for (Assessment assessment : reported.assessments()) {
+            new CsvControls(reported.run(), columns, out).write(assessment);
+        }
+    }
+
+    private static String line(List<String> cells, List<String> columns) {
+        List<String> padded = new ArrayList<>(cells);
+        padded.addAll(Collections.nCopies(columns.size() - cells.size(), ""));
+        return Csv.text(padded);
     }
 
     private static List<String> row(Run run, Scope subject, Finding finding, Optional<Difference.Kind> change) {

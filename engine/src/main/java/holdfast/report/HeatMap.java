@@ -26,6 +26,9 @@ final class HeatMap {
     /** Above this number of nodes, a browser needs seconds to hide the passed results. */
     private static final int LARGE = 500;
 
+    /** The maximum number of cells. A browser needs many seconds for more. */
+    private static final int MAX_CELLS = 120_000;
+
     private final Html page;
     private final Run run;
     private final FindingGroups cases;
@@ -140,6 +143,11 @@ final class HeatMap {
             page.raw("<p>This run has no findings.</p>\n</section>\n");
             return;
         }
+        if (rows() < run.nodes().size()) {
+            page.raw(Html.format(
+                    "<p>The map shows the %,d most affected of %,d nodes. The CSV report has all results.</p>\n",
+                    rows(), run.nodes().size()));
+        }
         page.raw("<p class=\"skipper\"><a class=\"skip\" href=\"#findings\">Skip the heat map</a></p>\n"
                 + "<div class=\"scroll map\" role=\"region\" tabindex=\"0\" aria-labelledby=\"map-h\">"
                 + "<table class=\"grid\" data-nodes=\"" + (wide ? "rows" : "columns") + "\">\n");
@@ -149,6 +157,12 @@ final class HeatMap {
             nodesAsColumns();
         }
         page.raw("</table></div>\n</section>\n");
+    }
+
+    private int rows() {
+        return Math.max(
+                COLUMNS,
+                MAX_CELLS / areas.values().stream().mapToInt(List::size).sum());
     }
 
     private void legend(Finding.Status status, String mark, String label) {
@@ -221,9 +235,12 @@ final class HeatMap {
         }
         page.raw("</thead>\n<tbody>\n");
         // Put the worst nodes first so that they are not lost among hundreds of rows.
+        long[] weights =
+                IntStream.range(0, found.size()).mapToLong(this::weight).toArray();
         List<Integer> order = IntStream.range(0, run.nodes().size())
                 .boxed()
-                .sorted(Comparator.comparingLong((Integer node) -> -weight(node)))
+                .sorted(Comparator.comparingLong((Integer node) -> -weights[node]))
+                .limit(rows())
                 .toList();
         for (int i : order) {
             page.raw("<tr><th scope=\"row\">").text(run.nodes().get(i).name(), 200);

@@ -6,6 +6,7 @@ import holdfast.drift.Difference;
 import holdfast.drift.Drift;
 import holdfast.proxmox.NodeFacts;
 import holdfast.result.AppliedChange;
+import holdfast.result.Assessment;
 import holdfast.result.ClusterResult;
 import holdfast.result.Counts;
 import holdfast.result.Finding;
@@ -51,12 +52,14 @@ public final class HtmlReport {
     private final Run run;
     private final Counts counts;
     private final FindingGroups cases;
+    private final List<Assessment> assessments;
 
     private HtmlReport(ReportModel reported) {
         this.reported = reported;
         this.run = reported.run();
         this.counts = run.counts();
         this.cases = FindingGroups.of(run);
+        this.assessments = reported.assessments();
         this.page = new Html(
                 reported.heading().title().orElse("holdfast") + ": " + headline(),
                 List.of("page.css", "report.css"),
@@ -73,16 +76,19 @@ public final class HtmlReport {
         head();
         navigation();
         page.raw("<main>\n");
+        if (!assessments.isEmpty()) {
+            new ComplianceTables(page, cases).write(assessments);
+        }
         changes();
         applied();
         HeatMap map = new HeatMap(page, run, cases, reported.checks());
         filter(map);
         unreachableNodes();
-        new FindingList(page, cases, reported.checks(), hostOptions()).write();
+        new FindingList(page, cases, reported.checks(), hostOptions() + reported.checkOptions()).write();
         map.write();
         waivers();
         exemptions();
-        new FrameworkTables(page, cases, reported.checks()).write();
+        new ReferenceTables(page, cases, reported.checks()).write();
         TrendChart.write(page, reported.trend(), run.id());
         fleet();
         discovery();
@@ -168,7 +174,7 @@ public final class HtmlReport {
                     .raw(
                             " an expired waiver.</strong> When a waiver expires, the finding counts as a failure again. <a href=\"#waivers\">View waivers</a></p>\n");
         }
-        new HtmlSummary(page, reported).write();
+        new HtmlSummary(page, reported).write(assessments);
         numbers();
         page.raw("<dl class=\"facts\">");
         fact("Started", () -> timestamp(run.startedAt()));
@@ -250,6 +256,9 @@ public final class HtmlReport {
 
     private void navigation() {
         page.raw("<nav aria-label=\"Sections\"><ul>");
+        if (!assessments.isEmpty()) {
+            link("compliance", "Controls");
+        }
         link("changes", "Changes");
         link("findings", "Findings");
         link("map", "Heat map");
@@ -257,7 +266,7 @@ public final class HtmlReport {
         if (hasExemptions()) {
             link("exemptions", "Exemptions");
         }
-        link("frameworks", "Frameworks");
+        link("references", "References");
         if (reported.trend().size() > 1) {
             link("trend", "Trend");
         }
@@ -339,6 +348,9 @@ public final class HtmlReport {
     /** The maximum number of differences listed per kind. */
     private static final int MAX_DIFFERENCES = 500;
 
+    /** The page size above which actions are omitted, to leave room for the findings. */
+    private static final int ACTIONS_SIZE_LIMIT = 4_000_000;
+
     /** Writes the changes that a fix planned or applied. A scan has none. */
     private void applied() {
         Map<FindingGroups.Location, List<AppliedChange>> made = new LinkedHashMap<>();
@@ -354,7 +366,12 @@ public final class HtmlReport {
             return;
         }
         page.section("applied", "Actions in this run");
+        List<FindingGroups.Location> omitted = new ArrayList<>();
         made.forEach((place, changes) -> {
+            if (page.length() > ACTIONS_SIZE_LIMIT) {
+                omitted.add(place);
+                return;
+            }
             page.raw("<h3>").text(where(place)).raw("</h3>\n<ul>");
             for (AppliedChange change : changes) {
                 page.raw("<li><strong>")
@@ -378,6 +395,11 @@ public final class HtmlReport {
             }
             page.raw("</ul>\n");
         });
+        if (!omitted.isEmpty()) {
+            page.raw("<p>To limit the file size, only the JSON report has the actions on ");
+            names(page, omitted);
+            page.raw(".</p>\n");
+        }
         page.raw("</section>\n");
     }
 

@@ -1,5 +1,6 @@
 package holdfast.report;
 
+import holdfast.result.Assessment;
 import holdfast.result.Causes;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
@@ -34,12 +35,13 @@ final class HtmlSummary {
         this.run = report.run();
     }
 
-    void write() {
+    void write(List<Assessment> assessments) {
         page.raw("<div class=\"summary\">\n<p><strong>State.</strong> ")
                 .text(state())
                 .raw("</p>\n<p><strong>Trend.</strong> ")
                 .text(trend())
                 .raw("</p>\n");
+        assessments.forEach(assessment -> ComplianceTables.score(page, assessment, 3));
         List<String> actions = actions();
         page.raw("<p><strong>Most important actions.</strong>" + (actions.isEmpty() ? " None." : "") + "</p>\n");
         if (!actions.isEmpty()) {

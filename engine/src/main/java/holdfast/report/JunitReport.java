@@ -5,12 +5,16 @@ import holdfast.policy.Waiver;
 import holdfast.result.Finding;
 import holdfast.result.Run;
 import holdfast.text.Clean;
-import java.io.StringWriter;
+import java.io.IOException;
+import java.io.Writer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.xml.stream.XMLOutputFactory;
 import javax.xml.stream.XMLStreamException;
@@ -33,17 +37,15 @@ final class JunitReport {
         this.xml = xml;
     }
 
-    static String render(ReportModel reported) {
-        StringWriter text = new StringWriter();
+    static void write(ReportModel reported, Writer out) throws IOException {
         try {
             // Use the JDK's implementation regardless of the class path, so that the output is reproducible.
-            XMLStreamWriter xml = XMLOutputFactory.newDefaultFactory().createXMLStreamWriter(text);
+            XMLStreamWriter xml = XMLOutputFactory.newDefaultFactory().createXMLStreamWriter(out);
             new JunitReport(xml).document(reported.run());
             xml.close();
         } catch (XMLStreamException e) {
-            throw new IllegalStateException("failed to generate XML", e);
+            throw e.getCause() instanceof IOException cause ? cause : new IOException("failed to generate XML", e);
         }
-        return text.toString();
     }
 
     private record Case(String name, Outcome outcome, String type, String message, String body) {}
@@ -60,16 +62,13 @@ final class JunitReport {
     }
 
     /** A test suite. Its name is also the class name of its cases; otherwise Surefire would create a second suite. */
-    private record Suite(String name, String host, long millis, List<Case> cases) {
-        long count(Outcome outcome) {
-            return cases.stream().filter(one -> one.outcome() == outcome).count();
-        }
-    }
+    private record Suite(String name, String host, long millis, List<Case> cases) {}
 
     private void document(Run run) throws XMLStreamException {
-        List<Suite> suites = new ArrayList<>();
-        Scope.of(run).forEach(subject -> suites.add(suite(subject)));
-        run.discovery().ifPresent(found -> suites.add(inventory(found)));
+        // The totals come first, and the suites of a large fleet do not fit the heap, so each is built twice.
+        List<Supplier<Suite>> suites = new ArrayList<>();
+        Scope.of(run).forEach(subject -> suites.add(() -> suite(subject)));
+        run.discovery().ifPresent(found -> suites.add(() -> inventory(found)));
         xml.writeStartDocument("UTF-8", "1.0");
         line(0);
         xml.writeStartElement("testsuites");
@@ -80,8 +79,8 @@ final class JunitReport {
                 seconds(Duration.between(run.startedAt(), run.finishedAt()).toMillis()));
         attribute("timestamp", Rfc3339.of(run.startedAt()));
         String policyNotes = String.join("; ", ExemptedCheck.notes(run));
-        for (Suite suite : suites) {
-            suite(suite, run, policyNotes);
+        for (Supplier<Suite> suite : suites) {
+            suite(suite.get(), run, policyNotes);
         }
         line(0);
         xml.writeEndElement();
@@ -93,7 +92,7 @@ final class JunitReport {
         line(1);
         xml.writeStartElement("testsuite");
         attribute("name", suite.name());
-        counts(List.of(suite));
+        counts(List.of(() -> suite));
         attribute("time", seconds(suite.millis()));
         attribute("timestamp", Rfc3339.of(run.startedAt()));
         attribute("hostname", suite.host());
@@ -147,19 +146,13 @@ final class JunitReport {
         xml.writeEndElement();
     }
 
-    private void counts(List<Suite> suites) throws XMLStreamException {
-        attribute(
-                "tests",
-                Integer.toString(
-                        suites.stream().mapToInt(suite -> suite.cases().size()).sum()));
-        attribute("failures", sum(suites, Outcome.FAILURE));
-        attribute("errors", sum(suites, Outcome.ERROR));
-        attribute("skipped", sum(suites, Outcome.SKIPPED));
-    }
-
-    private static String sum(List<Suite> suites, Outcome outcome) {
-        return Long.toString(
-                suites.stream().mapToLong(suite -> suite.count(outcome)).sum());
+    private void counts(List<Supplier<Suite>> suites) throws XMLStreamException {
+        Map<Outcome, Integer> counts = new EnumMap<>(Outcome.class);
+        suites.forEach(suite -> suite.get().cases().forEach(one -> counts.merge(one.outcome(), 1, Integer::sum)));
+        attribute("tests", Integer.toString(counts.values().stream().reduce(0, Integer::sum)));
+        attribute("failures", counts.getOrDefault(Outcome.FAILURE, 0).toString());
+        attribute("errors", counts.getOrDefault(Outcome.ERROR, 0).toString());
+        attribute("skipped", counts.getOrDefault(Outcome.SKIPPED, 0).toString());
     }
 
     private static Suite suite(Scope subject) {

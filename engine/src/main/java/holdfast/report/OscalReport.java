@@ -9,14 +9,19 @@ import holdfast.result.Finding;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.text.Clean;
+import holdfast.text.Plural;
+import java.io.IOException;
+import java.io.Writer;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -43,21 +48,27 @@ final class OscalReport {
     private final List<Scope> subjects;
     private final String tool;
 
-    private final ArrayNode observations = JsonReader.MAPPER.createArrayNode();
-    private final ArrayNode risks = JsonReader.MAPPER.createArrayNode();
+    private final OscalControls controls;
+
+    /** Whether equal results share an observation and a risk. A framework has about 100 failures on a new node. */
+    private final boolean grouped;
+
+    /** The UUIDs of the observations and risks written so far, by check. The findings refer to them. */
+    private final Map<String, List<String>> observations = new HashMap<>();
+
+    private final Map<String, List<String>> risks = new HashMap<>();
 
     private OscalReport(ReportModel reported) {
         this.run = reported.run();
         this.pages = reported.checks();
         this.subjects = Scope.of(run);
         this.tool = Uuids.of("tool", run.context().version());
+        this.controls = new OscalControls(run.id(), reported.assessments());
+        this.grouped = !reported.frameworks().isEmpty();
     }
 
-    static String render(ReportModel reported) {
-        return JsonReader.MAPPER
-                        .writerWithDefaultPrettyPrinter()
-                        .writeValueAsString(new OscalReport(reported).document())
-                + "\n";
+    static void write(ReportModel reported, Writer out) throws IOException {
+        LazyArray.write(new OscalReport(reported).document(), out);
     }
 
     /** The result of one check on one node or cluster. */
@@ -77,10 +88,11 @@ final class OscalReport {
         if (!checks.isEmpty()) {
             ArrayNode objectives = results.putObject("local-definitions").putArray("objectives-and-methods");
             checks.forEach((check, evaluated) -> objective(objectives.addObject(), check, title(check, evaluated)));
+            controls.objectives(objectives);
         }
         result(results.putArray("results").addObject(), checks);
-        ObjectNode resource =
-                results.putObject("back-matter").putArray("resources").addObject();
+        ArrayNode resources = results.putObject("back-matter").putArray("resources");
+        ObjectNode resource = resources.addObject();
         resource.put("uuid", plan);
         resource.put("title", "Assessment scope");
         resource.put(
@@ -92,6 +104,7 @@ final class OscalReport {
                                 run.context().limit().isEmpty()
                                         ? "all nodes"
                                         : markup(run.context().limit())));
+        controls.resources(resources);
         return document;
     }
 
@@ -158,19 +171,35 @@ final class OscalReport {
             property(props, "findings-" + status.label(), Integer.toString(counts.of(status)));
         }
         property(props, "waivers-expired", Integer.toString(counts.expired()));
+        controls.scores(props);
         definitions(result.putObject("local-definitions"));
         controls(result.putObject("reviewed-controls"), checks);
-        ArrayNode findings = JsonReader.MAPPER.createArrayNode();
-        checks.forEach((check, evaluated) -> finding(findings, check, evaluated));
         // The model does not allow empty lists.
-        if (!observations.isEmpty()) {
-            result.set("observations", observations);
+        if (run.findings().findAny().isPresent()) {
+            result.putPOJO(
+                    "observations",
+                    new LazyArray(checks.entrySet().stream()
+                            .flatMap(check -> observations(check.getKey(), check.getValue()).stream())));
         }
-        if (!risks.isEmpty()) {
-            result.set("risks", risks);
+        if (run.findings().anyMatch(Finding::failing)
+                || controls.risks().findAny().isPresent()) {
+            result.putPOJO(
+                    "risks",
+                    new LazyArray(Stream.concat(
+                            checks.values().stream()
+                                    .flatMap(all -> problems(all).stream())
+                                    .filter(problem -> problem.first().finding().failing())
+                                    .map(this::risk),
+                            controls.risks())));
         }
-        if (!findings.isEmpty()) {
-            result.set("findings", findings);
+        if (checks.values().stream().anyMatch(OscalReport::applies) || controls.hasFindings()) {
+            result.putPOJO(
+                    "findings",
+                    new LazyArray(Stream.concat(
+                            checks.entrySet().stream()
+                                    .filter(check -> applies(check.getValue()))
+                                    .map(check -> finding(check.getKey(), check.getValue())),
+                            controls.findings(check -> observations.getOrDefault(check, List.of())))));
         }
         result.put("remarks", unknown(counts));
     }
@@ -250,6 +279,7 @@ final class OscalReport {
         node.cluster().ifPresent(cluster -> property(props, "cluster", cluster));
         node.facts().map(NodeFacts::os).ifPresent(os -> property(props, "os", os));
         node.facts().flatMap(NodeFacts::pveVersion).ifPresent(version -> property(props, "pve-version", version));
+        props.addAll(controls.scoresOf(node.name()));
         node.error()
                 .ifPresent(error -> item.put(
                         "remarks",
@@ -261,7 +291,7 @@ final class OscalReport {
         return Uuids.of("subject", run.context().series(), subject.scope(), subject.label());
     }
 
-    private static void controls(ObjectNode reviewed, Map<String, List<SubjectFinding>> checks) {
+    private void controls(ObjectNode reviewed, Map<String, List<SubjectFinding>> checks) {
         ObjectNode selection = reviewed.putArray("control-selections").addObject();
         if (checks.isEmpty()) {
             selection.putObject("include-all");
@@ -273,13 +303,52 @@ final class OscalReport {
                 .map(OscalReport::token)
                 .distinct()
                 .forEach(check -> included.addObject().put("control-id", check));
+        controls.ids().forEach(control -> included.addObject().put("control-id", control));
     }
 
     // ------------------------------------------------------------------ findings
 
-    private void finding(ArrayNode findings, String check, List<SubjectFinding> all) {
-        List<String> seen = new ArrayList<>();
-        List<String> risky = new ArrayList<>();
+    /**
+     * A failed, waived or unknown result.
+     *
+     * @param number the position of the first among the results of the check
+     */
+    private record Problem(int number, List<SubjectFinding> same) {
+        SubjectFinding first() {
+            return same.getFirst();
+        }
+
+        String where() {
+            return markup(
+                    Plural.list(same.stream().map(one -> one.subject().label()).toList(), 3));
+        }
+    }
+
+    private List<Problem> problems(List<SubjectFinding> all) {
+        Map<Object, Problem> problems = new LinkedHashMap<>();
+        for (int i = 0; i < all.size(); i++) {
+            Finding finding = all.get(i).finding();
+            if (finding.failing() || finding.status() == Finding.Status.UNKNOWN) {
+                int number = i;
+                problems.computeIfAbsent(grouped ? finding : number, key -> new Problem(number, new ArrayList<>()))
+                        .same()
+                        .add(all.get(i));
+            }
+        }
+        return List.copyOf(problems.values());
+    }
+
+    private String uuid(String kind, Problem problem) {
+        return Uuids.of(
+                kind,
+                run.id(),
+                problem.first().finding().check(),
+                uuid(problem.first().subject()),
+                "" + problem.number());
+    }
+
+    private List<ObjectNode> observations(String check, List<SubjectFinding> all) {
+        List<ObjectNode> seen = new ArrayList<>();
         for (Finding.Status status : List.of(Finding.Status.PASS, Finding.Status.SKIP)) {
             List<SubjectFinding> sameStatus = all.stream()
                     .filter(evaluated -> evaluated.finding().status() == status)
@@ -288,22 +357,21 @@ final class OscalReport {
                 seen.add(sharedObservation(check, status, sameStatus));
             }
         }
-        for (int i = 0; i < all.size(); i++) {
-            SubjectFinding evaluated = all.get(i);
-            if (evaluated.finding().failing() || evaluated.finding().status() == Finding.Status.UNKNOWN) {
-                String observation = singleObservation(evaluated, i);
-                seen.add(observation);
-                if (evaluated.finding().failing()) {
-                    risky.add(risk(evaluated, i, observation));
-                }
-            }
-        }
-        boolean applies = all.stream().anyMatch(evaluated -> evaluated.finding().status() != Finding.Status.SKIP);
-        if (!applies) {
-            // The check was not evaluated. Its observation, if any, gives the reason.
-            return;
-        }
-        ObjectNode finding = findings.addObject();
+        problems(all).forEach(problem -> seen.add(observation(problem)));
+        observations.put(
+                check, seen.stream().map(one -> one.path("uuid").asString()).toList());
+        return seen;
+    }
+
+    /** A check that was not evaluated has no finding. Its observation, if any, gives the reason. */
+    private static boolean applies(List<SubjectFinding> all) {
+        return all.stream().anyMatch(evaluated -> evaluated.finding().status() != Finding.Status.SKIP);
+    }
+
+    private ObjectNode finding(String check, List<SubjectFinding> all) {
+        List<String> seen = observations.getOrDefault(check, List.of());
+        List<String> risky = risks.getOrDefault(check, List.of());
+        ObjectNode finding = JsonReader.MAPPER.createObjectNode();
         finding.put("uuid", Uuids.of("finding", run.id(), check));
         finding.put("title", markup(title(check, all)));
         finding.put("description", summary(all));
@@ -327,6 +395,7 @@ final class OscalReport {
             ArrayNode relatedRisks = finding.putArray("related-risks");
             risky.forEach(risk -> relatedRisks.addObject().put("risk-uuid", risk));
         }
+        return finding;
     }
 
     private static String summary(List<SubjectFinding> all) {
@@ -342,10 +411,10 @@ final class OscalReport {
         return "Results for %d nodes and clusters: %s.".formatted(all.size(), String.join(", ", parts));
     }
 
-    /** Adds a single observation for all passed, or all skipped, results of a check. */
-    private String sharedObservation(String check, Finding.Status status, List<SubjectFinding> sameStatus) {
+    /** Returns a single observation for all passed, or all skipped, results of a check. */
+    private ObjectNode sharedObservation(String check, Finding.Status status, List<SubjectFinding> sameStatus) {
         String uuid = Uuids.of("observation", run.id(), check, status.label());
-        ObjectNode observation = observations.addObject();
+        ObjectNode observation = JsonReader.MAPPER.createObjectNode();
         observation.put("uuid", uuid);
         observation.put("title", markup(check) + ": " + status.label());
         observation.put(
@@ -359,27 +428,27 @@ final class OscalReport {
         ArrayNode evidence = observation.putArray("relevant-evidence");
         messages.forEach(message -> evidence.addObject().put("description", markup(message)));
         observation.put("collected", Rfc3339.of(run.finishedAt()));
-        return uuid;
+        return observation;
     }
 
-    private String singleObservation(SubjectFinding evaluated, int number) {
-        Finding finding = evaluated.finding();
-        String uuid = Uuids.of("observation", run.id(), finding.check(), uuid(evaluated.subject()), "" + number);
-        ObjectNode observation = observations.addObject();
+    private ObjectNode observation(Problem problem) {
+        Finding finding = problem.first().finding();
+        String uuid = uuid("observation", problem);
+        ObjectNode observation = JsonReader.MAPPER.createObjectNode();
         observation.put("uuid", uuid);
         observation.put(
                 "title",
                 "%s on %s: %s"
                         .formatted(
                                 markup(finding.check()),
-                                markup(evaluated.subject().label()),
+                                problem.where(),
                                 finding.status().label()));
         observation.put("description", markup(finding.message()));
         ArrayNode props = observation.putArray("props");
         property(props, "status", finding.status().label());
         property(props, "severity", finding.severity().label());
         property(props, "fingerprint", finding.fingerprint());
-        observed(observation, "finding", List.of(evaluated));
+        observed(observation, "finding", problem.same());
         List<String> evidence = new ArrayList<>();
         if (!finding.expected().isEmpty()) {
             evidence.add("expected: " + finding.expected());
@@ -396,7 +465,7 @@ final class OscalReport {
         if (finding.status() == Finding.Status.UNKNOWN) {
             observation.put("remarks", "The result could not be determined. This is neither a pass nor a failure.");
         }
-        return uuid;
+        return observation;
     }
 
     private void observed(ObjectNode observation, String type, List<SubjectFinding> evaluated) {
@@ -412,12 +481,13 @@ final class OscalReport {
         });
     }
 
-    private String risk(SubjectFinding evaluated, int number, String observation) {
-        Finding finding = evaluated.finding();
-        String uuid = Uuids.of("risk", run.id(), finding.check(), uuid(evaluated.subject()), "" + number);
-        ObjectNode risk = risks.addObject();
+    private ObjectNode risk(Problem problem) {
+        Finding finding = problem.first().finding();
+        String uuid = uuid("risk", problem);
+        risks.computeIfAbsent(finding.check(), check -> new ArrayList<>()).add(uuid);
+        ObjectNode risk = JsonReader.MAPPER.createObjectNode();
         risk.put("uuid", uuid);
-        risk.put("title", "%s: %s".formatted(markup(evaluated.subject().label()), markup(finding.title())));
+        risk.put("title", "%s: %s".formatted(problem.where(), markup(finding.title())));
         risk.put("description", markup(finding.message()));
         risk.put("statement", "Policy requirement not met: %s".formatted(markup(finding.title())));
         Optional<Waiver> waiver = finding.waiver();
@@ -450,8 +520,8 @@ final class OscalReport {
                     "description",
                     finding.advice().stream().map(OscalReport::markup).collect(Collectors.joining("\n\n")));
         }
-        risk.putArray("related-observations").addObject().put("observation-uuid", observation);
-        return uuid;
+        risk.putArray("related-observations").addObject().put("observation-uuid", uuid("observation", problem));
+        return risk;
     }
 
     private void origin(ObjectNode json) {
@@ -466,11 +536,11 @@ final class OscalReport {
 
     // ------------------------------------------------------------------ OSCAL text types
 
-    private static void property(ArrayNode props, String name, String value) {
+    static ObjectNode property(ArrayNode props, String name, String value) {
         ObjectNode property = props.addObject();
         property.put("name", name);
         property.put("ns", NAMESPACE);
-        property.put("value", value(value));
+        return property.put("value", value(value));
     }
 
     /** Converts text to an OSCAL string: a single non-empty line without leading or trailing whitespace. */
@@ -501,7 +571,7 @@ final class OscalReport {
     }
 
     /** Converts text to one line of escaped OSCAL Markdown. */
-    private static String markup(String text) {
+    static String markup(String text) {
         return MarkdownText.escaped(value(text));
     }
 }

@@ -2,6 +2,7 @@ package holdfast.report;
 
 import holdfast.report.json.JsonReport;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.util.Arrays;
@@ -35,31 +36,29 @@ public enum ReportFormat {
 
     /** Renders the report with a trailing newline. */
     public String render(ReportModel reported) {
-        return switch (this) {
-            case JSON -> JsonReport.render(reported.run(), reported.drift());
-            case HTML -> HtmlReport.render(reported);
-            case JUNIT -> JunitReport.render(reported);
-            case SARIF -> SarifReport.render(reported);
-            case CSV -> CsvReport.render(reported);
-            case MARKDOWN -> MarkdownReport.render(reported);
-            case PROMETHEUS -> PrometheusReport.render(reported);
-            case OSCAL -> OscalReport.render(reported);
-        };
+        StringWriter text = new StringWriter();
+        write(reported, text);
+        return text.toString();
     }
 
     /**
-     * Writes the report. JSON, which can be large, is streamed.
+     * Writes the report. The formats that can be large are streamed.
      *
      * @throws UncheckedIOException if writing fails
      */
     public void write(ReportModel reported, Writer out) {
         try {
-            if (this == JSON) {
-                JsonReport.write(reported.run(), reported.drift(), out);
-            } else {
-                out.write(render(reported));
-                out.flush();
+            switch (this) {
+                case JSON -> JsonReport.write(reported.run(), reported.drift(), out);
+                case HTML -> out.write(HtmlReport.render(reported));
+                case JUNIT -> JunitReport.write(reported, out);
+                case SARIF -> SarifReport.write(reported, out);
+                case CSV -> CsvReport.write(reported, out);
+                case MARKDOWN -> out.write(MarkdownReport.render(reported));
+                case PROMETHEUS -> out.write(PrometheusReport.render(reported));
+                case OSCAL -> OscalReport.write(reported, out);
             }
+            out.flush();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -2,6 +2,7 @@ package holdfast.report;
 
 import holdfast.drift.Drift;
 import holdfast.framework.Framework;
+import holdfast.result.Assessment;
 import holdfast.result.Run;
 import holdfast.result.TrendPoint;
 import java.util.LinkedHashMap;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param trend the runs of the series up to and including this one, oldest first; may be empty
  * @param checks the check pages by id, in catalog order; checks from another holdfast version may be missing
  * @param frameworks the frameworks that the run selected
+ * @param checkOptions the shell-quoted options that load the same checks, for suggested commands
  * @param heading the heading of human-readable formats
  */
 public record ReportModel(
@@ -25,6 +27,7 @@ public record ReportModel(
         List<TrendPoint> trend,
         Map<String, CheckPage> checks,
         List<Framework> frameworks,
+        String checkOptions,
         Heading heading) {
 
     public ReportModel {
@@ -34,16 +37,26 @@ public record ReportModel(
 
     /** Creates the input for a report without a heading. */
     public ReportModel(Run run, Optional<Drift> drift, List<TrendPoint> trend, Map<String, CheckPage> checks) {
-        this(run, drift, trend, checks, List.of(), Heading.NONE);
+        this(run, drift, trend, checks, List.of(), "", Heading.NONE);
     }
 
     /** Returns a copy with another heading. */
     public ReportModel withHeading(Heading other) {
-        return new ReportModel(run, drift, trend, checks, frameworks, other);
+        return new ReportModel(run, drift, trend, checks, frameworks, checkOptions, other);
     }
 
     /** Returns a copy that also reports by the controls of these frameworks. */
     public ReportModel withFrameworks(List<Framework> selected) {
-        return new ReportModel(run, drift, trend, checks, List.copyOf(selected), heading);
+        return new ReportModel(run, drift, trend, checks, List.copyOf(selected), checkOptions, heading);
+    }
+
+    /** Returns a copy whose suggested commands have these options. */
+    public ReportModel withCheckOptions(String options) {
+        return new ReportModel(run, drift, trend, checks, frameworks, options, heading);
+    }
+
+    /** Derives the results by control; empty without a framework. */
+    List<Assessment> assessments() {
+        return Assessment.of(run, frameworks);
     }
 }

@@ -9,6 +9,8 @@ import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.text.Clean;
 import holdfast.text.Digests;
+import java.io.IOException;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,20 +55,21 @@ final class SarifReport {
     private final DriftIndex changes;
     private final Map<String, Integer> rules = new LinkedHashMap<>();
     private final List<String> sources;
+    private final SarifTaxonomies taxonomies;
 
     private SarifReport(ReportModel reported) {
         this.reported = reported;
         this.run = reported.run();
         this.changes = new DriftIndex(reported.drift());
+        this.taxonomies = new SarifTaxonomies(reported.assessments());
         this.sources = run.context().inventory().stream()
                 .map(SarifReport::uri)
                 .distinct()
                 .toList();
     }
 
-    static String render(ReportModel reported) {
-        return JsonReader.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(new SarifReport(reported).log())
-                + "\n";
+    static void write(ReportModel reported, Writer out) throws IOException {
+        LazyArray.write(new SarifReport(reported).log(), out);
     }
 
     private ObjectNode log() {
@@ -95,14 +98,13 @@ final class SarifReport {
             artifact.putObject("location").put("uri", source);
             artifact.putArray("roles").add("analysisTarget");
         });
-        ArrayNode results = json.putArray("results");
-        for (Scope subject : Scope.of(run)) {
-            for (Finding finding : subject.findings()) {
-                if (finding.failing() || finding.status() == Finding.Status.UNKNOWN) {
-                    result(results.addObject(), subject, finding);
-                }
-            }
-        }
+        taxonomies.write(json, driver);
+        json.putPOJO(
+                "results",
+                new LazyArray(Scope.of(run).stream()
+                        .flatMap(subject -> subject.findings().stream()
+                                .filter(finding -> finding.failing() || finding.status() == Finding.Status.UNKNOWN)
+                                .map(finding -> result(subject, finding)))));
         return log;
     }
 
@@ -117,11 +119,9 @@ final class SarifReport {
         });
         for (String id : ids) {
             rules.put(id, rules.size());
-            rule(
-                    array.addObject(),
-                    id,
-                    Optional.ofNullable(reported.checks().get(id)),
-                    Optional.ofNullable(found.get(id)));
+            ObjectNode rule = array.addObject();
+            rule(rule, id, Optional.ofNullable(reported.checks().get(id)), Optional.ofNullable(found.get(id)));
+            taxonomies.relate(rule, id);
         }
     }
 
@@ -273,7 +273,8 @@ final class SarifReport {
 
     // ------------------------------------------------------------------ results
 
-    private void result(ObjectNode result, Scope subject, Finding finding) {
+    private ObjectNode result(Scope subject, Finding finding) {
+        ObjectNode result = JsonReader.MAPPER.createObjectNode();
         boolean unknown = finding.status() == Finding.Status.UNKNOWN;
         result.put("ruleId", plain(finding.check()));
         result.put("ruleIndex", rules.getOrDefault(finding.check(), -1));
@@ -302,6 +303,7 @@ final class SarifReport {
             finding.waiver().ifPresent(waiver -> suppression(suppression, waiver));
         }
         properties(result.putObject("properties"), subject, finding);
+        return result;
     }
 
     private static void suppression(ObjectNode suppression, Waiver waiver) {
@@ -392,8 +394,12 @@ final class SarifReport {
     // ------------------------------------------------------------------ text
 
     /** Sanitizes text that is not a SARIF message to a single line. */
-    private static String plain(String value) {
+    static String plain(String value) {
         return Clean.line(value, MAX_TEXT_LENGTH);
+    }
+
+    static String text(String value) {
+        return text(value, MAX_TEXT_LENGTH);
     }
 
     /**

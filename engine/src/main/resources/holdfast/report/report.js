@@ -306,7 +306,7 @@
   }
 
   // ---------------------------------------------------------------- collapsing
-  const folds = all('details.fold, details.framework');
+  const folds = all('details.fold, details.source');
   function fold(open) {
     folds.forEach(function (each) { each.open = open; });
   }
@@ -317,7 +317,7 @@
   // Print all findings and the table of passed checks, but omit the lengthy explanations.
   window.addEventListener('beforeprint', function () {
     before = folds.map(function (each) { return each.open; });
-    folds.forEach(function (each) { each.open = each.matches('.more, .quiet'); });
+    folds.forEach(function (each) { each.open = each.matches('.more, .quiet, .controls'); });
   });
   window.addEventListener('afterprint', function () {
     if (before !== null) { folds.forEach(function (each, at) { each.open = before[at]; }); }

@@ -65,7 +65,7 @@ final class CsvReportTest {
 
     private static List<CSVRecord> read(ReportModel reported) throws IOException {
         try (CSVParser parser = CSVParser.parse(
-                new StringReader(CsvReport.render(reported)),
+                new StringReader(ReportFormat.CSV.render(reported)),
                 CSVFormat.RFC4180
                         .builder()
                         .setHeader()

@@ -237,13 +237,13 @@ class HtmlReportTest {
     }
 
     @Test
-    void waiversFrameworksAndTrendAreTables() {
+    void waiversReferencesAndTrendAreTables() {
         Document page = page(ReportSamples.reported());
         assertThat(page.select("#waivers tbody th").eachText())
                 .containsExactly("✗ expired", "✓ used", "! unneeded", "! unmatched", "? not evaluated");
-        Element cis = page.select(".framework").first();
-        assertThat(cis.select("h3").text()).isEqualTo("CIS Debian Linux 12 Benchmark");
-        assertThat(cis.select("tbody tr").eachText())
+        Element guide = page.select(".source").first();
+        assertThat(guide.select("h3").text()).isEqualTo("Debian Security Handbook");
+        assertThat(guide.select("tbody tr").eachText())
                 .containsExactly("2.3 time.synchronized 0 2 0 1", "5.1.20 sshd.root-login ✗ 2 0 0 0");
         assertThat(page.select("#trend polyline")).hasSize(5);
         assertThat(page.select("#trend tbody tr")).hasSize(12);

@@ -87,14 +87,15 @@ final class JunitReportTest {
             assertThat(suites).hasSize(3);
             assertThat(suites.get(0).getTestCases()).hasSize(Finding.Status.values().length);
             assertThat(suites.get(1).getNumberOfErrors()).isEqualTo(1);
-            String xml = JunitReport.render(reported);
+            String xml = ReportFormat.JUNIT.render(reported);
             assertThat(xml.codePoints())
                     .as("XML 1.0, section 2.2")
                     .allMatch(c -> c == '\t'
                             || c == '\n'
                             || (c >= 0x20 && c <= 0xd7ff)
                             || (c >= 0xe000 && c != 0xfffe && c != 0xffff));
-            assertThat(JunitReport.render(ReportSamples.withText(evil.text()))).isEqualTo(xml);
+            assertThat(ReportFormat.JUNIT.render(ReportSamples.withText(evil.text())))
+                    .isEqualTo(xml);
         });
     }
 
@@ -108,7 +109,7 @@ final class JunitReportTest {
     }
 
     private static List<ReportTestSuite> read(ReportModel reported) throws Exception {
-        byte[] xml = JunitReport.render(reported).getBytes(StandardCharsets.UTF_8);
+        byte[] xml = ReportFormat.JUNIT.render(reported).getBytes(StandardCharsets.UTF_8);
         return new TestSuiteXmlParser(new NullConsoleLogger())
                 .parse(new InputStreamReader(new ByteArrayInputStream(xml), StandardCharsets.UTF_8));
     }

@@ -27,9 +27,9 @@ final class OscalReportTest {
     void everySampleIsValid() {
         for (ReportModel reported : List.of(
                 ReportSamples.reported(), ReportSamples.first(), ReportSamples.clean(), ReportSamples.fleet(60, 40))) {
-            SCHEMA.accepts(OscalReport.render(reported));
+            SCHEMA.accepts(ReportFormat.OSCAL.render(reported));
         }
-        SCHEMA.refuses(OscalReport.render(ReportSamples.reported()).replace("\"not-satisfied\"", "\"unsure\""));
+        SCHEMA.refuses(ReportFormat.OSCAL.render(ReportSamples.reported()).replace("\"not-satisfied\"", "\"unsure\""));
     }
 
     @Test
@@ -76,7 +76,7 @@ final class OscalReportTest {
 
     @Test
     void everyReferencedUuidIsDefinedOnce() {
-        JsonNode root = JsonReader.MAPPER.readTree(OscalReport.render(ReportSamples.reported()));
+        JsonNode root = JsonReader.MAPPER.readTree(ReportFormat.OSCAL.render(ReportSamples.reported()));
         Set<String> defined = new HashSet<>();
         Set<String> used = new HashSet<>();
         collect(root, defined, used);
@@ -94,9 +94,10 @@ final class OscalReportTest {
     @Test
     void arbitraryNodeOutputYieldsValidDocument() {
         Property.tries(40).forAll(Hostile.texts(), evil -> {
-            String json = OscalReport.render(ReportSamples.withText(evil.text()));
+            String json = ReportFormat.OSCAL.render(ReportSamples.withText(evil.text()));
             SCHEMA.accepts(json);
-            assertThat(OscalReport.render(ReportSamples.withText(evil.text()))).isEqualTo(json);
+            assertThat(ReportFormat.OSCAL.render(ReportSamples.withText(evil.text())))
+                    .isEqualTo(json);
         });
     }
 
@@ -104,7 +105,7 @@ final class OscalReportTest {
     void arbitraryTextIsEscapedInMarkdown() {
         Property.tries(300).forAll(Hostile.texts(), evil -> {
             JsonNode metadata = JsonReader.MAPPER
-                    .readTree(OscalReport.render(ReportSamples.withText(evil.text())))
+                    .readTree(ReportFormat.OSCAL.render(ReportSamples.withText(evil.text())))
                     .at("/assessment-results/metadata/title");
             Parser.builder().build().parse(metadata.asString()).accept(new AbstractVisitor() {
                 @Override
@@ -133,7 +134,7 @@ final class OscalReportTest {
     }
 
     private static JsonNode result(ReportModel reported) {
-        return JsonReader.MAPPER.readTree(OscalReport.render(reported)).at("/assessment-results/results/0");
+        return JsonReader.MAPPER.readTree(ReportFormat.OSCAL.render(reported)).at("/assessment-results/results/0");
     }
 
     private static JsonNode finding(JsonNode result, String check) {

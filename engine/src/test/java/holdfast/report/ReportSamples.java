@@ -46,7 +46,7 @@ public final class ReportSamples {
                                 Severity.HIGH,
                                 false,
                                 "sshd_config(5) PermitRootLogin",
-                                "CIS Debian Linux 12 Benchmark 5.1.20",
+                                "Debian Security Handbook 5.1.20",
                                 "HomeSecExplorer Proxmox Hardening Guide 1.1.1"),
                         page(
                                 "sshd.password-authentication",
@@ -60,7 +60,7 @@ public final class ReportSamples {
                                 "The clock is kept by a time service",
                                 Severity.MEDIUM,
                                 false,
-                                "CIS Debian Linux 12 Benchmark 2.3",
+                                "Debian Security Handbook 2.3",
                                 "chronyc(1), timedatectl(1), ntpq(1), ntpctl(8)"),
                         page(
                                 "time.offset",
@@ -493,7 +493,7 @@ public final class ReportSamples {
                             "Policy requirement for %s, part %d".formatted(area, i),
                             List.of(Severity.values()).get((i * 7 + i / 4) % 4),
                             cluster,
-                            "CIS Debian Linux 12 Benchmark %d.%d".formatted(1 + i / 10, i % 10),
+                            "Debian Security Handbook %d.%d".formatted(1 + i / 10, i % 10),
                             "Proxmox VE Administration Guide, Chapter %d".formatted(i % 9)));
         }
         Run later = fleet(pages, nodes, 0);

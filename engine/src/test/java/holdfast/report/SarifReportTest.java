@@ -20,10 +20,11 @@ final class SarifReportTest {
     void everySampleIsValid() {
         for (ReportModel reported : List.of(
                 ReportSamples.reported(), ReportSamples.first(), ReportSamples.clean(), ReportSamples.fleet(60, 40))) {
-            SCHEMA.accepts(SarifReport.render(reported));
+            SCHEMA.accepts(ReportFormat.SARIF.render(reported));
         }
-        SCHEMA.refuses(
-                SarifReport.render(ReportSamples.reported()).replace("\"ruleIndex\" : 0", "\"ruleIndex\" : \"0\""));
+        SCHEMA.refuses(ReportFormat.SARIF
+                .render(ReportSamples.reported())
+                .replace("\"ruleIndex\" : 0", "\"ruleIndex\" : \"0\""));
     }
 
     @Test
@@ -122,9 +123,10 @@ final class SarifReportTest {
     void arbitraryNodeOutputIsValidWithoutLinksOrPlaceholders() {
         Property.tries(60).forAll(Hostile.texts(), evil -> {
             ReportModel reported = ReportSamples.withText(evil.text());
-            String json = SarifReport.render(reported);
+            String json = ReportFormat.SARIF.render(reported);
             SCHEMA.accepts(json);
-            assertThat(SarifReport.render(ReportSamples.withText(evil.text()))).isEqualTo(json);
+            assertThat(ReportFormat.SARIF.render(ReportSamples.withText(evil.text())))
+                    .isEqualTo(json);
             for (JsonNode result : run(reported).get("results")) {
                 String message = result.at("/message/text").asString();
                 assertThat(message).doesNotContain("](").isNotBlank();
@@ -143,6 +145,6 @@ final class SarifReportTest {
     }
 
     private static JsonNode run(ReportModel reported) {
-        return JsonReader.MAPPER.readTree(SarifReport.render(reported)).at("/runs/0");
+        return JsonReader.MAPPER.readTree(ReportFormat.SARIF.render(reported)).at("/runs/0");
     }
 }

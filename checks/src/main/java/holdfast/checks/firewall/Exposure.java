@@ -36,11 +36,7 @@ import java.util.stream.Stream;
         problem = "Node services are reachable from untrusted networks",
         severity = Severity.HIGH,
         tags = {"network"},
-        references = {
-            "Proxmox VE Administration Guide, Firewall",
-            "iptables-extensions(8), nft(8)",
-            "CIS Debian Linux 12 Benchmark, Host Based Firewall"
-        })
+        references = {"Proxmox VE Administration Guide, Firewall", "iptables-extensions(8), nft(8)"})
 public final class Exposure implements Check.OfNode<Exposure.Facts> {
 
     /**

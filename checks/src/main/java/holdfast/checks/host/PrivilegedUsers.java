@@ -38,10 +38,7 @@ import java.util.stream.Collectors;
         severity = Severity.HIGH,
         proxmoxOnly = false,
         tags = {"access"},
-        references = {
-            "sudoers(5), passwd(5), shadow(5)",
-            "CIS Debian Linux 12 Benchmark, 7.2 Local User and Group Settings"
-        })
+        references = {"sudoers(5), passwd(5), shadow(5)"})
 public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts> {
 
     record Facts(Accounts accounts, LoginUsed login) {}

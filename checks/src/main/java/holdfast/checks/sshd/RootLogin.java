@@ -33,7 +33,6 @@ import java.util.stream.Stream;
         tags = {"access", "cis"},
         references = {
             "sshd_config(5) PermitRootLogin",
-            "CIS Debian Linux 12 Benchmark 5.1.20",
             "HomeSecExplorer Proxmox Hardening Guide 1.1.1",
             "HomeSecExplorer Proxmox Hardening Guide 2.1.5"
         })

@@ -27,7 +27,6 @@ import java.util.List;
         tags = {"cis"},
         references = {
             "chronyc(1), timedatectl(1), ntpq(1), ntpctl(8)",
-            "CIS Debian Linux 12 Benchmark 2.3",
             "Proxmox VE Administration Guide, Time Synchronization"
         })
 public final class Synchronized implements Check.OfNode<TimeState> {

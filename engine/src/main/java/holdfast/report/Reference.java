@@ -5,20 +5,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A parsed check reference: the source of a requirement and the location within it.
+ * A parsed check reference: the source of a requirement and the location within it. Controls come only from
+ * framework files.
  *
  * @param kind the type of source
- * @param name the source, such as {@code CIS Debian Linux 12 Benchmark}, or a collective name such as for manual pages
- * @param section the location, such as {@code 5.1.20} or {@code User Management, API Tokens}; empty for the entire
+ * @param name the source, such as {@code Proxmox VE Administration Guide}, or a collective name such as for manual pages
+ * @param section the location, such as {@code User Management, API Tokens}; empty for the entire
  *     source
  */
-public record Framework(Kind kind, String name, String section) {
+public record Reference(Kind kind, String name, String section) {
 
     /** The type of source, most formal first. */
     public enum Kind {
-        /** A catalog of numbered controls, such as a benchmark, hardening guide or standard. */
-        CONTROLS,
-        /** A vendor's guide, by chapter. */
+        /** A guide, by chapter. */
         GUIDE,
         /** Manual pages such as {@code sshd_config(5)}, grouped under one name. */
         MANUAL,
@@ -35,15 +34,6 @@ public record Framework(Kind kind, String name, String section) {
         }
     }
 
-    /** A section number: digits separated by dots. */
-    private static final String NUMBER = "\\d+(?:\\.\\d+)*";
-
-    /** A trailing section number, as in {@code CIS Debian Linux 12 Benchmark 5.1.20}. */
-    private static final Pattern NUMBERED = Pattern.compile("(\\S.*?\\S) (" + NUMBER + ")");
-
-    /** A section number after a comma, as in {@code W3C Web Authentication Level 2, 5.1.2: the RP ID is …}. */
-    private static final Pattern NUMBER_FIRST = Pattern.compile("(\\S[^,]*), (" + NUMBER + "(?:: .*)?)");
-
     private static final Pattern MANUAL_PAGE = Pattern.compile("[A-Za-z0-9_.:+-]+\\(\\d[a-z]*\\).*");
 
     /** A Proxmox VE source package, followed by a path or a comment. */
@@ -51,46 +41,35 @@ public record Framework(Kind kind, String name, String section) {
 
     private static final Pattern KEY = Pattern.compile("policy (\\S.*)");
 
+    /** A guide, followed by a comma and a chapter, or by a chapter's number. */
     private static final Pattern CHAPTER =
-            Pattern.compile("(\\S[^,]*?(?:Guide|Manual|Handbook|Documentation)), (\\S.*)");
+            Pattern.compile("(\\S[^,]*?(?:Guide|Manual|Handbook|Documentation))(?:, | (?=\\d[\\d.]*$))(\\S.*)");
 
     private static final Pattern BOOK = Pattern.compile("\\S.*(?:Guide|Manual|Handbook|Documentation)");
 
     /** Parses a reference. The result always has a name. */
-    public static Framework of(String reference) {
+    public static Reference of(String reference) {
         String text = reference.strip();
         if (text.indexOf('\n') >= 0 || text.isEmpty()) {
-            return new Framework(Kind.OTHER, "Other sources", text);
+            return new Reference(Kind.OTHER, "Other sources", text);
         }
         if (MANUAL_PAGE.matcher(text).matches()) {
-            return new Framework(Kind.MANUAL, "Manual pages", text);
+            return new Reference(Kind.MANUAL, "Manual pages", text);
         }
         if (PACKAGE.matcher(text).matches()) {
-            return new Framework(Kind.SOURCE, "Proxmox VE source code", text);
+            return new Reference(Kind.SOURCE, "Proxmox VE source code", text);
         }
         Matcher key = KEY.matcher(text);
         if (key.matches()) {
-            return new Framework(Kind.POLICY, "Policy settings", key.group(1));
-        }
-        Matcher number = NUMBER_FIRST.matcher(text);
-        if (number.matches()) {
-            return new Framework(Kind.CONTROLS, number.group(1), number.group(2));
+            return new Reference(Kind.POLICY, "Policy settings", key.group(1));
         }
         Matcher chapter = CHAPTER.matcher(text);
         if (chapter.matches()) {
-            return new Framework(Kind.GUIDE, chapter.group(1), chapter.group(2));
-        }
-        Matcher numbered = NUMBERED.matcher(text);
-        // "Debian 12" is a name. A single number is a section only after a word such as "Benchmark" or "Guide".
-        if (numbered.matches()
-                && (numbered.group(2).contains(".")
-                        || BOOK.matcher(numbered.group(1)).matches()
-                        || numbered.group(1).endsWith("Benchmark"))) {
-            return new Framework(Kind.CONTROLS, numbered.group(1), numbered.group(2));
+            return new Reference(Kind.GUIDE, chapter.group(1), chapter.group(2));
         }
         return BOOK.matcher(text).matches()
-                ? new Framework(Kind.GUIDE, text, "")
-                : new Framework(Kind.OTHER, "Other sources", text);
+                ? new Reference(Kind.GUIDE, text, "")
+                : new Reference(Kind.OTHER, "Other sources", text);
     }
 
     /** Compares sections in natural order: 5.2 before 5.10, and numbers before words. */

@@ -6,49 +6,48 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Writes the check results by framework and section. */
-final class FrameworkTables {
+/** Writes the check results by the sources that the checks cite. */
+final class ReferenceTables {
 
     private final Html page;
     private final FindingGroups cases;
     private final Map<String, CheckPage> checkPages;
 
-    FrameworkTables(Html page, FindingGroups cases, Map<String, CheckPage> checkPages) {
+    ReferenceTables(Html page, FindingGroups cases, Map<String, CheckPage> checkPages) {
         this.page = page;
         this.cases = cases;
         this.checkPages = checkPages;
     }
 
-    /** A framework section and the checks that cover it. */
+    /** A section of a source and the checks that cover it. */
     private record Requirement(String section, Map<String, FindingGroups.CheckFindings> checks) {}
 
     void write() {
-        page.section("frameworks", "Results by framework");
+        page.section("references", "Results by reference");
         Map<String, FindingGroups.CheckFindings> evaluated = new LinkedHashMap<>();
         cases.checks().forEach(check -> evaluated.put(check.id(), check));
-        Map<Framework.Kind, Map<String, Map<String, Requirement>>> kinds = new TreeMap<>();
+        Map<Reference.Kind, Map<String, Map<String, Requirement>>> kinds = new TreeMap<>();
         for (CheckPage about : checkPages.values()) {
             FindingGroups.CheckFindings check = evaluated.get(about.id());
             if (check == null) {
                 continue;
             }
             for (String reference : about.references()) {
-                Framework framework = Framework.of(reference);
-                kinds.computeIfAbsent(framework.kind(), unused -> new TreeMap<>())
-                        .computeIfAbsent(framework.name(), unused -> new TreeMap<>(Framework::compareSections))
-                        .computeIfAbsent(
-                                framework.section(), section -> new Requirement(section, new LinkedHashMap<>()))
+                Reference source = Reference.of(reference);
+                kinds.computeIfAbsent(source.kind(), unused -> new TreeMap<>())
+                        .computeIfAbsent(source.name(), unused -> new TreeMap<>(Reference::compareSections))
+                        .computeIfAbsent(source.section(), section -> new Requirement(section, new LinkedHashMap<>()))
                         .checks()
                         .put(about.id(), check);
             }
         }
         if (kinds.isEmpty()) {
-            page.raw("<p>None of the checks in this run refer to a framework.</p>\n");
+            page.raw("<p>None of the checks in this run cite a source.</p>\n");
         } else {
             page.raw(
                     "<p>Results are grouped by the source of each requirement. Requirements that no check covers are not listed, so this report does not certify compliance.</p>\n");
         }
-        kinds.values().forEach(names -> names.forEach(this::framework));
+        kinds.values().forEach(names -> names.forEach(this::source));
         page.raw("</section>\n");
     }
 
@@ -58,17 +57,17 @@ final class FrameworkTables {
                 && check.count(Finding.Status.UNKNOWN) == 0;
     }
 
-    private void framework(String name, Map<String, Requirement> sections) {
+    private void source(String name, Map<String, Requirement> sections) {
         Map<String, FindingGroups.CheckFindings> all = new LinkedHashMap<>();
         sections.values().forEach(requirement -> all.putAll(requirement.checks()));
-        page.raw("<details class=\"framework\" open><summary><h3>")
+        page.raw("<details class=\"source\" open><summary><h3>")
                 .text(name)
                 .raw("</h3> <span class=\"soft\">")
                 .text(Html.format(
                         "%s, %,d of %s passed or not applicable",
                         HtmlReport.count(sections.size(), "section"),
                         all.values().stream()
-                                .filter(FrameworkTables::isPassedOrSkipped)
+                                .filter(ReferenceTables::isPassedOrSkipped)
                                 .count(),
                         HtmlReport.count(all.size(), "check")))
                 .raw("</span></summary>\n");
