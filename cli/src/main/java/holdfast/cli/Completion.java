@@ -2,12 +2,14 @@ package holdfast.cli;
 
 import holdfast.check.Check;
 import holdfast.check.CheckRegistry;
+import holdfast.checks.Library;
 import holdfast.checks.TemplatesIndex;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
 import holdfast.cli.history.RunNames;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
+import holdfast.cli.options.FrameworkOption;
 import holdfast.cli.scan.ScanCommand;
 import holdfast.notify.Topic;
 import holdfast.report.ReportFormat;
@@ -221,7 +223,9 @@ record Completion(String kind, Map<String, String> words) {
         Map<String, String> offered = new LinkedHashMap<>();
         if (argument.completionCandidates() != null) {
             argument.completionCandidates().forEach(word -> offered.put(word, ""));
-            return starting(offered, before, partial);
+            return argument.splitRegex().equals(",")
+                    ? listed(offered, before, partial)
+                    : starting(offered, before, partial);
         }
         if (argument instanceof OptionSpec option && option.longestName().equals("--notify")) {
             return partial.startsWith("webhook=@")
@@ -239,7 +243,7 @@ record Completion(String kind, Map<String, String> words) {
                         : starting(named(ReportFormat.labels(), "="), before, partial);
             case "VARS" -> partial.startsWith("@") ? files(before + "@", partial.substring(1)) : NOTHING;
             case "TOPIC" -> listed(named(Topic.labels(), ""), before, partial);
-            case "ID", "CHECK" -> listed(checks(place.registry()), before, partial);
+            case "ID", "CHECK" -> listed(checks(withFrameworks(place.registry(), partial)), before, partial);
             case "TAG" -> listed(tags(place.registry()), before, partial);
             case "RUN", "EARLIER", "LATER" ->
                 place.command().name().equals("undo") || place.command().name().equals("fix")
@@ -266,6 +270,16 @@ record Completion(String kind, Map<String, String> words) {
         // A run can also be a report file. File names contain a slash or an extension; run IDs never do.
         boolean report = argument instanceof PositionalParamSpec && (partial.contains("/") || partial.contains("."));
         return report && before.isEmpty() ? FILES : starting(RunNames.newest(place.environment()), before, partial);
+    }
+
+    /** Reading a framework's checks is slow, so it waits for two characters of their area. */
+    private static CheckRegistry withFrameworks(CheckRegistry registry, String partial) {
+        String area = partial.substring(partial.lastIndexOf(',') + 1).replaceFirst("\\..*", "");
+        return FrameworkOption.including(
+                registry,
+                Library.names().stream()
+                        .filter(name -> area.length() >= 2 && name.startsWith(area))
+                        .toList());
     }
 
     private static Map<String, String> checks(CheckRegistry registry) {

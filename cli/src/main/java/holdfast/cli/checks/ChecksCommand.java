@@ -8,8 +8,10 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.CheckSources;
+import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.FrameworkOption;
 import holdfast.problem.Problems;
+import holdfast.report.CoverageReport;
 import holdfast.text.Clean;
 import java.io.PrintStream;
 import java.util.List;
@@ -31,6 +33,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  holdfast checks",
             "  holdfast checks sshd.root-login",
+            "  holdfast checks --framework cis     # how each control is covered",
             "  holdfast checks new site.crontab    # see docs/custom-checks.md"
         })
 public final class ChecksCommand implements Callable<Integer> {
@@ -45,6 +48,9 @@ public final class ChecksCommand implements Callable<Integer> {
     @Mixin
     private FrameworkOption frameworks = new FrameworkOption();
 
+    @Mixin
+    private FormatOption format = new FormatOption();
+
     private final Environment environment;
 
     ChecksCommand(Environment environment) {
@@ -58,6 +64,18 @@ public final class ChecksCommand implements Callable<Integer> {
                 frameworks.addTo(sources.load(), List.of(), id == null ? List.of() : List.of(id), sources);
         sources.ignored(List.of()).forEach(new Notices(environment, false));
         String wanted = id;
+        if (wanted == null && !registry.frameworks().isEmpty()) {
+            if (format.json()) {
+                out.print(CoverageReport.render(registry.frameworks()));
+            } else {
+                new CoverageView(environment.terminal()).show(registry.frameworks());
+            }
+            return 0;
+        }
+        if (format.json()) {
+            throw new UsageError(
+                    "--format json shows only the coverage of a framework; use it with --framework and without a check ID");
+        }
         if (wanted == null) {
             int width = registry.ids().stream().mapToInt(String::length).max().orElse(0);
             for (Check<?> check : registry.all()) {

@@ -20,14 +20,25 @@ public record TypedCommand(String program, String line, String targetOptions) {
     private static final Pattern CHECKS_DIR =
             Pattern.compile(" '?--checks-dir[= ](?:(?<='--checks-dir=)[^']*+')?(?:'[^']*+'|\\\\'|[^\\s'])*+");
 
+    private static final Pattern FRAMEWORK =
+            Pattern.compile(" (?:--framework[= ][a-z0-9,-]++|'--framework=[a-z0-9,-]++')");
+
     /** Creates a command line that selects no nodes. */
     public static TypedCommand of(String program, String rest) {
         return new TypedCommand(program, program + " " + rest, "");
     }
 
-    /** Returns the command line's {@code --checks-dir} options, without which a custom check is unknown. */
+    /** Returns the command line's {@code --framework} and {@code --checks-dir} options, which add checks. */
     public String checkOptions() {
-        return CHECKS_DIR.matcher(line).results().map(MatchResult::group).collect(Collectors.joining());
+        return frameworkOptions() + matches(CHECKS_DIR);
+    }
+
+    public String frameworkOptions() {
+        return matches(FRAMEWORK);
+    }
+
+    private String matches(Pattern option) {
+        return option.matcher(line).results().map(MatchResult::group).collect(Collectors.joining());
     }
 
     /** Adds the program path and connection options to a holdfast command. Other commands are returned unchanged. */
@@ -37,6 +48,7 @@ public record TypedCommand(String program, String line, String targetOptions) {
                 : program
                         + command.substring("holdfast".length())
                         + targetOptions
-                        + (command.matches("holdfast (scan|fix|waive)\\b.*") ? checkOptions() : "");
+                        + (command.matches("holdfast (scan|fix)\\b.*") ? checkOptions() : "")
+                        + (command.startsWith("holdfast waive ") ? matches(CHECKS_DIR) : "");
     }
 }

@@ -23,6 +23,7 @@ import holdfast.journal.Entry.State;
 import holdfast.journal.Journal;
 import holdfast.journal.JournalException;
 import holdfast.report.ReportFormat;
+import holdfast.report.ReportModel;
 import holdfast.result.Run;
 import holdfast.session.Sessions;
 import java.io.PrintStream;
@@ -281,10 +282,7 @@ final class ChangeOperation implements AutoCloseable {
         archive.save(run, Optional.of(id));
         if (options.printed().isPresent()) {
             ReportFormat format = options.printed().get();
-            RunOptions.print(
-                    screen,
-                    format,
-                    options.heading.on(ReportData.of(registry, archive, run, Optional.empty(), format)));
+            RunOptions.print(screen, format, report(archive, run, format));
         } else {
             console(done, run);
         }
@@ -292,8 +290,7 @@ final class ChangeOperation implements AutoCloseable {
         if (waiting != null && waiting.ended()) {
             return 130;
         }
-        RunOptions.write(
-                files, format -> options.heading.on(ReportData.of(registry, archive, run, Optional.empty(), format)));
+        RunOptions.write(files, format -> report(archive, run, format));
         return archive.broken() ? Math.max(code, 3) : code;
     }
 
@@ -339,6 +336,11 @@ final class ChangeOperation implements AutoCloseable {
                                     .flatMap(target -> PlanSteps.checks(target).stream())
                                     .collect(Collectors.toSet()));
         }
+    }
+
+    private ReportModel report(Archive archive, Run run, ReportFormat format) {
+        return options.heading.on(ReportData.of(registry, archive, run, Optional.empty(), format)
+                .withCheckOptions(options.typed(spec).checkOptions()));
     }
 
     private ConsoleView view() {

@@ -40,6 +40,8 @@ final class PlanView {
     private final Duration confirm;
     private final TypedCommand typed;
 
+    private final LongPlan longPlan = new LongPlan();
+
     /** Long diffs that were already shown, and for which target. */
     private final Map<List<PlanLine>, String> shown = new HashMap<>();
 
@@ -137,7 +139,7 @@ final class PlanView {
         String names = group.targets().stream().map(Clean::line).collect(Collectors.joining(", "));
         Text.wrap(names + part, terminal.columns()).forEach(line -> out.println(terminal.bold(line)));
         List<PlanLine> diff = new ArrayList<>();
-        for (PlanLine line : exact ? group.lines() : joined(group.lines())) {
+        for (PlanLine line : exact ? longPlan.withNamedScripts(group.lines()) : brief(group.lines())) {
             if (line.label().equals(PlanLine.DIFF)) {
                 diff.add(line);
             } else {
@@ -149,13 +151,15 @@ final class PlanView {
         out.println();
     }
 
-    private static List<PlanLine> joined(List<PlanLine> lines) {
+    private static List<PlanLine> brief(List<PlanLine> all) {
+        boolean isLong = LongPlan.isLong(all);
+        List<PlanLine> lines = isLong ? LongPlan.condensed(all) : all;
         Map<String, List<String>> byLabel = new LinkedHashMap<>();
         lines.forEach(line -> byLabel.computeIfAbsent(line.label(), label -> new ArrayList<>())
                 .add(line.text()));
         List<PlanLine> joined = new ArrayList<>();
         byLabel.forEach((label, texts) -> {
-            String separator = JOINED.get(label);
+            String separator = isLong && label.equals("run") ? null : JOINED.get(label);
             (separator == null ? texts : List.of(String.join(separator, texts)))
                     .forEach(text -> joined.add(new PlanLine(label, text)));
         });

@@ -30,11 +30,22 @@ public final class Notifier {
     private final List<Channel> channels;
     private final Set<Topic> topics;
     private final Notices notices;
+    private final String showOptions;
 
     public Notifier(List<Channel> channels, Set<Topic> topics, Notices notices) {
+        this(channels, topics, notices, "");
+    }
+
+    private Notifier(List<Channel> channels, Set<Topic> topics, Notices notices, String showOptions) {
+        this.showOptions = showOptions;
         this.channels = channels;
         this.topics = topics;
         this.notices = notices;
+    }
+
+    /** Returns a notifier whose suggested {@code report show} has these options. */
+    public Notifier withShowOptions(String options) {
+        return new Notifier(channels, topics, notices, options);
     }
 
     /** Computes the notification for one channel from its delivered state. */
@@ -161,12 +172,13 @@ public final class Notifier {
             throws InterruptedException {
         try {
             channel.send(Notice.of(
-                    series,
-                    run.map(Run::id),
-                    Operator.machine(),
-                    run.map(Run::counts),
-                    notification,
-                    notices.environment().now()));
+                            series,
+                            run.map(Run::id),
+                            Operator.machine(),
+                            run.map(Run::counts),
+                            notification,
+                            notices.environment().now())
+                    .withShowOptions(showOptions));
             return true;
         } catch (NotifyException e) {
             notices.error("failed to deliver the notification (the next run will retry): " + e.why());

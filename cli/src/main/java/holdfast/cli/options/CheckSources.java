@@ -4,6 +4,7 @@ import holdfast.check.Check;
 import holdfast.check.CheckRegistry;
 import holdfast.checkfile.DataCheck;
 import holdfast.cli.console.Environment;
+import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.CheckDirectories;
 import holdfast.cli.settings.Setting;
@@ -93,8 +94,23 @@ public final class CheckSources {
 
     /** Returns the option as it was typed, for a suggested command. */
     public String typed() {
+        return option(given);
+    }
+
+    /** Like {@link #typed}, for a command that may run in another directory. */
+    public String absolute() {
+        return option(
+                given.stream().map(path -> path.toAbsolutePath().normalize()).toList());
+    }
+
+    /** Returns the options that select the checks of a finished run again. Its series has the selection. */
+    public String typedFor(Run run) {
+        return new TypedCommand("", run.context().series(), "").frameworkOptions() + typed();
+    }
+
+    private static String option(List<Path> directories) {
         StringBuilder typed = new StringBuilder();
-        given.forEach(directory -> typed.append(" --checks-dir ").append(Shell.word(directory.toString())));
+        directories.forEach(directory -> typed.append(" --checks-dir ").append(Shell.word(directory.toString())));
         return typed.toString();
     }
 

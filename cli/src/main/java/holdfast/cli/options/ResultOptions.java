@@ -2,8 +2,15 @@ package holdfast.cli.options;
 
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
+import holdfast.report.ReportFormat;
+import holdfast.report.ReportModel;
+import holdfast.text.Reasons;
+import java.io.BufferedWriter;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,12 +65,31 @@ public final class ResultOptions {
      * @return false if writing failed
      */
     public boolean put(Terminal screen, Optional<OutputFile> file, String text) {
+        return put(screen, file, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Like {@link #put(Terminal, Optional, String)}, for a report that may be too large to hold in memory. */
+    public boolean put(Terminal screen, Optional<OutputFile> file, ReportFormat format, ReportModel report) {
+        return put(screen, file, out -> {
+            try {
+                format.write(report, new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8)));
+            } catch (UncheckedIOException e) {
+                throw new IOException(Reasons.of(e), e);
+            }
+        });
+    }
+
+    private boolean put(Terminal screen, Optional<OutputFile> file, OutputFile.Content content) {
         if (file.isPresent()) {
-            file.get().write(text, force);
+            file.get().write(content, force);
             screen.err().println("wrote " + file.get().file());
             return true;
         }
-        screen.out().print(text);
+        try {
+            content.to(screen.out());
+        } catch (IOException e) {
+            throw new IllegalStateException("a PrintStream does not throw", e);
+        }
         if (screen.out().checkError()) {
             screen.err().println("holdfast: failed to write the result");
             return false;

@@ -137,7 +137,8 @@ final class ReportMergeCommand implements Callable<Integer> {
             new ConsoleView(screen, registry, verbose, all, TypedCommand.NOTHING).show(merge.run());
             return exitCode;
         }
-        ReportModel reported = heading.on(ReportData.of(registry, merge.run(), reportFormat.get()));
-        return result.put(screen, file, reportFormat.get().render(reported)) ? exitCode : 1;
+        ReportModel reported = heading.on(ReportData.of(registry, merge.run(), reportFormat.get())
+                .withCheckOptions(sources.typedFor(merge.run())));
+        return result.put(screen, file, reportFormat.get(), reported) ? exitCode : 1;
     }
 }

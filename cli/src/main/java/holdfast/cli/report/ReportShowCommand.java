@@ -22,6 +22,7 @@ import holdfast.cli.options.StoreOptions;
 import holdfast.cli.scan.ConsoleView;
 import holdfast.drift.Drift;
 import holdfast.report.ReportFormat;
+import holdfast.report.ReportModel;
 import holdfast.result.Run;
 import holdfast.text.Shell;
 import java.util.Optional;
@@ -136,8 +137,9 @@ final class ReportShowCommand implements Callable<Integer> {
                 return 0;
             }
             ReportFormat reportFormat = ReportFormat.of(format).orElseThrow();
-            String text = reportFormat.render(heading.on(ReportData.of(registry, archive, run, drift, reportFormat)));
-            return result.put(screen, file, text) ? 0 : 1;
+            ReportModel report =
+                    ReportData.of(registry, archive, run, drift, reportFormat).withCheckOptions(sources.typedFor(run));
+            return result.put(screen, file, reportFormat, heading.on(report)) ? 0 : 1;
         }
     }
 

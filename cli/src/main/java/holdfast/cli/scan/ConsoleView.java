@@ -8,6 +8,7 @@ import holdfast.cli.console.TypedCommand;
 import holdfast.discovery.Comparison;
 import holdfast.drift.Drift;
 import holdfast.report.ExemptedCheck;
+import holdfast.result.Assessment;
 import holdfast.result.ClusterResult;
 import holdfast.result.Counts;
 import holdfast.result.Finding;
@@ -115,10 +116,13 @@ public final class ConsoleView {
         } else {
             new Overview(terminal, registry, typed, inFull).show(run);
         }
+        ComplianceView compliance = new ComplianceView(terminal, Assessment.of(run, registry.frameworks()), all);
+        compliance.showControls();
         clusters(run);
         run.discovery().ifPresent(this::discovery);
         waivers(run);
         drift.ifPresent(found -> new DriftView(terminal, verbose).show(found));
+        compliance.showScores();
         summary(run);
     }
 
@@ -508,7 +512,9 @@ public final class ConsoleView {
      * @param fixable whether a fix may have something to do
      */
     public void next(Run run, boolean fixable) {
-        new NextSteps(typed, verbose, all).lines(run, fixable).forEach(line -> out.println("  " + line));
+        new NextSteps(typed, verbose, all)
+                .lines(run, fixable, !all && Overview.isCrowded(registry, run))
+                .forEach(line -> out.println("  " + line));
     }
 
     static boolean isNotProxmox(NodeResult node) {

@@ -3,6 +3,8 @@ package holdfast.cli.scan;
 import holdfast.cli.console.TypedCommand;
 import holdfast.result.Finding;
 import holdfast.result.Run;
+import holdfast.text.Clean;
+import holdfast.text.Shell;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,8 +34,9 @@ record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
      * Returns the suggestions.
      *
      * @param fixable whether a fix may have something to do
+     * @param crowded whether there were too many failures to list
      */
-    List<String> lines(Run run, boolean fixable) {
+    List<String> lines(Run run, boolean fixable, boolean crowded) {
         if (typed.line().isEmpty()) {
             return List.of();
         }
@@ -41,6 +44,9 @@ record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
         boolean isShard = run.context().shard().isPresent() && typed.line().matches("\\S+ scan\\b.*");
         // Re-running a shard would start a new run that waits for all other shards.
         boolean hasMore = !verbose && !isShard;
+        if (crowded) {
+            return forManyFailures(run, fixable, isShard);
+        }
         if (fixable && run.findings().anyMatch(Finding::fixable) && fix().isPresent()) {
             lines.add((isShard ? "next (covers all shards): " : "next: ") + fix().get());
             if (hasMore) {
@@ -64,6 +70,27 @@ record NextSteps(TypedCommand typed, boolean verbose, boolean all) {
                         lines.add("to see the evidence: " + withoutReports() + " -v");
                     }
                 });
+        return lines;
+    }
+
+    /** The evidence and the diffs of so many failures fill many screens, so these steps start smaller. */
+    private List<String> forManyFailures(Run run, boolean fixable, boolean isShard) {
+        List<String> lines = new ArrayList<>();
+        String worst = run.findings()
+                .filter(finding -> finding.status() == Finding.Status.FAIL)
+                .max(Comparator.comparing(Finding::severity))
+                .map(finding -> Shell.word(Clean.line(finding.check(), 80)))
+                .orElseThrow();
+        if (typed.line().matches("\\S+ (scan|fix)\\b.*")) {
+            lines.add("to see one finding: " + typed.completed("holdfast scan --checks %s -v".formatted(worst)));
+        } else {
+            lines.add("to see every finding: " + withoutReports() + " --all");
+            lines.add("to see how to fix one: %s checks %s%s".formatted(typed.program(), worst, typed.checkOptions()));
+        }
+        if (fixable && run.findings().anyMatch(Finding::fixable)) {
+            fix().ifPresent(fix ->
+                    lines.add((isShard ? "next (covers all shards): " : "next: ") + fix.replaceFirst(" --diff$", "")));
+        }
         return lines;
     }
 

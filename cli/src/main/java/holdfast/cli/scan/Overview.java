@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Prints the failures, most severe first, each with a headline and fix steps. Passed checks are only counted. */
@@ -33,6 +34,11 @@ final class Overview {
 
     /** How many failing checks are shown in full. The others get one line each. */
     private static final int IN_FULL = 10;
+
+    /** The same if there are many failures, and how many of these are listed at all. */
+    private static final int CROWDED_IN_FULL = 5;
+
+    private static final int CROWDED_LISTED = 12;
 
     /** How many distinct messages are shown per check. */
     private static final int MAX_MESSAGES = 3;
@@ -113,21 +119,25 @@ final class Overview {
         Consequences consequences = new Consequences(run);
         List<FindingGroup> reasons = consequences.independent();
         List<CheckGroup> failing = failing(registry, reasons);
+        boolean crowded = isCrowded(registry, run);
         List<CheckGroup> full = failing.stream()
                 .filter(group -> inFull.test(group.check()))
-                .limit(IN_FULL)
+                .limit(crowded ? CROWDED_IN_FULL : IN_FULL)
                 .toList();
         full.forEach(group -> failure(group, consequences.of(group.check())));
-        failing.stream()
-                .filter(group -> !full.contains(group))
-                .forEach(group -> brief(group, consequences.of(group.check())));
-        if (failing.size() > full.size()) {
-            if (full.size() == IN_FULL) {
+        List<CheckGroup> rest =
+                failing.stream().filter(group -> !full.contains(group)).toList();
+        int listed = crowded ? Math.min(rest.size(), CROWDED_LISTED - full.size()) : rest.size();
+        rest.subList(0, listed).forEach(group -> brief(group, consequences.of(group.check())));
+        if (!rest.isEmpty()) {
+            if (listed < rest.size()) {
+                unlisted(rest.subList(listed, rest.size()));
+            } else if (full.size() == IN_FULL) {
                 wrapped("use --all to see how to fix these");
             }
             out.println();
         }
-        unknowns(reasons);
+        unknowns(run, reasons);
         notes(run);
         unreachable(run);
         notProxmox(run);
@@ -140,6 +150,32 @@ final class Overview {
         }
         worst(run);
         passed(run);
+    }
+
+    /** Whether a framework or the user's check files cause more failures than fit on a few screens. */
+    static boolean isCrowded(CheckRegistry registry, Run run) {
+        return hasAddedChecks(registry, run)
+                && run.findings()
+                                .filter(finding -> finding.status() == Finding.Status.FAIL)
+                                .map(Finding::check)
+                                .distinct()
+                                .count()
+                        > CROWDED_LISTED + CROWDED_IN_FULL;
+    }
+
+    private static boolean hasAddedChecks(CheckRegistry registry, Run run) {
+        return !registry.frameworks().isEmpty() || !run.checks().stream().allMatch(registry::isBuiltIn);
+    }
+
+    private void unlisted(List<CheckGroup> groups) {
+        String severities = groups.stream()
+                .collect(Collectors.groupingBy(CheckGroup::severity, LinkedHashMap::new, Collectors.counting()))
+                .entrySet()
+                .stream()
+                .map(count -> count.getValue() + " " + count.getKey().label())
+                .collect(Collectors.joining(", "));
+        wrapped("and %s (%s); use --all to list them"
+                .formatted(Plural.count(groups.size(), "more failed check"), severities));
     }
 
     /** Prints only what a plan does not cover: failures without a fix, unknown results and unreachable nodes. */
@@ -160,12 +196,12 @@ final class Overview {
                     .forEach(out::println);
             out.println();
         }
-        unknowns(reasons);
+        unknowns(run, reasons);
         unreachable(run);
     }
 
-    private void unknowns(List<FindingGroup> reasons) {
-        List<List<FindingGroup>> unknownsByCause = unknownsByCause(reasons);
+    private void unknowns(Run run, List<FindingGroup> reasons) {
+        List<List<FindingGroup>> unknownsByCause = unknownsByCause(reasons, hasAddedChecks(registry, run));
         unknownsByCause.stream().limit(MAX_UNKNOWN_CAUSES).forEach(this::unknown);
         if (unknownsByCause.size() > MAX_UNKNOWN_CAUSES) {
             wrapped("and %s of unknown results; use --all to list them"
@@ -296,12 +332,20 @@ final class Overview {
 
     // ------------------------------------------------------------------ unknown results
 
-    /** Groups unknown results by cause, so that a cause affecting many checks is shown once. */
-    private static List<List<FindingGroup>> unknownsByCause(List<FindingGroup> reasons) {
+    /**
+     * Groups unknown results by cause, so that a cause affecting many checks is shown once.
+     *
+     * @param anySubject whether facts that could not be read for the same reason have the same cause
+     */
+    private static List<List<FindingGroup>> unknownsByCause(List<FindingGroup> reasons, boolean anySubject) {
         Map<String, List<FindingGroup>> byCause = new LinkedHashMap<>();
         reasons.stream()
                 .filter(reason -> reason.finding().status() == Finding.Status.UNKNOWN)
-                .forEach(reason -> byCause.computeIfAbsent(reason.finding().message(), cause -> new ArrayList<>())
+                .forEach(reason -> byCause.computeIfAbsent(
+                                anySubject
+                                        ? reason.finding().message().replaceFirst("^[^:]* could not be read: ", "")
+                                        : reason.finding().message(),
+                                cause -> new ArrayList<>())
                         .add(reason));
         return List.copyOf(byCause.values());
     }

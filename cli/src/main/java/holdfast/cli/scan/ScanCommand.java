@@ -136,7 +136,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         Terminal screen = options.screen.on(terminal);
         Notices notices = new Notices(environment, options.screen.quiet);
         List<Channel> channels = notify.channels();
-        Notifier notifier = new Notifier(channels, notify.topics(), notices);
+        Notifier notifier = new Notifier(channels, notify.topics(), notices).withShowOptions(sources.absolute());
         try {
             return scan(screen, notices, notifier);
         } catch (UsageError | ProblemsException e) {
@@ -225,7 +225,8 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             }
             archive.saveApiUsage(scanned.uses());
             Function<ReportFormat, ReportModel> reported = format -> options.heading.on(
-                    ReportData.of(registry, archive, run, format == ReportFormat.JSON ? drift : compared, format));
+                    ReportData.of(registry, archive, run, format == ReportFormat.JSON ? drift : compared, format)
+                            .withCheckOptions(options.typed(spec).checkOptions()));
             if (options.printed().isPresent()) {
                 ReportFormat format = options.printed().get();
                 RunOptions.print(screen, format, reported.apply(format));

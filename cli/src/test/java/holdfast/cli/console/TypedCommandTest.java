@@ -9,6 +9,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class TypedCommandTest {
 
     @ParameterizedTest
+    @ValueSource(strings = {" --framework cis,hse", " --framework=cis-debian13", " '--framework=cis'"})
+    void suggestionsRepeatTheFrameworksWhereTheyAreAccepted(String option) {
+        TypedCommand typed = TypedCommand.of("holdfast", "scan" + option + " -v");
+        assertThat(typed.completed("holdfast fix")).isEqualTo("holdfast fix" + option);
+        assertThat(typed.completed("holdfast waive cis.aide")).isEqualTo("holdfast waive cis.aide");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"checks.d", "own checks", "sam's own checks"})
     void suggestionsRepeatTheCheckDirectories(String directory) {
         String options = " --checks-dir " + Shell.word(directory) + " " + Shell.word("--checks-dir=" + directory);
