@@ -55,7 +55,7 @@ final class ComplianceView {
                 if (all) {
                     version.controls().forEach(result -> control(version, result));
                 }
-                sections(version);
+                sections(version, !all && assessment.omittedChecks() > 0);
                 accepted("deviations", version.accepted(ControlStatus.DEVIATION));
                 accepted("waived", version.accepted(ControlStatus.WAIVED));
                 nodes(assessment, version);
@@ -89,15 +89,16 @@ final class ComplianceView {
                 "%s: %s".formatted(text, result.control().title()));
     }
 
-    /** Counts each control once, with its worst result on any node. */
-    private void sections(Compliance version) {
+    /**
+     * Counts each control once, with its worst result on any node.
+     *
+     * @param onlyChecked whether to omit sections without results, which most are after a selection
+     */
+    private void sections(Compliance version, boolean onlyChecked) {
         Map<String, Score> rows = new LinkedHashMap<>();
         version.sections().forEach((section, results) -> rows.put(section, Score.ofWorst(results)));
-        if (!all) {
-            // After a selection, most sections are empty.
-            rows.values()
-                    .removeIf(score -> score.count(ControlStatus.NOT_CHECKED) > 0
-                            && score.scored() + score.count(ControlStatus.WAIVED) == 0);
+        if (onlyChecked) {
+            rows.values().removeIf(score -> score.scored() + score.count(ControlStatus.WAIVED) == 0);
         }
         rows.put("all sections", Score.ofWorst(version.controls()));
         int width = Math.max(

@@ -343,7 +343,9 @@ final class Overview {
                 .filter(reason -> reason.finding().status() == Finding.Status.UNKNOWN)
                 .forEach(reason -> byCause.computeIfAbsent(
                                 anySubject
-                                        ? reason.finding().message().replaceFirst("^[^:]* could not be read: ", "")
+                                        ? reason.finding()
+                                                .message()
+                                                .replaceFirst("^[^:]* could not be read: ([^;]*).*", "$1")
                                         : reason.finding().message(),
                                 cause -> new ArrayList<>())
                         .add(reason));

@@ -50,6 +50,17 @@ final class ComplianceViewTest {
     }
 
     @Test
+    void factsThatAreUnreadableForTheSameReasonShareOneEntry() {
+        String why = " could not be read: the probe timed out";
+        Run run = FrameworkSamples.run(node(
+                "pve1",
+                "13",
+                finding("cis.a", Finding.Status.UNKNOWN, "unit a" + why),
+                finding("cis.b", Finding.Status.UNKNOWN, "unit b" + why + "; unit c" + why)));
+        assertThat(show(run, FrameworkSamples.both(), false)).contains("Unknown: 2 checks with the same cause");
+    }
+
+    @Test
     void allShowsEachControlAndReason() {
         assertThat(show(mixed(), FrameworkSamples.both(), true))
                 .contains("waived on pve2; deviation on pve1: Third", "the node routes (on pve1)");
