@@ -54,7 +54,7 @@ final class AdminAccountFix {
     private static final String CREATE_ACCOUNT = """
             if getent passwd "$user" | grep -q ':holdfast administrator:'; then exit 0; fi
             if [ -e "/home/$user" ]; then echo "/home/$user already exists: move it, or choose another host.admin_user"; exit 1; fi
-            useradd -m -U -d "/home/$user" -s /bin/bash -p '*' -K PASS_MAX_DAYS=99999 -f -1 -c 'holdfast administrator' "$user"
+            useradd -m -U -d "/home/$user" -s /bin/bash -p '*' -K PASS_MAX_DAYS=99999 -f -1 -e '' -c 'holdfast administrator' "$user"
             """;
 
     /** userdel exits with 8 while the user has processes. Files that the user added are kept. */
@@ -130,7 +130,7 @@ final class AdminAccountFix {
                         REMOVE_ACCOUNT,
                         "create the account %s without a password".formatted(user),
                         LIMIT)
-                .manual("useradd -m -s /bin/bash -p '*' -K PASS_MAX_DAYS=99999 -f -1 " + user);
+                .manual("useradd -m -s /bin/bash -p '*' -K PASS_MAX_DAYS=99999 -f -1 -e '' " + user);
         return steps(List.of(sudo(user), account, keys(user, keys), rule(user)))
                 .noting("an undo ends the sessions of %s and removes the account", user);
     }
