@@ -10,6 +10,16 @@ import java.util.List;
 public sealed interface Change {
 
     /**
+     * A command that runs while the plan is made, and changes nothing. Unless it exits with 0, the fix is refused, so
+     * that it cannot roll back the node's other fixes.
+     *
+     * @param command POSIX shell text
+     * @param why the reason for the refusal
+     * @param instead what to do about it
+     */
+    record Precondition(String command, String why, String instead) implements Change {}
+
+    /**
      * Writes a file that holdfast owns, rendered from a template. It takes effect with a {@link Reload}.
      *
      * @param path absolute, on the node

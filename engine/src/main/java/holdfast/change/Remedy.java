@@ -112,6 +112,7 @@ public sealed interface Remedy {
                         case Change.Reload reload -> reload.manual();
                         case Change.WriteFile write -> "";
                         case Change.EditFile edit -> "";
+                        case Change.Precondition precondition -> "";
                         case Change.Rescue rescue -> "";
                         case Change.SideEffect effect -> "";
                     })

@@ -160,6 +160,10 @@ public final class CheckSchema {
 
     private void steps() {
         ArrayNode steps = definitions.putObject("step").putArray("anyOf");
+        ObjectNode onlyIf = object(steps.addObject(), "only_if", "problem", "advice");
+        key(onlyIf, "only_if", VALUE, "A command that must succeed while the plan is made, and changes nothing");
+        key(onlyIf, "problem", VALUE, "Why the fix is refused otherwise");
+        key(onlyIf, "advice", VALUE, "What to do about it");
         ObjectNode write = object(steps.addObject(), "write", "template");
         key(write, "write", VALUE, "The file to write");
         key(write, "template", VALUE, "Its content, as a FreeMarker template");

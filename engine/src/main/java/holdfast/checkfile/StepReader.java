@@ -25,6 +25,7 @@ final class StepReader {
 
     /** The kinds of steps. The engine runs the phases in order, so a file must list its steps in that order. */
     private enum Kind {
+        ONLY_IF(-1, "problem", "advice"),
         WRITE(0, "template", "mode"),
         LINE(0, "in", "replaces", "mode"),
         VALIDATE(1),
@@ -57,7 +58,7 @@ final class StepReader {
                 .anyMatch(
                         item -> item instanceof Mapping map && map.get("reload").isPresent());
         List<Change> changes = new ArrayList<>();
-        int phase = 0;
+        int phase = Kind.ONLY_IF.phase;
         for (Value item : items) {
             Optional<Mapping> map = fields.map(item, "a step");
             Optional<Kind> kind = map.flatMap(this::kind);
@@ -67,7 +68,7 @@ final class StepReader {
             if (kind.get().phase < phase) {
                 fields.problems.add(
                         item.where(),
-                        "move this step up: steps run in the order write and line, validate, run, reload");
+                        "move this step up: steps run in the order only_if, write and line, validate, run, reload");
             }
             phase = Math.max(phase, kind.get().phase);
             changes.addAll(step(kind.get(), map.orElseThrow()));
@@ -87,13 +88,14 @@ final class StepReader {
                 .findFirst();
         kind.ifPresent(one ->
                 fields.allowOnly(map, ValueType.words(one.key() + " " + one.others), "the step '" + one.key() + "'"));
-        return kind.or(
-                () -> fields.error(map.where(), "a step must have one of the keys write, line, validate, run, reload"));
+        return kind.or(() -> fields.error(
+                map.where(), "a step must have one of the keys only_if, write, line, validate, run, reload"));
     }
 
     private List<Change> step(Kind kind, Mapping map) {
         Value value = map.get(kind.key()).orElseThrow();
         Optional<List<Change>> changes = switch (kind) {
+            case ONLY_IF -> precondition(map, value);
             case WRITE -> {
                 Optional<String> content = fields.required(map, "template").flatMap(fields::template);
                 yield path(value, "write")
@@ -115,6 +117,14 @@ final class StepReader {
                                 command)));
         };
         return changes.orElse(List.of());
+    }
+
+    private Optional<List<Change>> precondition(Mapping map, Value value) {
+        Optional<String> problem = fields.required(map, "problem").flatMap(text -> fields.text(text, "problem"));
+        Optional<String> advice = fields.required(map, "advice").flatMap(text -> fields.text(text, "advice"));
+        return fields.shell(value, "only_if")
+                .flatMap(command -> problem.flatMap(
+                        why -> advice.map(instead -> List.of(new Change.Precondition(command, why, instead)))));
     }
 
     private Optional<List<Change>> line(Mapping map, Value value) {

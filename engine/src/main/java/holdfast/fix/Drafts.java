@@ -275,6 +275,7 @@ final class Drafts {
             case Change.Validate validate -> false;
             case Change.Run run -> run.touches().stream().anyMatch(Drafts::ofCluster);
             case Change.Reload reload -> false;
+            case Change.Precondition precondition -> false;
             case Change.Rescue rescue -> false;
             case Change.SideEffect effect -> false;
         });

@@ -104,7 +104,7 @@ public final class Planner {
         List<Refusal> refusals = new ArrayList<>();
         Assignment executor = draft.executor().assignment();
         try (RootSession session = sessions.open(executor.target())) {
-            List<Proposal> kept = preconditions.met(draft, refusals);
+            List<Proposal> kept = preconditions.met(draft, session, refusals);
             return kept.isEmpty()
                     ? new PlanResult(Optional.empty(), refusals)
                     : new PlanResult(Optional.of(merge(draft, kept, session)), refusals);
@@ -158,6 +158,7 @@ public final class Planner {
                                 run.command(), run.purpose(), run.undo(), run.touches(), run.limit(), guarded));
                     }
                     case Change.Reload reload -> reloads.add(reload);
+                    case Change.Precondition precondition -> {}
                     case Change.Rescue rescue -> rescues.add(rescue);
                     case Change.SideEffect effect ->
                         commands.add(new PlannedCommand(

@@ -1,5 +1,6 @@
 package holdfast.fix;
 
+import holdfast.change.Change;
 import holdfast.change.FixRisk;
 import holdfast.change.Remedy;
 import holdfast.fix.Drafts.Draft;
@@ -14,9 +15,11 @@ import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.proxmox.Membership;
 import holdfast.run.Scan;
+import holdfast.session.RootSession;
 import holdfast.session.Sessions;
 import holdfast.text.Clean;
 import holdfast.text.PublicKeyLine;
+import holdfast.text.Shell;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,7 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Checks what a remedy needs before it may be planned: a break-glass login, and a connection to every member. */
+/** Checks what a remedy needs before it may be planned: a break-glass login, every member, and its own commands. */
 final class Preconditions {
 
     private final Logins logins;
@@ -47,7 +50,7 @@ final class Preconditions {
     }
 
     /** Returns the proposals whose preconditions are met, and adds a refusal for each of the others. */
-    List<Proposal> met(Draft draft, List<Refusal> refusals) {
+    List<Proposal> met(Draft draft, RootSession session, List<Refusal> refusals) throws NodeException {
         List<Proposal> kept = new ArrayList<>();
         Map<Remedy.Need, Optional<RefusalReason>> needs = new HashMap<>();
         for (Proposal proposal : draft.proposals()) {
@@ -56,6 +59,9 @@ final class Preconditions {
                     .map(need -> needs.computeIfAbsent(need, wanted -> missing(wanted, draft)))
                     .flatMap(Optional::stream)
                     .findFirst();
+            if (problem.isEmpty()) {
+                problem = failedCommand(proposal, session);
+            }
             if (problem.isPresent()) {
                 refusals.add(draft.refusal(proposal, problem.get()));
             } else {
@@ -77,6 +83,22 @@ final class Preconditions {
             });
         }
         return kept;
+    }
+
+    private static Optional<RefusalReason> failedCommand(Proposal proposal, RootSession session) throws NodeException {
+        for (Change change : proposal.steps().changes()) {
+            if (change instanceof Change.Precondition(var command, var why, var instead)) {
+                RootSession.ScriptResult result = session.run(
+                        "timeout -k 2 30 sh -c %s </dev/null 2>&1".formatted(Shell.quote(command)),
+                        Attempt.STEP_LIMIT,
+                        Attempt.OUTPUT_LIMIT);
+                if (!result.ok()) {
+                    String detail = result.output().strip().lines().reduce("", (earlier, last) -> ": " + last);
+                    return Optional.of(new RefusalReason(why + Clean.line(detail, 300), List.of(instead)));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static RefusalReason isLocal(Target target) {

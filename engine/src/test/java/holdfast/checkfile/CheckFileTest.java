@@ -79,6 +79,7 @@ final class CheckFileTest {
             yes                                              | fix must be 'auto' or a list of steps
             [{run: touch /a}]                                | needs 'undo:'
             [{reload: a}, {run: a, undo: b}]                 | move this step up
+            [{reload: a}, {only_if: a, problem: b, advice: c}] | move this step up
             [{write: /etc/shadow, template: a}]              | its secrets would be stored in the journal
             [{write: /etc/pve/corosync.conf, template: a}]   | a rollback could not restore it
             [{line: a, in: /etc/network/interfaces}]         | without a rollback timer

@@ -232,6 +232,7 @@ public final class CheckBench {
                     case Change.Validate validate -> "/";
                     case Change.Run run -> "/";
                     case Change.Reload reload -> "/";
+                    case Change.Precondition precondition -> "/";
                     case Change.Rescue rescue -> "/";
                     case Change.SideEffect effect -> "/";
                 };

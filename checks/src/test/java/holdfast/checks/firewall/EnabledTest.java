@@ -549,6 +549,7 @@ final class EnabledTest {
                     case Change.Run run -> "run " + run.command() + " / " + run.undo();
                     case Change.WriteFile write -> "write " + write.path();
                     case Change.Reload reload -> "reload " + reload.command();
+                    case Change.Precondition precondition -> "only if " + precondition.command();
                     case Change.Rescue rescue -> "rescue " + rescue.command();
                     case Change.SideEffect effect -> "effect " + effect.purpose();
                 })

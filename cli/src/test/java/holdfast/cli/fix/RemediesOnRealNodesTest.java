@@ -139,6 +139,8 @@ final class RemediesOnRealNodesTest {
                     case Change.Reload reload -> node.sh(reload.command());
                     case Change.SideEffect effect ->
                         throw new AssertionError("no check here has side effects: " + effect);
+                    case Change.Precondition precondition ->
+                        throw new AssertionError("no check here has a precondition");
                     case Change.Rescue rescue -> throw new AssertionError("no check here needs a rescue: " + rescue);
                 }
             });

@@ -141,7 +141,9 @@ public final class PackageFact implements Fact<Rows> {
                     query.subject().contains("*")
                             ? Remedy.refused(
                                     "a glob does not say which package to install", "name the package in the check")
-                            : run("install", List.of(query.subject()), "install_package", "undo_install"));
+                            : Remedy.steps(
+                                    installable(query.subject()),
+                                    run("install", List.of(query.subject()), "install_package", "undo_install")));
         }
         List<String> names = deviations.stream()
                 .flatMap(one -> one.found().stream())
@@ -159,7 +161,7 @@ public final class PackageFact implements Fact<Rows> {
                 .findFirst()
                 .<Remedy>map(
                         why -> Remedy.refused(why, "waive the check for this node, or remove the package manually"))
-                .orElseGet(() -> run("remove", names, "remove_packages", "undo_remove")));
+                .orElseGet(() -> Remedy.steps(run("remove", names, "remove_packages", "undo_remove"))));
     }
 
     private static boolean needsRemoval(Deviation deviation) {
@@ -189,15 +191,24 @@ public final class PackageFact implements Fact<Rows> {
                 : Optional.of("is not a valid package name");
     }
 
-    private static Remedy run(String verb, List<String> names, String function, String undo) {
+    private static Change installable(String name) {
+        return new Change.Precondition(
+                "apt-get -s -qq -o APT::Cmd::Pattern-Only=true -o Dir::Log::Planner=/dev/null"
+                        + " --no-install-recommends --no-remove install "
+                        + Shell.quote(name),
+                "apt cannot install " + name,
+                "check the node's package sources, then update its package lists: apt-get update");
+    }
+
+    private static Change run(String verb, List<String> names, String function, String undo) {
         String arguments = names.stream().map(Shell::quote).collect(Collectors.joining(" "));
         String shown = String.join(" ", names);
-        return Remedy.steps(new Change.Run(
+        return new Change.Run(
                         FUNCTIONS + function + " " + arguments,
                         verb + " " + shown,
                         FUNCTIONS + undo + " " + arguments,
                         List.of(),
                         Duration.ofMinutes(4))
-                .manual("apt-get %s %s".formatted(verb, shown)));
+                .manual("apt-get %s %s".formatted(verb, shown));
     }
 }
