@@ -10,7 +10,7 @@
     - {setting: pam_wheel.so, in: pam/su, type: auth, control: {one_of: [required, requisite]}, arguments: {contains: use_uid, not_contains: [deny, trust]}}
   warning: only root can still use su; administrators need sudo
   fix:
-    - {line: auth required pam_wheel.so use_uid group=root, in: /etc/pam.d/su}
+    - {line: auth required pam_wheel.so use_uid group=root, in: /etc/pam.d/su, replaces: '^#\s*auth\s+required\s+pam_wheel\.so\s*$'}
 
 - id: cis.pam-runtime-version
   title: libpam-runtime supports the current modules
@@ -47,12 +47,15 @@
 
 - id: cis.pam-pwquality-installed
   title: The password quality module is available
-  problem: The password quality module is missing
+  problem: The password quality module or its dictionary is missing
   severity: medium
   tags: [pam]
   why: *quality-why
   require:
+    # Only recommended by the module, which rejects every password without this dictionary.
+    - {package: cracklib-runtime, installed: true}
     - {package: libpam-pwquality, installed: true}
+  warning: the password rules apply to passwd and chpasswd, but not to the web interface and pveum passwd, which bypass PAM
   fix: auto
 
 - id: cis.pam-unix
@@ -80,6 +83,13 @@
     - {setting: pam_faillock.so, in: pam/common-account, exists: true}
   warning: anyone who knows a user name can lock that user's password logins for a while; 'faillock --user NAME --reset' unlocks it
   fix:
+    # pam-auth-update has no dry run, and succeeds even if it skips modified files. This calls its own test for them.
+    - &managed
+      only_if: >-
+        perl -e 'open my $in, "<", "/usr/sbin/pam-auth-update" or die "$!\n"; join("", <$in>) =~ /^(sub diff_profiles\b.*?^})/ms and eval $1;
+        exit !diff_profiles("/etc/pam.d", "/var/lib/pam")'
+      problem: pam-auth-update does not manage /etc/pam.d/common-*, because they have local modifications
+      advice: "add the module to those files manually, or discard the modifications: pam-auth-update --force"
     - write: /usr/share/pam-configs/holdfast-faillock-check
       template: |
         Name: Deny locked accounts (holdfast)
@@ -99,7 +109,8 @@
         Auth-Type: Primary
         Auth:
           [default=die] pam_faillock.so authfail
-    - reload: env DEBIAN_FRONTEND=noninteractive pam-auth-update --package
+    # With the umask of a fix, only root could read debconf's database afterwards.
+    - &update {reload: umask 022; DEBIAN_FRONTEND=noninteractive pam-auth-update --package}
 
 - id: cis.lockout-attempts
   title: An account is locked after at most five wrong passwords
@@ -200,6 +211,7 @@
   require:
     - {setting: pam_pwhistory.so, in: pam/common-password, type: password}
   fix:
+    - *managed
     - write: /usr/share/pam-configs/holdfast-pwhistory
       template: |
         Name: Reject old passwords (holdfast)
@@ -210,7 +222,7 @@
           requisite pam_pwhistory.so remember=24 enforce_for_root use_authtok
         Password-Initial:
           requisite pam_pwhistory.so remember=24 enforce_for_root
-    - reload: env DEBIAN_FRONTEND=noninteractive pam-auth-update --package
+    - *update
 
 - id: cis.history-length
   title: The last 24 passwords are remembered
