@@ -249,9 +249,11 @@ final class Applier {
         }
         script.storeRollback();
         script.call("seal");
-        Duration preparation = PREPARATION;
+        Duration preparation = PREPARATION.plus(plan.timerExtension());
         for (PlannedCommand command : plan.commands()) {
-            preparation = preparation.plus(command.limit());
+            if (!command.guarded()) {
+                preparation = preparation.plus(command.limit());
+            }
         }
         script.call("arm", PREPARING, Long.toString(preparation.toSeconds()));
         script.call("sealed");
@@ -347,12 +349,7 @@ final class Applier {
             throws NodeException, StepFailedException, InterruptedException {
         TargetPlan plan = attempt.plan;
         perform(attempt, session, false);
-        Duration window = settings.confirm();
-        for (PlannedCommand command : plan.commands()) {
-            if (command.guarded()) {
-                window = window.plus(command.limit());
-            }
-        }
+        Duration window = settings.confirm().plus(plan.timerExtension());
         if (!plan.guarded()) {
             window = window.plus(ChangeVerifier.longest(plan.checks()));
         }

@@ -31,10 +31,11 @@ final class Health {
 
     static final String STEP = "health check";
 
-    private static final String FUNCTIONS = "peer_ssh_text=%s\n%s%s"
+    private static final String FUNCTIONS = "peer_ssh_text=%s\n%s%s%s"
             .formatted(
                     Shell.quote(MemberLogins.PEER_SSH),
                     MemberLogins.PEER_SSH,
+                    PasswordLogins.FUNCTIONS,
                     ScriptFile.beside(Health.class, "health.sh"));
 
     private static final int PARALLEL = 16;
@@ -140,6 +141,9 @@ final class Health {
             throws NodeException, InterruptedException {
         List<HealthItem> items = new ArrayList<>(HealthItem.all(
                 node.name(), peers, run(session, "discover"), plan.verifiedOn().size() == 1));
+        if (PasswordLogins.areTested(plan)) {
+            items.addAll(PasswordLogins.items(node.name(), run(session, "discover_passwords")));
+        }
         if (plan.isUndo()) {
             // The root login drop-in of earlier versions denies this, and an undo may restore it.
             items.remove(HealthItem.loginToItself(peers));

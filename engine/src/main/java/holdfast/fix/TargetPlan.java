@@ -2,6 +2,7 @@ package holdfast.fix;
 
 import holdfast.change.Change;
 import holdfast.inventory.Assignment;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -43,6 +44,9 @@ public record TargetPlan(
         List<String> notes,
         Optional<String> leftBy,
         boolean isUndo) {
+
+    /** The timeouts of many short commands would otherwise add up to hours, and a lockout would last as long. */
+    private static final Duration MAX_EXTENSION = Duration.ofMinutes(10);
 
     public TargetPlan {
         verifiedOn = List.copyOf(verifiedOn);
@@ -109,6 +113,15 @@ public record TargetPlan(
                 && rescues.isEmpty()
                 && files.stream().noneMatch(file -> file.path().startsWith("/etc/pve/"));
         return reloads || stage() == Stage.ACCOUNT ? QuorumGuard.QuorumImpact.SERVICE : QuorumGuard.QuorumImpact.MEMBER;
+    }
+
+    /** Returns the time that the rollback timer allows for the guarded commands. */
+    public Duration timerExtension() {
+        Duration sum = commands.stream()
+                .filter(PlannedCommand::guarded)
+                .map(PlannedCommand::limit)
+                .reduce(Duration.ZERO, Duration::plus);
+        return sum.compareTo(MAX_EXTENSION) < 0 ? sum : MAX_EXTENSION;
     }
 
     /** Whether there is anything to do. */

@@ -1,5 +1,6 @@
 package holdfast.cli.fix;
 
+import holdfast.fix.PasswordLogins;
 import holdfast.fix.PlannedCheck;
 import holdfast.fix.PlannedCommand;
 import holdfast.fix.PlannedFile;
@@ -98,15 +99,19 @@ final class PlanSteps {
                 .forEach(rescue ->
                         lines.add(new PlanLine("rescue", "%s   (%s)".formatted(rescue.command(), rescue.purpose()))));
         lines.add(new PlanLine("verify", verification(target)));
-        lines.add(new PlanLine("risk", risk(target.guarded(), confirm)));
+        lines.add(new PlanLine("risk", risk(List.of(target), confirm)));
         target.notes().forEach(note -> lines.add(new PlanLine("note", note)));
         return lines;
     }
 
-    static String risk(boolean guarded, Duration confirm) {
-        return guarded
+    static String risk(List<TargetPlan> targets, Duration confirm) {
+        long extension = targets.stream()
+                .mapToLong(target -> target.timerExtension().toSeconds())
+                .max()
+                .orElse(0);
+        return targets.stream().anyMatch(TargetPlan::guarded)
                 ? "guarded: could lock you out; a timer on the node rolls back after %d s unless the change is verified"
-                        .formatted(confirm.toSeconds())
+                        .formatted(confirm.toSeconds() + extension)
                 : "safe: does not affect node logins; a timer still rolls back if holdfast loses the connection";
     }
 
@@ -181,6 +186,10 @@ final class PlanSteps {
                     target.peers().others().isEmpty()
                             ? "health check before and after"
                             : "cluster health check before and after");
+        }
+        if (PasswordLogins.areTested(target)) {
+            steps.add("a correct and a wrong password of a temporary account, with sudo and with PAM for SSH,"
+                    + " the console and the realm pam");
         }
         if (!checks(target).isEmpty()) {
             steps.add("re-check %s".formatted(String.join(", ", checks(target))));

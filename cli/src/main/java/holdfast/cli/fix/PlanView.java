@@ -223,7 +223,7 @@ final class PlanView {
                 .count();
         out.println(terminal.bold("Summary: "
                 + (checks == 0 ? "changes to " : Plural.count(checks, "check") + " to fix on ") + count(targets)));
-        line("risk", PlanSteps.risk(targets.stream().anyMatch(TargetPlan::guarded), confirm));
+        line("risk", PlanSteps.risk(targets, confirm));
         names("skipped", refusals.stream().map(Refusal::check).distinct().toList());
         names("not read", unreachable);
         if (!diffs) {

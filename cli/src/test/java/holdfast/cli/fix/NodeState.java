@@ -36,7 +36,7 @@ record NodeState(String script, Map<String, String> files) {
             done
             find $places -type f -printf '%%p %%m %%u:%%g\\n' -o -type l -printf '%%p -> %%l\\n'
             find $places -type f -exec sha256sum {} + | awk '{ print $2, $1 }'
-            """.formatted(PLACES);
+            """;
 
     /** The order of the lines in user.cfg has no meaning. */
     private static final String RUNTIME = """
@@ -47,12 +47,21 @@ record NodeState(String script, Map<String, String> files) {
 
     /** Reads the state without SSH. */
     static NodeState of(RealNode node) {
-        return read(node, READ);
+        return read(node, READ.formatted(PLACES));
     }
 
     /** Also includes the active units and the users, tokens and ACL entries. */
     static NodeState withRuntime(RealNode node) {
-        return read(node, READ + RUNTIME);
+        return read(node, READ.formatted(PLACES) + RUNTIME);
+    }
+
+    /** All of /etc except the cluster's files, the state of pam-auth-update, and the network parameters. */
+    static NodeState withAllConfiguration(RealNode node) {
+        String places = "$(ls -d /etc/* | grep -vx /etc/pve) /usr/share/pam-configs /var/lib/pam";
+        return read(node, READ.formatted(places) + """
+                find $places -type d -printf '%p %m %u:%g\\n'
+                sysctl -a -r '^net.ipv[46].(conf|ip_forward|icmp|tcp_syncookies)' 2>/dev/null
+                """);
     }
 
     /** {@link #withRuntime} for every node. */
