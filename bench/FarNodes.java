@@ -13,6 +13,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -165,12 +166,32 @@ public final class FarNodes {
                 Map<String, byte[]> outputs = new LinkedHashMap<>();
                 recorded.get(i % 3)
                         .forEach((file, bytes) -> outputs.put(file, replaced(bytes, other, members, number)));
+                addFacts(outputs, name);
                 double seconds = Math.min(SLOWEST, MEDIAN * Math.exp(SPREAD * random.nextGaussian()));
                 String address = "127.0.%d.%d".formatted(1 + i / 250, 1 + i % 250);
                 nodes.put(address, new Node(address, name, Math.round(seconds * 1000), i % DEAD == DEAD / 2, outputs));
             }
         }
         return nodes;
+    }
+
+    /** Adds the recorded facts in the directory {@code -Dfacts}. No two nodes get identical output. */
+    private static void addFacts(Map<String, byte[]> outputs, String node) throws IOException {
+        if (System.getProperty("facts", "").isEmpty()) {
+            return;
+        }
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(Path.of(System.getProperty("facts")), "fact.*.out")) {
+            for (Path file : files) {
+                String probe = file.getFileName().toString().replace(".out", "");
+                Path errors = file.resolveSibling(probe + ".err");
+                String text = Files.readString(file);
+                String own = text.startsWith(">") ? ">%s\n=\n" : "#: %s\n#= 0\n";
+                outputs.put(probe + ".o", (text + own.formatted(node)).getBytes(StandardCharsets.UTF_8));
+                outputs.put(probe + ".e", Files.exists(errors) ? Files.readAllBytes(errors) : new byte[0]);
+                outputs.put(probe + ".r", "0\n".getBytes(StandardCharsets.UTF_8));
+            }
+        }
     }
 
     /** Writes the line with the nonce, followed by the compressed script. */

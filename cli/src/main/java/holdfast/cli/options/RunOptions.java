@@ -218,9 +218,10 @@ public final class RunOptions {
                 .collect(Collectors.joining(" "));
     }
 
-    /** Returns the series that covers all hosts and checks of the same inventory. */
+    /** Returns the series that covers all hosts and checks of the same inventory and frameworks. */
     public static String fullSeriesOf(String series) {
-        return series.replaceFirst(" (-l|--checks|-t|--skip-tags) .*", "");
+        // The parts are in the order inventory, -l, --framework, other selections.
+        return series.replaceFirst(" -l .*?(?= --framework |$)", "").replaceFirst(" (--checks|-t|--skip-tags) .*", "");
     }
 
     /** Returns the inventory sources with absolute paths. */
