@@ -5,10 +5,10 @@
   problem: Passwords of new accounts are valid for more than a year
   severity: low
   tags: [accounts]
-  why: &expiry-why A password that never expires stays useful to whoever has stolen it.
+  why: &expiry-why A password that never expires stays valid after it is stolen.
   require:
     - {setting: PASS_MAX_DAYS, in: login.defs, at_most: 365}
-  warning: "accounts that are created later get this limit; exempt break-glass users with: chage -M -1 -I -1 USER"
+  warning: "accounts that are created later get this limit, which also blocks their key logins; exempt break-glass and automation accounts with: chage -M -1 -I -1 USER"
   fix: auto
 
 - id: cis.password-age
@@ -41,7 +41,7 @@
   why: &inactivity-why An account whose expired password is not renewed is probably no longer used.
   require:
     - {setting: INACTIVE, in: useradd, at_most: 45}
-  warning: "accounts that are created later get this limit; exempt break-glass users with: chage -M -1 -I -1 USER"
+  warning: "accounts that are created later get this limit, which also blocks their key logins; exempt break-glass and automation accounts with: chage -M -1 -I -1 USER"
   fix: auto
 
 - id: cis.inactivity
@@ -146,10 +146,13 @@
     - any:
         - {file: /etc/profile, matches: &limit '^\s*(readonly |export |declare -rx |typeset -xr )?TMOUT=([1-9]\d?|[1-8]\d\d|900)\b'}
         - {file: "/etc/profile.d/*.sh", where: {matches: *limit}, exists: true}
+    - any:
+        - {file: /etc/profile, matches: &fixed '^[^#\n]*\b(readonly|(declare|typeset) -\w*r\w*) TMOUT\b'}
+        - {file: "/etc/profile.d/*.sh", where: {matches: *fixed}, exists: true}
     - file: [/etc/profile, /etc/bash.bashrc, "/etc/profile.d/*.sh"]
       not_matches: '^[^#\n]*TMOUT=(0|90[1-9]|9[1-9]\d|\d{4,})\b'
       if_missing: pass
-  warning: shells in the web interface and in tmux also end after 15 idle minutes at the prompt
+  warning: shells in the web interface and in tmux also end after 15 idle minutes at the prompt, and bash scripts that they start wait no longer for input
   fix:
     - write: /etc/profile.d/holdfast-timeout.sh
       template: |
@@ -376,7 +379,7 @@
   problem: A user's startup file is unsafe
   severity: low
   tags: [accounts]
-  why: Whoever can write these files runs code as the user, and some hold passwords.
+  why: Write access to these files allows running code as the user, and some hold passwords.
   require:
     - {file: ["/root/.*", "/home/*/.*"], where: {type: file}, max_mode: "0644", if_missing: pass}
     - {file: [/root/.netrc, /root/.bash_history, "/home/*/.netrc", "/home/*/.bash_history"], where: {type: file}, max_mode: "0600", if_missing: pass}
