@@ -74,6 +74,8 @@ sub routing {
         row("ipv4", "$file configures routing or NAT") if $text =~ /ip_forward|ip-forward\s+(?:on|yes|1)|ipv4\S+forwarding/ || $text =~ /MASQUERADE|SNAT/;
         row("ipv6", "$file configures routing") if $text =~ /ip6-forward\s+(?:on|yes|1)|ipv6\S+forwarding/;
     }
+    # A member of a routed mesh forwards only while a link is down.
+    if ((slurp("/etc/frr/frr.conf") // "") =~ /^\s*router\s/m) { row($_, "FRR runs a routing protocol") for qw(ipv4 ipv6) }
     # 0x40000 is RTF_ADDRCONF.
     my @flags = (slurp("/proc/net/ipv6_route") // "") =~ / ([0-9a-f]{8}) +\S+$/mg;
     row("advertised", "") if grep { hex($_) & 0x40000 } @flags;

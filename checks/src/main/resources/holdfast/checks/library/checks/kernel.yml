@@ -217,7 +217,7 @@
     reason: the node routes or translates IPv4 traffic for its guests
     when:
       - {routing: ipv4, used: true}
-  warning: routed or NAT networks that you add later must turn forwarding on again
+  warning: routed or NAT networks that are idle now or added later do not work until you remove the setting from /etc/sysctl.d/zz-holdfast.conf and turn forwarding on
   fix: auto
 
 - id: cis.ip-forwarding-default
@@ -246,7 +246,7 @@
     reason: the node routes IPv6 traffic for its guests
     when:
       - {routing: ipv6, used: true}
-  warning: routed or NAT networks that you add later must turn forwarding on again
+  warning: routed or NAT networks that are idle now or added later do not work until you remove the setting from /etc/sysctl.d/zz-holdfast.conf and turn forwarding on
   fix: auto
 
 - id: cis.ip-forwarding-v6-default
