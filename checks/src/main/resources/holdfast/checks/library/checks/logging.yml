@@ -18,10 +18,10 @@
   why: *logs-why
   applies_to:
     when:
-      - {unit: rsyslog.service, active: false}
-      - {unit: syslog-ng.service, active: false}
+      - {unit: [rsyslog.service, syslog-ng.service], active: false, enabled: false}
   require:
     - {setting: ForwardToSyslog, in: journald, equals: "no", if_missing: pass}
+  warning: a syslog daemon that you install later receives no messages until ForwardToSyslog is yes
   fix: auto
 
 - id: cis.journal-persistent
@@ -91,17 +91,17 @@
   advice: disable rsyslog or syslog-ng
 
 - id: cis.rsyslog-service
-  title: rsyslog starts at boot where it is used
-  problem: rsyslog is running but not enabled
+  title: rsyslog runs and starts at boot where it is used
+  problem: rsyslog is stopped or disabled
   severity: low
   tags: [logging]
   why: *logs-why
   applies_to:
     when:
-      - {unit: rsyslog.service, active: true}
+      - any: [{unit: rsyslog.service, active: true}, {unit: rsyslog.service, enabled: true}]
   require:
-    - {unit: rsyslog.service, enabled: true}
-  fix: auto
+    - {unit: rsyslog.service, active: true, enabled: true}
+  advice: systemctl enable --now rsyslog
 
 - id: cis.rsyslog-input
   title: The journal forwards to rsyslog

@@ -52,6 +52,10 @@
   why: A banner states the conditions of use.
   require:
     - any: [{sshd: Banner, equals: /etc/issue.net}, {sshd: Banner, matches: ^/}]
+  deviation:
+    reason: before Proxmox VE 8.2, a banner breaks the insecure migration and replication of local disks
+    when:
+      - {package: libpve-storage-perl, max_version: 8.1.5}
   warning: the banner also appears in the task logs of migrations and replications
   fix: auto
 

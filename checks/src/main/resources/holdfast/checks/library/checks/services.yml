@@ -27,7 +27,7 @@
   tags: [services]
   why: *server-why
   require:
-    - {unit: [isc-dhcp-server.service, kea-dhcp4-server.service, kea-dhcp6-server.service, kea-dhcp-ddns-server.service], active: false, enabled: false}
+    - {unit: [isc-dhcp-server.service, isc-dhcp-server6.service, kea-dhcp4-server.service, kea-dhcp6-server.service, kea-dhcp-ddns-server.service], active: false, enabled: false}
   advice: move the service to a guest and disable it here, or waive the check
 
 - id: cis.server-dns
