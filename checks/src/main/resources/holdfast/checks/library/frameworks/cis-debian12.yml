@@ -69,7 +69,10 @@ controls:
     title: Security updates
     reason: Confirm that updates are installed regularly.
   "1.3.1.1": [cis.apparmor-packages]
-  "1.3.1.2": [cis.apparmor-enabled]
+  "1.3.1.2":
+    status: partly-covered
+    reason: The running kernel is checked, not the boot loader configuration.
+    checks: [cis.apparmor-enabled]
   "1.3.1.3": [cis.apparmor-enabled, cis.apparmor-profiles]
   "1.4.1":
     status: partly-covered
@@ -162,7 +165,10 @@ controls:
   "2.3.1.1": [time.synchronized]
   "2.3.2.1": [cis.timesyncd-servers]
   "2.3.2.2": [cis.timesyncd-service]
-  "2.3.3.1": [time.synchronized]
+  "2.3.3.1":
+    status: partly-covered
+    reason: Whether the time sources are approved needs a review.
+    checks: [time.synchronized]
   "2.3.3.2": [cis.chrony-user]
   "2.3.3.3": [cis.chrony-service]
   "2.4.1.1": [cis.cron-service]
@@ -279,7 +285,10 @@ controls:
     status: manual
     title: Rules for outgoing connections
     reason: Compare the output policy and rules with your requirements.
-  "4.4.2.4": [firewall.exposure]
+  "4.4.2.4":
+    status: partly-covered
+    reason: The check reports ports that untrusted networks can reach, not whether each port has a rule.
+    checks: [firewall.exposure]
   "4.4.3.1": [firewall.enabled]
   "4.4.3.2":
     status: deviation
@@ -290,7 +299,10 @@ controls:
     status: manual
     title: Rules for outgoing connections
     reason: Compare the output policy and rules with your requirements.
-  "4.4.3.4": [firewall.exposure]
+  "4.4.3.4":
+    status: partly-covered
+    reason: The check reports ports that untrusted networks can reach, not whether each port has a rule.
+    checks: [firewall.exposure]
   "5.1.1": [cis.sshd-config-permissions]
   "5.1.2": [cis.ssh-host-keys]
   "5.1.3": [cis.ssh-public-host-keys]
@@ -352,11 +364,15 @@ controls:
   "5.3.3.4.3": [cis.unix-hash]
   "5.3.3.4.4": [cis.unix-token]
   "5.4.1.1":
+    status: deviation
+    title: Password expiry for all accounts
     reason: Root is exempt, because an expired password would block the logins between members.
     checks: [cis.password-age-default, cis.password-age]
   "5.4.1.3": [cis.password-warning]
   "5.4.1.4": [cis.password-hash]
   "5.4.1.5":
+    status: deviation
+    title: Inactivity lock for all accounts
     reason: Root is exempt, because a locked account would block the logins between members.
     checks: [cis.inactivity-default, cis.inactivity]
   "5.4.1.6": [cis.password-dates]
@@ -432,8 +448,14 @@ controls:
   "7.1.8": [cis.gshadow-backup-permissions]
   "7.1.9": [cis.shells-permissions]
   "7.1.10": [cis.old-passwords-permissions]
-  "7.1.11": [cis.world-writable]
-  "7.1.12": [cis.unowned-files]
+  "7.1.11":
+    status: partly-covered
+    reason: Only the system directories are searched, not /mnt, guest storage or other mounts.
+    checks: [cis.world-writable]
+  "7.1.12":
+    status: partly-covered
+    reason: Only the system directories are searched, not /mnt, guest storage or other mounts.
+    checks: [cis.unowned-files]
   "7.1.13":
     status: manual
     title: Setuid and setgid programs

@@ -176,7 +176,10 @@ controls:
   "2.3.1.1": [time.synchronized]
   "2.3.2.1": [cis.timesyncd-servers]
   "2.3.2.2": [cis.timesyncd-service]
-  "2.3.3.1": [time.synchronized]
+  "2.3.3.1":
+    status: partly-covered
+    reason: Whether the time sources are approved needs a review.
+    checks: [time.synchronized]
   "2.3.3.2": [cis.chrony-user]
   "2.3.3.3": [cis.chrony-service]
   "2.4.1.1": [cis.cron-service]
@@ -285,9 +288,18 @@ controls:
   "5.2.5": [cis.sudo-authentication]
   "5.2.6": [cis.sudo-timeout]
   "5.2.7": [cis.su-restricted]
-  "5.3.1.1": [cis.pam-runtime-version]
-  "5.3.1.2": [cis.pam-modules-version]
-  "5.3.1.3": [cis.pam-pwquality-installed]
+  "5.3.1.1":
+    status: partly-covered
+    reason: Whether a newer version is available is not checked.
+    checks: [cis.pam-runtime-version]
+  "5.3.1.2":
+    status: partly-covered
+    reason: Whether a newer version is available is not checked.
+    checks: [cis.pam-modules-version]
+  "5.3.1.3":
+    status: partly-covered
+    reason: Whether a newer version is available is not checked.
+    checks: [cis.pam-pwquality-installed]
   "5.3.2.1": [cis.pam-unix]
   "5.3.2.2": [cis.pam-faillock]
   "5.3.2.3": [cis.pam-pwquality-installed, cis.pam-pwquality]
@@ -313,11 +325,15 @@ controls:
   "5.3.3.4.3": [cis.unix-hash]
   "5.3.3.4.4": [cis.unix-token]
   "5.4.1.1":
+    status: deviation
+    title: Password expiry for all accounts
     reason: Root is exempt, because an expired password would block the logins between members.
     checks: [cis.password-age-default, cis.password-age]
   "5.4.1.3": [cis.password-warning]
   "5.4.1.4": [cis.password-hash]
   "5.4.1.5":
+    status: deviation
+    title: Inactivity lock for all accounts
     reason: Root is exempt, because a locked account would block the logins between members.
     checks: [cis.inactivity-default, cis.inactivity]
   "5.4.1.6": [cis.password-dates]
@@ -392,8 +408,14 @@ controls:
   "7.1.8": [cis.gshadow-backup-permissions]
   "7.1.9": [cis.shells-permissions]
   "7.1.10": [cis.old-passwords-permissions]
-  "7.1.11": [cis.world-writable]
-  "7.1.12": [cis.unowned-files]
+  "7.1.11":
+    status: partly-covered
+    reason: Only the system directories are searched, not /mnt, guest storage or other mounts.
+    checks: [cis.world-writable]
+  "7.1.12":
+    status: partly-covered
+    reason: Only the system directories are searched, not /mnt, guest storage or other mounts.
+    checks: [cis.unowned-files]
   "7.1.13":
     status: manual
     title: Setuid and setgid programs

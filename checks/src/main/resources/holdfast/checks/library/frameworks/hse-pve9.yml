@@ -92,7 +92,10 @@ controls:
     status: partly-covered
     reason: Whether a role fits a task needs a review.
     checks: [access.administrators, access.self-elevation]
-  "2.1.3": [access.second-factor]
+  "2.1.3":
+    status: partly-covered
+    reason: The check covers the users that access.second_factor selects, by default only administrators.
+    checks: [access.second-factor]
   "2.1.4":
     status: partly-covered
     reason: How the emergency password is stored needs a review.
@@ -110,7 +113,10 @@ controls:
     status: manual
     title: Storage of token secrets
     reason: Confirm where the clients keep them.
-  "2.2.4": [access.token-expiry, access.token-rotation]
+  "2.2.4":
+    status: partly-covered
+    reason: The time limits come from the policy.
+    checks: [access.token-expiry, access.token-rotation]
   "2.3.1":
     status: partly-covered
     reason: Whether your browsers trust the issuer is not checked.
@@ -120,7 +126,10 @@ controls:
     status: partly-covered
     reason: The check requires fail2ban only where the policy does or an attack is seen.
     checks: [host.brute-force]
-  "3.1": [cluster.links]
+  "3.1":
+    status: partly-covered
+    reason: The check requires a second link only if cluster.min_links does.
+    checks: [cluster.links]
   "3.2": [cluster.encryption]
   "3.3":
     status: not-covered
@@ -144,7 +153,10 @@ controls:
     title: Encrypted configuration backups
     reason: holdfast has no check for it.
   "4.3": [backup.guests]
-  "4.4": [backup.encryption]
+  "4.4":
+    status: partly-covered
+    reason: Only off-site storages are checked.
+    checks: [backup.encryption]
   "4.5":
     status: not-covered
     title: Notification of failed backups
