@@ -87,7 +87,7 @@ final class LongPlan {
                 if (uses.getOrDefault(script, 0L) >= REPEATED && !scripts.containsKey(script)) {
                     String name = "<script %d>".formatted(scripts.size() + 1);
                     scripts.put(script, name);
-                    named.add(new PlanLine("script", name + " stands for:\n" + script));
+                    named.add(new PlanLine("script", name + " is:\n" + script));
                 }
                 text = text.replace(script, scripts.getOrDefault(script, script));
             }

@@ -51,7 +51,7 @@ final class LongPlanTest {
         assertThat(new LongPlan().withNamedScripts(lines))
                 .extracting(PlanLine::text)
                 .containsExactly(
-                        "<script 1> stands for:\n" + script,
+                        "<script 1> is:\n" + script,
                         "perl -e <script 1> -- '/a b'",
                         "perl -e <script 1> -- /b",
                         "perl -e <script 1> -- /c",
