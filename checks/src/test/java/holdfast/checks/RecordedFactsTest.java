@@ -29,7 +29,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RecordedFactsTest {
 
     private static final List<Check<?>> CHECKS =
-            Library.read(Library.names(), Catalogue.registry()).addTo(Catalogue.registry(), Library.names()).all().stream()
+            Library.read(Library.names(), Catalogue.registry())
+                    .addTo(Catalogue.registry(), Library.names())
+                    .all()
+                    .stream()
                     .filter(check -> Library.familyOf(check.id()).isPresent())
                     .toList();
 
@@ -49,7 +52,9 @@ final class RecordedFactsTest {
             if (records) {
                 record(command, out, err);
             }
-            node.gives(command.name(), new Output(0, Files.readString(out), Files.exists(err) ? Files.readString(err) : ""));
+            node.gives(
+                    command.name(),
+                    new Output(0, Files.readString(out), Files.exists(err) ? Files.readString(err) : ""));
         }
         Map<String, String> results = new TreeMap<>();
         for (Check<?> check : CHECKS) {

@@ -152,6 +152,15 @@ final class SysctlFix {
                     "%s = %s can disconnect guests that this node routes: %s".formatted(name, value, routes),
                     "waive the check for this node, or set the value manually");
         }
+        Optional<SysctlFiles.Line> enabling =
+                files.deciding(key).filter(line -> line.value().equals(Optional.of("1")));
+        if (isForwarding && value.equals("0") && enabling.isPresent()) {
+            // A standby node has forwarded nothing yet.
+            return refuse(
+                    "%s turns forwarding on, which guests may need after a migration"
+                            .formatted(enabling.get().place()),
+                    "remove that line if no guest is routed here, or waive the check");
+        }
         boolean ignoresAdvertisements = isForwarding
                 ? key.startsWith("net/ipv6/") && !value.equals("0") && changes
                 : ADVERTISEMENTS.matcher(key).matches() && value.equals("0");

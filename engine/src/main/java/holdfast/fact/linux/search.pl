@@ -1,7 +1,7 @@
 # Searches the system's own file systems. Rows: a path for each match, then the number of matches.
 # A path is excluded by name before it is examined, so that a hung mount is never touched.
 my ($most_entries, $most_shown) = (2_000_000, 40);
-my %skip = map { $_ => 1 } qw(/proc /sys /dev /run /mnt /media /etc/pve /var/lib/vz /var/lib/lxc /var/lib/lxcfs
+my %skip = map { $_ => 1 } qw(/proc /sys /dev /run /mnt /media /etc/pve /var/lib/lxc /var/lib/lxcfs
     /var/lib/ceph /var/lib/docker /var/lib/containerd /var/lib/containers /var/lib/machines);
 my %system = map { $_ => 1 } qw(/ /boot /etc /home /opt /root /tmp /usr /usr/local /var /var/lib /var/log /var/log/audit /var/tmp);
 my %local = map { $_ => 1 } qw(ext2 ext3 ext4 xfs btrfs zfs f2fs tmpfs overlay);
@@ -14,7 +14,24 @@ for (split /\n/, slurp("/proc/self/mounts") // give_up("/proc/self/mounts: $!"))
 $skip{$_} = 1 for grep { !$system{$_} || !$local{$type{$_}} } keys %type;
 give_up("the root file system is not a local one") if $skip{"/"};
 give_up("/etc/pve is not mounted, so the paths of the guest storages are unknown") if -e "/usr/bin/pmxcfs" && !-e "/etc/pve/local";
-$skip{s{(?<=.)/+\z}{}r =~ s{/+}{/}gr} = 1 for needed("/etc/pve/storage.cfg") =~ /^\s+(?:path|mountpoint)\s+(\/.*?)\s*$/mg;
+
+# Follows the symbolic links in a path, up to the first part that is skipped anyway.
+sub resolved {
+    my ($path) = @_;
+    my @names = split m{/}, $path;
+    my ($done, $links) = ("", 0);
+    while (!$skip{$done} && defined(my $name = shift @names)) {
+        next if $name eq "" || $name eq ".";
+        my $next = $name eq ".." ? $done =~ s{/[^/]*\z}{}r : "$done/$name";
+        my $target = $skip{$next} || $links > 40 ? undef : readlink $next;
+        if (!defined $target) { $done = $next; next }
+        $links++;
+        $done = "" if $target =~ m{^/};
+        unshift @names, split m{/}, $target;
+    }
+    return $done;
+}
+$skip{ resolved($_) } = 1 for "/var/lib/vz", needed("/etc/pve/storage.cfg") =~ /^\s+(?:path|mountpoint)\s+(\/.*?)\s*$/mg;
 
 my (%found, %count, %user, %group, $entries);
 

@@ -101,6 +101,9 @@ class SysctlFactTest {
                         .replacing("|firewall|", "|ipv4|it has forwarded packets")
                         .refusal("{sysctl: net.ipv4.ip_forward, equals: 0}"))
                 .contains("guests");
+        assertThat(node("net/ipv4/ip_forward", "1", "a.conf|2|net.ipv4.ip_forward=1")
+                        .refusal("{sysctl: net.ipv4.ip_forward, equals: 0}"))
+                .contains("a.conf:2 turns forwarding on");
         assertThat(node("net/ipv6/conf/all/accept_ra", "1")
                         .replacing("|firewall|", "|advertised|")
                         .refusal("{sysctl: net.ipv6.conf.all.accept_ra, equals: 0}"))
