@@ -113,7 +113,7 @@
   why: A user who can place a program in the path can run code as root.
   require:
     - {file: [/usr/local/sbin, /usr/local/bin, /usr/sbin, /usr/bin], type: directory, owner: root, max_mode: "2755"}
-    - {setting: ENV_SUPATH, in: login.defs, not_matches: '[=:](:|$|[^/])', if_missing: pass}
+    - {setting: ENV_SUPATH, in: login.defs, not_matches: '[=:]($|[^/])|^[^/=]+(:|/|$)|^:', if_missing: pass}
   advice: make root the owner, remove write access for others, and keep only absolute paths in ENV_SUPATH
 
 - id: cis.system-shells
@@ -138,17 +138,20 @@
 
 - id: cis.shell-timeout
   title: Idle login shells end after at most 15 minutes
-  problem: Idle login shells stay open
+  problem: Idle login shells stay open, or users can turn the timeout off
   severity: low
   tags: [accounts]
   why: An unattended shell keeps its privileges.
   require:
     - any:
-        - {file: /etc/profile, matches: &limit '^\s*(readonly |export |declare -rx |typeset -xr )?TMOUT=([1-9]\d?|[1-8]\d\d|900)\b'}
+        - {file: /etc/profile, matches: &limit '^[^#\n]*\bTMOUT=([1-9]\d?|[1-8]\d\d|900)\b'}
         - {file: "/etc/profile.d/*.sh", where: {matches: *limit}, exists: true}
     - any:
-        - {file: /etc/profile, matches: &fixed '^[^#\n]*\b(readonly|(declare|typeset) -\w*r\w*) TMOUT\b'}
-        - {file: "/etc/profile.d/*.sh", where: {matches: *fixed}, exists: true}
+        - {file: /etc/profile, matches: &readonly '^[^#\n]*\b(readonly|(declare|typeset) -x?rx?) TMOUT\b'}
+        - {file: "/etc/profile.d/*.sh", where: {matches: *readonly}, exists: true}
+    - any:
+        - {file: /etc/profile, matches: &exported '^[^#\n]*\b(export|(declare|typeset) -r?xr?) TMOUT\b'}
+        - {file: "/etc/profile.d/*.sh", where: {matches: *exported}, exists: true}
     - file: [/etc/profile, /etc/bash.bashrc, "/etc/profile.d/*.sh"]
       not_matches: '^[^#\n]*TMOUT=(0|90[1-9]|9[1-9]\d|\d{4,})\b'
       if_missing: pass
@@ -158,9 +161,8 @@
       template: |
         # Written by holdfast for the check cis.shell-timeout.
         case $- in *i*)
-            if ! readonly -p | grep -q " TMOUT="; then
-                readonly TMOUT=900
-                export TMOUT
+            if command -v typeset >/dev/null && ! readonly -p | grep -q " TMOUT="; then
+                typeset -xr TMOUT=900
             fi
         esac
 

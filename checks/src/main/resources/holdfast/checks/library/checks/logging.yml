@@ -145,6 +145,7 @@
       - {unit: rsyslog.service, active: true}
   require:
     - {listening: "*", where: {program: rsyslogd, loopback: false, port: {at_most: 32767}}, exists: false}
+    - {file: [/etc/rsyslog.conf, "/etc/rsyslog.d/*.conf"], not_matches: '(?i)^[^#\n]*(load|type)[\s="]+im(p?tcp|udp|relp)\b', if_missing: pass}
   advice: remove the imudp and imtcp inputs from the rsyslog configuration
 
 - id: cis.log-permissions

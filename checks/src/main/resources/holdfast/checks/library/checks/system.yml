@@ -357,9 +357,14 @@
   why: &core-why A core dump can contain passwords, keys and the memory of guests.
   require:
     - any:
-        - {file: /etc/security/limits.conf, matches: &core '^\*\s+(hard|-)\s+core\s+0\s*(#.*)?$'}
+        - {file: /etc/security/limits.conf, matches: &core '^\s*\*\s+(hard|-)\s+core\s+0\s*(#.*)?$'}
         - {file: "/etc/security/limits.d/*.conf", where: {matches: *core}, exists: true}
-    - {file: [/etc/security/limits.conf, "/etc/security/limits.d/*.conf"], not_matches: '^\*\s+(hard|-)\s+core\s+[^0\s]', if_missing: pass}
+    - any:
+        - {file: [/etc/security/limits.conf, "/etc/security/limits.d/*.conf"], not_matches: &dumps '^\s*\*\s+(hard|-)\s+core\s+[^0\s]', if_missing: pass}
+        # The last file wins. Debian 13 allows core dumps in 10-coredump-debian.conf.
+        - all:
+            - {file: "/etc/security/limits.d/[a-z]*.conf", where: {matches: *core}, exists: true}
+            - {file: "/etc/security/limits.d/[a-z]*.conf", not_matches: *dumps}
   fix:
     - write: /etc/security/limits.d/holdfast-core.conf
       template: |

@@ -287,7 +287,10 @@ controls:
   "5.2.3": [cis.sudo-log]
   "5.2.5": [cis.sudo-authentication]
   "5.2.6": [cis.sudo-timeout]
-  "5.2.7": [cis.su-restricted]
+  "5.2.7":
+    status: partly-covered
+    reason: The group that may use su is not checked for members.
+    checks: [cis.su-restricted]
   "5.3.1.1":
     status: partly-covered
     reason: Whether a newer version is available is not checked.
