@@ -133,7 +133,7 @@ final class LabEngine {
         }
     }
 
-    private static Path root() {
+    static Path root() {
         Path here = Path.of("").toAbsolutePath();
         for (Path at = here; at != null; at = at.getParent()) {
             if (Files.isExecutable(at.resolve("lab/image/build"))) {
