@@ -8,6 +8,7 @@ import holdfast.problem.Problems;
 import holdfast.text.Glob;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -46,6 +47,13 @@ public final class CheckSelection {
     public CheckRegistry withFrameworks(CheckRegistry registry, List<Host> hosts, CheckSources sources) {
         // Tags select no framework: cis is also a tag of built-in checks.
         return frameworks.addTo(registry, hosts, ids, sources);
+    }
+
+    /** Returns a note if a tag may have been meant as a framework. */
+    public Optional<String> hint(CheckRegistry registry) {
+        return tags.contains("cis") && registry.frameworks().isEmpty()
+                ? Optional.of("the tag cis selects only a few related checks; for the benchmark, use --framework cis")
+                : Optional.empty();
     }
 
     /** Uses the given checks unless the command line selects some. */

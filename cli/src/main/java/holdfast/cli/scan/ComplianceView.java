@@ -28,7 +28,7 @@ final class ComplianceView {
 
     private static final String INDENT = "    ";
     private static final int NAMES = 6;
-    private static final int CONTROLS = 12;
+    private static final int CONTROLS = 20;
     private static final int SCORES = 5;
 
     private final Terminal terminal;
@@ -52,10 +52,13 @@ final class ComplianceView {
                 terminal.out().println();
                 Text.wrap("  ", version.framework().title(), terminal.columns())
                         .forEach(line -> terminal.out().println(terminal.bold(line)));
+                boolean isSelection = assessment.omittedChecks() > 0;
                 if (all) {
-                    version.controls().forEach(result -> control(version, result));
+                    version.controls().stream()
+                            .filter(result -> !isSelection || hasResult(result.score()))
+                            .forEach(result -> control(version, result));
                 }
-                sections(version, !all && assessment.omittedChecks() > 0);
+                sections(version, isSelection);
                 accepted("deviations", version.accepted(ControlStatus.DEVIATION));
                 accepted("waived", version.accepted(ControlStatus.WAIVED));
                 nodes(assessment, version);
@@ -98,7 +101,7 @@ final class ComplianceView {
         Map<String, Score> rows = new LinkedHashMap<>();
         version.sections().forEach((section, results) -> rows.put(section, Score.ofWorst(results)));
         if (onlyChecked) {
-            rows.values().removeIf(score -> score.scored() + score.count(ControlStatus.WAIVED) == 0);
+            rows.values().removeIf(score -> !hasResult(score));
         }
         rows.put("all sections", Score.ofWorst(version.controls()));
         int width = Math.max(
@@ -122,6 +125,10 @@ final class ComplianceView {
         });
     }
 
+    private static boolean hasResult(Score score) {
+        return score.scored() + score.count(ControlStatus.WAIVED) > 0;
+    }
+
     private void accepted(String label, List<Compliance.Accepted> accepted) {
         if (accepted.isEmpty()) {
             return;
@@ -131,7 +138,7 @@ final class ComplianceView {
                     .map(one -> one.control().number())
                     .distinct()
                     .toList();
-            print(INDENT + label + ": ", Plural.list(numbers, CONTROLS));
+            print(INDENT + label + ": ", Plural.list(numbers, CONTROLS) + " (on at least one node; -v shows why)");
             return;
         }
         terminal.out().println(INDENT + label + ":");

@@ -36,6 +36,7 @@ import holdfast.notify.Channel;
 import holdfast.problem.ProblemsException;
 import holdfast.report.ReportFormat;
 import holdfast.report.ReportModel;
+import holdfast.result.Assessment;
 import holdfast.result.Run;
 import holdfast.result.Shard;
 import holdfast.run.Alias;
@@ -68,7 +69,7 @@ import picocli.CommandLine.Spec;
             "0:passed",
             "1:findings at or above --fail-on; with --fail-on-drift, only drift and expired waivers; with --discover, also a mismatch between the inventory and a cluster",
             "2:usage, inventory or policy error; no node was contacted",
-            "3:a node is unreachable, a result is unknown, or storing the run or sending a notification failed",
+            "3:a node is unreachable or not assessed, a result is unknown, or storing the run or sending a notification failed",
             "130:interrupted"
         },
         footer = {
@@ -174,6 +175,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         List<Host> selected = inventory.select(loaded);
         CheckRegistry registry = selection.withFrameworks(available, selected, sources);
         List<Check<?>> checks = sources.select(selection, registry, inventory.sources, notices);
+        selection.hint(registry).ifPresent(notices);
         sources.ignored(inventory.sources).forEach(facts);
         sources.validate(selected, notices);
         inventory.chosen().forEach(facts);
@@ -251,7 +253,9 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             int code = since.threshold().isPresent() && drift.isPresent()
                     ? run.exitCodeByDrift(since.threshold().get().reached(drift.get()))
                     : run.exitCode(threshold);
-            return notified && !archive.broken() ? code : Math.max(code, 3);
+            boolean isAssessed = Assessment.of(run, registry.frameworks()).stream()
+                    .allMatch(assessment -> assessment.unassessed().isEmpty());
+            return notified && isAssessed && !archive.broken() ? code : Math.max(code, 3);
         }
     }
 

@@ -41,8 +41,8 @@ final class ComplianceViewTest {
         assertThat(show(mixed(FrameworkSamples.unreachable("down")), FrameworkSamples.both(), false))
                 .containsPattern("1 System +1 +1 +- +1 +1 +1\n")
                 .contains(
-                        "deviations: 1.3, 1.4\n",
-                        "waived: 1.3\n",
+                        "deviations: 1.3, 1.4 (",
+                        "waived: 1.3 (",
                         "score: 50% on pve1, pve2\n",
                         "cis score: 71% (partial) on 3 of 4 nodes",
                         "not in the score: down (could not be read)")

@@ -74,7 +74,7 @@ final class SysctlFix {
             if (deviation.found().isEmpty()) {
                 return Remedy.refused(
                         "the kernel does not have the parameter",
-                        "load the module that provides it, or set if_missing in the check");
+                        "use a kernel or load a module that provides it, or waive the check");
             }
             if (wanted.isEmpty()) {
                 return Remedy.refused("the check names no value to set", "add 'equals' or 'one_of' to the check");

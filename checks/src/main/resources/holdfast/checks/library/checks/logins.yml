@@ -128,7 +128,7 @@
   why: A low limit slows down password guessing.
   require:
     - {sshd: MaxAuthTries, at_most: 4}
-  advice: "set this in the policy, then run holdfast fix: sshd: {max_auth_tries: 4}"
+  advice: "change the policy, so that the fix of sshd.max-auth-tries sets it: sshd: {max_auth_tries: 4}"
 
 - id: cis.sshd-sessions
   title: SSH allows at most ten sessions per connection

@@ -73,7 +73,9 @@ controls:
     status: partly-covered
     reason: The running kernel is checked, not the boot loader configuration.
     checks: [cis.apparmor-enabled]
-  "1.3.1.3": [cis.apparmor-enabled, cis.apparmor-profiles]
+  "1.3.1.3":
+    title: AppArmor profiles are loaded
+    checks: [cis.apparmor-enabled, cis.apparmor-profiles]
   "1.4.1":
     status: partly-covered
     reason: Only /boot/grub/grub.cfg is read, not the boot partitions of proxmox-boot-tool.
@@ -81,7 +83,9 @@ controls:
   "1.4.2": [cis.grub-config]
   "1.5.1": [cis.address-randomization]
   "1.5.2": [cis.ptrace-scope]
-  "1.5.3": [cis.setuid-core-dumps, cis.core-limit, cis.coredump-size, cis.coredump-storage]
+  "1.5.3":
+    title: Core dumps are limited
+    checks: [cis.setuid-core-dumps, cis.core-limit, cis.coredump-size, cis.coredump-storage]
   "1.6.1": [cis.banner-motd]
   "1.6.2": [cis.banner-console]
   "1.6.3": [cis.banner-network]
@@ -162,10 +166,13 @@ controls:
   "2.2.4": [cis.client-telnet]
   "2.2.5": [cis.client-ldap]
   "2.2.6": [cis.client-ftp]
-  "2.3.1.1": [time.synchronized]
+  "2.3.1.1":
+    title: One time daemon keeps the clock synchronized
+    checks: [time.synchronized]
   "2.3.2.1": [cis.timesyncd-servers]
   "2.3.2.2": [cis.timesyncd-service]
   "2.3.3.1":
+    title: Time servers of chrony
     status: partly-covered
     reason: Whether the time sources are approved needs a review.
     checks: [time.synchronized]
@@ -203,7 +210,7 @@ controls:
   "4.1.1": [cis.single-firewall]
   "4.2.1":
     status: deviation
-    title: ufw as the host firewall
+    title: A host firewall is active (the Proxmox VE firewall in place of ufw)
     reason: The Proxmox VE firewall manages the rules. A second firewall would overwrite them or block cluster traffic.
     checks: [firewall.enabled]
   "4.2.2":
@@ -212,7 +219,7 @@ controls:
     reason: The Proxmox VE firewall manages the rules. A second firewall would overwrite them or block cluster traffic.
   "4.2.3":
     status: deviation
-    title: ufw as the host firewall
+    title: A host firewall is active (the Proxmox VE firewall in place of ufw)
     reason: The Proxmox VE firewall manages the rules. A second firewall would overwrite them or block cluster traffic.
     checks: [firewall.enabled]
   "4.2.4":
@@ -229,7 +236,7 @@ controls:
     reason: The Proxmox VE firewall manages the rules. A second firewall would overwrite them or block cluster traffic.
   "4.2.7":
     status: deviation
-    title: ufw as the host firewall
+    title: A host firewall is active (the Proxmox VE firewall in place of ufw)
     reason: The Proxmox VE firewall manages the rules. A second firewall would overwrite them or block cluster traffic.
     checks: [firewall.enabled]
   "4.3.1":
@@ -272,10 +279,18 @@ controls:
     status: deviation
     title: nftables.service as the host firewall
     reason: The Proxmox VE firewall manages the rules. A second firewall would overwrite them or block cluster traffic.
-  "4.4.1.1": [firewall.enabled]
-  "4.4.1.2": [cis.single-firewall]
-  "4.4.1.3": [cis.single-firewall]
-  "4.4.2.1": [firewall.enabled]
+  "4.4.1.1":
+    title: iptables tools for the Proxmox VE firewall
+    checks: [firewall.enabled]
+  "4.4.1.2":
+    title: No nftables.service next to iptables
+    checks: [cis.single-firewall]
+  "4.4.1.3":
+    title: No ufw next to iptables
+    checks: [cis.single-firewall]
+  "4.4.2.1":
+    title: IPv4 input is denied by default
+    checks: [firewall.enabled]
   "4.4.2.2":
     status: deviation
     title: Custom loopback rules
@@ -286,10 +301,13 @@ controls:
     title: Rules for outgoing connections
     reason: Compare the output policy and rules with your requirements.
   "4.4.2.4":
+    title: IPv4 rules for the open ports
     status: partly-covered
     reason: The check reports ports that untrusted networks can reach, not whether each port has a rule.
     checks: [firewall.exposure]
-  "4.4.3.1": [firewall.enabled]
+  "4.4.3.1":
+    title: IPv6 input is denied by default
+    checks: [firewall.enabled]
   "4.4.3.2":
     status: deviation
     title: Custom loopback rules
@@ -300,6 +318,7 @@ controls:
     title: Rules for outgoing connections
     reason: Compare the output policy and rules with your requirements.
   "4.4.3.4":
+    title: IPv6 rules for the open ports
     status: partly-covered
     reason: The check reports ports that untrusted networks can reach, not whether each port has a rule.
     checks: [firewall.exposure]
@@ -308,14 +327,19 @@ controls:
   "5.1.3": [cis.ssh-public-host-keys]
   "5.1.4": [cis.sshd-users]
   "5.1.5": [cis.sshd-banner]
-  "5.1.6": [sshd.crypto]
+  "5.1.6":
+    title: SSH ciphers
+    checks: [sshd.crypto]
   "5.1.7": [cis.sshd-keepalive]
   "5.1.10": [cis.sshd-host-based]
   "5.1.11": [cis.sshd-rhosts]
-  "5.1.12": [sshd.crypto]
+  "5.1.12":
+    title: SSH key exchange algorithms
+    checks: [sshd.crypto]
   "5.1.13": [cis.sshd-login-time]
   "5.1.14": [cis.sshd-log-level]
   "5.1.15":
+    title: SSH message authentication codes
     status: partly-covered
     reason: sshd.crypto also accepts umac-128-etm@openssh.com.
     checks: [sshd.crypto]
@@ -344,24 +368,24 @@ controls:
   "5.3.1.3": [cis.pam-pwquality-installed]
   "5.3.2.1": [cis.pam-unix]
   "5.3.2.2": [cis.pam-faillock]
-  "5.3.2.3": [cis.pam-pwquality-installed, cis.pam-pwquality]
+  "5.3.2.3": [cis.pam-pwquality, cis.pam-pwquality-installed]
   "5.3.2.4": [cis.pam-pwhistory]
-  "5.3.3.1.1": [cis.pam-faillock, cis.lockout-attempts]
-  "5.3.3.1.2": [cis.pam-faillock, cis.lockout-time]
-  "5.3.3.2.1": [cis.pam-pwquality-installed, cis.pam-pwquality, cis.password-difference]
-  "5.3.3.2.2": [cis.pam-pwquality-installed, cis.pam-pwquality, cis.password-length]
+  "5.3.3.1.1": [cis.lockout-attempts, cis.pam-faillock]
+  "5.3.3.1.2": [cis.lockout-time, cis.pam-faillock]
+  "5.3.3.2.1": [cis.password-difference, cis.pam-pwquality-installed, cis.pam-pwquality]
+  "5.3.3.2.2": [cis.password-length, cis.pam-pwquality-installed, cis.pam-pwquality]
   "5.3.3.2.3":
     status: manual
     title: Character classes in passwords
     reason: Set minclass or the credit options of pwquality as your policy requires.
-  "5.3.3.2.4": [cis.pam-pwquality-installed, cis.pam-pwquality, cis.password-repeats]
-  "5.3.3.2.5": [cis.pam-pwquality-installed, cis.pam-pwquality, cis.password-sequences]
-  "5.3.3.2.6": [cis.pam-pwquality-installed, cis.pam-pwquality, cis.password-dictionary]
-  "5.3.3.2.7": [cis.pam-pwquality-installed, cis.pam-pwquality, cis.password-enforced]
-  "5.3.3.2.8": [cis.pam-pwquality-installed, cis.pam-pwquality, cis.password-root]
-  "5.3.3.3.1": [cis.pam-pwhistory, cis.history-length]
-  "5.3.3.3.2": [cis.pam-pwhistory, cis.history-root]
-  "5.3.3.3.3": [cis.pam-pwhistory, cis.history-token]
+  "5.3.3.2.4": [cis.password-repeats, cis.pam-pwquality-installed, cis.pam-pwquality]
+  "5.3.3.2.5": [cis.password-sequences, cis.pam-pwquality-installed, cis.pam-pwquality]
+  "5.3.3.2.6": [cis.password-dictionary, cis.pam-pwquality-installed, cis.pam-pwquality]
+  "5.3.3.2.7": [cis.password-enforced, cis.pam-pwquality-installed, cis.pam-pwquality]
+  "5.3.3.2.8": [cis.password-root, cis.pam-pwquality-installed, cis.pam-pwquality]
+  "5.3.3.3.1": [cis.history-length, cis.pam-pwhistory]
+  "5.3.3.3.2": [cis.history-root, cis.pam-pwhistory]
+  "5.3.3.3.3": [cis.history-token, cis.pam-pwhistory]
   "5.3.3.4.1": [cis.pam-nullok]
   "5.3.3.4.2": [cis.unix-history]
   "5.3.3.4.3": [cis.unix-hash]
