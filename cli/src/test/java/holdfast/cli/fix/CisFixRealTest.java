@@ -42,6 +42,8 @@ final class CisFixRealTest {
     void fixesAreAppliedOnceAndUndone(Release release) throws JournalException {
         RealCluster cluster = SharedCluster.fresh(release);
         RealNode node = cluster.node("pve1");
+        // These parameters belong to the container's network namespace.
+        node.sh("for d in /proc/sys/net/ipv[46]; do mount --bind $d $d && mount -o remount,bind,rw $d; done");
         RealFix fix = new RealFix(cluster, directory);
         NodeState before = NodeState.withAllConfiguration(node);
 
