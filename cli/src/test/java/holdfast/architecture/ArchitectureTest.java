@@ -33,8 +33,9 @@ import org.jspecify.annotations.NullMarked;
 @AnalyzeClasses(packages = "holdfast", importOptions = ArchitectureTest.MainClassesOnly.class)
 final class ArchitectureTest {
 
-    private static final DescribedPredicate<JavaClass> JAVA_CHECKS =
-            assignableTo(Check.class).and(not(INTERFACES)).and(not(resideInAPackage("holdfast.checkfile")));
+    private static final DescribedPredicate<JavaClass> JAVA_CHECKS = assignableTo(Check.class)
+            .and(not(INTERFACES))
+            .and(not(resideInAnyPackage("holdfast.checkfile", "holdfast.checks")));
 
     /** Excludes test directories and test JARs. */
     static final class MainClassesOnly implements ImportOption {
