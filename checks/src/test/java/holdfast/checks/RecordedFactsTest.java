@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Evaluates the checks of all frameworks on facts from genuine Proxmox VE nodes, as installed and after the CIS fixes. To
+ * Evaluates the checks of all frameworks on facts from genuine Proxmox VE nodes, before and after the CIS fixes. To
  * record one again, pass {@code -Dfacts.record=NAME} and a root shell such as {@code -Dfacts.shell='ssh root@pve1 sh'}.
  */
 final class RecordedFactsTest {

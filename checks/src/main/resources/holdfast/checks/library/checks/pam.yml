@@ -81,7 +81,7 @@
     - {setting: pam_faillock.so, in: pam/common-auth, where: {arguments: {contains: preauth}}, exists: true}
     - {setting: pam_faillock.so, in: pam/common-auth, where: {arguments: {contains: authfail}}, exists: true}
     - {setting: pam_faillock.so, in: pam/common-account, exists: true}
-  warning: anyone who knows a user name can lock that user's password logins for a while; 'faillock --user NAME --reset' unlocks it
+  warning: three wrong passwords lock the password logins of any user but root, including a break-glass user; 'faillock --user NAME --reset' unlocks it
   fix:
     # pam-auth-update has no dry run, and succeeds even if it skips modified files. This calls its own test for them.
     - &managed
@@ -114,7 +114,7 @@
 
 - id: cis.lockout-attempts
   title: An account is locked after at most five wrong passwords
-  problem: The lockout limit is missing or above five attempts
+  problem: The lockout is not active, or allows more than five attempts
   severity: low
   tags: [pam]
   why: *lockout-why
@@ -124,7 +124,7 @@
 
 - id: cis.lockout-time
   title: A lockout lasts at least 15 minutes
-  problem: The lockout time is missing or below 15 minutes
+  problem: The lockout is not active, or lasts less than 15 minutes
   severity: low
   tags: [pam]
   why: *lockout-why
