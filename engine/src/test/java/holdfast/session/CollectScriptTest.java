@@ -433,7 +433,7 @@ final class CollectScriptTest {
     @Test
     void duplicateProbeNamesAreRejected() {
         List<ProbeCommand> twice = new ArrayList<>(List.of(COMMANDS.get(0), command("a.plain", "echo other", 5)));
-        assertThatThrownBy(() -> script(twice)).hasMessageContaining("duplicate probe name");
+        assertThatThrownBy(() -> script(twice)).hasMessageContaining("share the probe name a.plain");
     }
 
     private static byte[] concat(byte[]... parts) {
