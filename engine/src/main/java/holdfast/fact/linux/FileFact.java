@@ -166,7 +166,7 @@ public final class FileFact implements Fact<Rows> {
             Optional<String> refusal = writes ? FileWrites.problem(path, false) : Optional.empty();
             if (deviation.found().isPresent()
                     && !deviation.found().get().value(BEHIND_LINK).equals(Reading.known("0"))) {
-                // Whoever can replace the link could direct the change at any file.
+                // A user who can replace the link could direct the change at any file.
                 refusal = Optional.of(path + " is a symbolic link, or is below one");
             }
             refusal = refusal.isPresent() ? refusal : permissions.add(path, deviation);
