@@ -13,7 +13,8 @@ public record CheckDefinition(
         Severity severity,
         List<String> tags,
         List<String> references,
-        boolean proxmoxOnly) {
+        boolean proxmoxOnly,
+        int since) {
 
     /** Cached, because definitions are looked up very often. */
     private static final ClassValue<CheckDefinition> ANNOTATED = new ClassValue<>() {
@@ -30,13 +31,19 @@ public record CheckDefinition(
                     info.severity(),
                     List.of(info.tags()),
                     List.of(info.references()),
-                    info.proxmoxOnly());
+                    info.proxmoxOnly(),
+                    info.since());
         }
     };
 
     public CheckDefinition {
         tags = List.copyOf(tags);
         references = List.copyOf(references);
+    }
+
+    /** Returns a copy for a built-in check that was introduced in this {@link ChecksVersion}. */
+    public CheckDefinition since(int version) {
+        return new CheckDefinition(id, title, problem, severity, tags, references, proxmoxOnly, version);
     }
 
     /** Returns the definition in a class's {@link CheckInfo}. */

@@ -29,4 +29,7 @@ public @interface CheckInfo {
 
     /** Whether the check is specific to Proxmox VE and is skipped on other machines. */
     boolean proxmoxOnly() default true;
+
+    /** The {@link ChecksVersion} that introduced the check. */
+    int since() default 1;
 }

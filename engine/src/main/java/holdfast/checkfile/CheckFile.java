@@ -154,7 +154,8 @@ public final class CheckFile {
                 map.get("references").map(value -> fields.literals(value, "references")).orElse(List.of()).stream()
                         .map(reference -> Clean.line(reference, 300))
                         .toList(),
-                platform.proxmox().orElse(false));
+                platform.proxmox().orElse(false),
+                /* since= */ 1);
     }
 
     private static Optional<String> line(Value value, String key, Fields fields) {

@@ -239,7 +239,10 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
                 Finding former = old.remove(finding.check());
                 if (former == null && checks.contains(finding.check())) {
                     appeared(subject, cluster, finding);
-                } else if (former != null && checks.contains(finding.check())) {
+                } else if (former != null
+                        && checks.contains(finding.check())
+                        && !former.uncounted()
+                        && !finding.uncounted()) {
                     kind(former, finding, wasReadable)
                             .ifPresent(kind -> found.add(new Difference(
                                     kind,

@@ -134,7 +134,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             Set<Topic> wanted) {
         FormerSeverities severities = new FormerSeverities(baseline, previous);
         List<Condition> now = Condition.of(run);
-        boolean first = notified.isEmpty() || notified.keySet().stream().allMatch(Notification::isOfRun);
+        boolean first = isFirst(notified);
         Map<String, String> before = new LinkedHashMap<>();
         if (first) {
             baseline.ifPresent(former -> Condition.of(former).forEach(one -> before.put(one.key(), one.state())));
@@ -183,6 +183,11 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
             add(events, began(failure, Change.BEGAN, true), wanted);
         }
         return new Notification(events, after);
+    }
+
+    /** Whether the channel has never received the state of a run. */
+    static boolean isFirst(Map<String, String> notified) {
+        return notified.keySet().stream().allMatch(Notification::isOfRun);
     }
 
     private static boolean isOfRun(String key) {

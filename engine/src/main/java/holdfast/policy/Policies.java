@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A profile with the policy files merged over it. The inventory's {@code holdfast:} maps refine it per host. */
@@ -34,6 +35,9 @@ public final class Policies {
     private static final String DEFAULT_PROFILE = "baseline";
     private static final Map<String, Map<String, Setting>> PROFILES =
             PolicyKeys.PROFILES.stream().collect(Collectors.toUnmodifiableMap(name -> name, Policies::profile));
+
+    private static final Pattern LATER_KEYS = Pattern.compile(
+            "host\\.admin_|vars:|frameworks:|checks_version:|updates\\.|guests\\.|logging\\.(?!max_failed_logins)");
 
     private final Map<String, Setting> file;
     private final List<String> notices = new ArrayList<>();
@@ -158,11 +162,12 @@ public final class Policies {
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    /** Omits unused optional keys, so that a policy written before they existed keeps its digest. */
+    /** Omits the later keys that have their default, so that a policy written before they existed keeps its digest. */
     private static String digested(Policy policy) {
+        List<String> defaults = canonical(builtIn(policy.profile()).base());
         return canonical(policy).stream()
-                .filter(line -> !line.equals("host.admin_user: \"\"") && !line.equals("host.admin_keys: []"))
-                .filter(line -> !line.equals("vars: {}") && !line.equals("frameworks: []"))
+                .filter(line ->
+                        !defaults.contains(line) || !LATER_KEYS.matcher(line).lookingAt())
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 

@@ -29,7 +29,10 @@ public record Policy(
         Backup backup,
         List<Waiver> waivers,
         Map<String, List<String>> vars,
-        List<String> frameworks) {
+        List<String> frameworks,
+        Updates updates,
+        Guests guests,
+        String checksVersion) {
 
     public Policy {
         waivers = List.copyOf(waivers);
@@ -67,7 +70,10 @@ public record Policy(
                 backup,
                 waivers,
                 vars,
-                frameworks);
+                frameworks,
+                updates,
+                guests,
+                checksVersion);
     }
 
     /** Returns a copy that also allows this run to remove tokens that an access list marks as in use. */
@@ -86,7 +92,10 @@ public record Policy(
                 backup,
                 waivers,
                 vars,
-                frameworks);
+                frameworks,
+                updates,
+                guests,
+                checksVersion);
     }
 
     /**
@@ -192,8 +201,48 @@ public record Policy(
      * The logging settings.
      *
      * @param maxFailedLogins the maximum number of failed logins per day for one user or source address
+     * @param days how long the journal and the API access log must be kept
+     * @param requireForwarding whether a node fails if the policy names no collector
+     * @param collector the syslog server as {@code HOST:PORT}; empty if the policy sets none
+     * @param collectorCa the CAs that issue the collector's certificate
+     * @param verifyCommand a command on the controller that looks up a marked line; empty if the policy sets none
      */
-    public record Logging(int maxFailedLogins) {}
+    public record Logging(
+            int maxFailedLogins,
+            int days,
+            boolean requireForwarding,
+            Optional<String> collector,
+            CaFile collectorCa,
+            Optional<String> verifyCommand) {}
+
+    /**
+     * The update settings.
+     *
+     * @param channel the Proxmox repository that fixes configure; empty if the policy sets none
+     * @param maxDays how long a security update may be pending
+     */
+    public record Updates(Optional<String> channel, int maxDays) {}
+
+    /**
+     * The guest settings.
+     *
+     * @param unconfined the ids of guests that may have access to the host
+     * @param firewall whether every network device must have a firewall
+     * @param ipFilter whether every network device must have an IP filter
+     * @param withoutFirewall the ids of guests that need neither
+     * @param requireTenants whether a cluster with guests fails if the policy names no tenants
+     */
+    public record Guests(
+            List<String> unconfined,
+            boolean firewall,
+            boolean ipFilter,
+            List<String> withoutFirewall,
+            boolean requireTenants) {
+        public Guests {
+            unconfined = List.copyOf(unconfined);
+            withoutFirewall = List.copyOf(withoutFirewall);
+        }
+    }
 
     /**
      * The cluster settings.

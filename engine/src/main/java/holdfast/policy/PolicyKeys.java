@@ -177,6 +177,12 @@ public final class PolicyKeys {
                 "a command with its full path, such as /usr/sbin/smartctl -a /dev/*",
                 "commands with their full paths",
                 "^(/|\\^|sudoedit )[^\\x00-\\x1f]{1,500}$"),
+        CHANNEL("enterprise, no-subscription, or an empty string", "channels", "^(|enterprise|no-subscription)$"),
+        COLLECTOR(
+                "a host and port such as logs.example.com:6514, or an empty string",
+                "hosts and ports",
+                "^(|([A-Za-z0-9][A-Za-z0-9.-]{0,252}|\\[[0-9A-Fa-f:.]{2,45}\\]):[1-9][0-9]{0,4})$"),
+        COMMAND("a command on one line, or an empty string", "commands", "^[^\\x00-\\x1f]{0,1000}$"),
         LINE("a single line of text", "single lines of text", "^[^\\n\\r]{1,500}$"),
         DAY("a date such as 2026-12-31", "dates such as 2026-12-31", "^[0-9]{4}-[0-9]{2}-[0-9]{2}$");
 
@@ -209,8 +215,17 @@ public final class PolicyKeys {
                 case LINE -> !text.isBlank() && text.length() <= 500 && text.equals(Clean.line(text));
                 case BACKUP_TARGET -> text.isEmpty() || BackupTarget.parse(text).isPresent();
                 case RECIPIENT -> Recipient.parse(text).isPresent();
-                case NAME, FRAMEWORK, POOL, CLUSTER, FINGERPRINT, GUEST, BACKUP_KEY, SUDO_COMMAND ->
-                    text.matches(pattern);
+                case NAME,
+                        CHANNEL,
+                        COLLECTOR,
+                        COMMAND,
+                        FRAMEWORK,
+                        POOL,
+                        CLUSTER,
+                        FINGERPRINT,
+                        GUEST,
+                        BACKUP_KEY,
+                        SUDO_COMMAND -> text.matches(pattern);
             };
             if (valid) {
                 return Optional.empty();
@@ -257,11 +272,14 @@ public final class PolicyKeys {
     /** The built-in profiles. */
     public static final List<String> PROFILES = List.of("baseline", "enhanced");
 
+    private static final List<String> CHECKS_VERSIONS = List.of("latest", "1", "2");
+
     static final List<String> WAIVER_KEYS = List.of("check", "nodes", "reason", "owner", "expires");
 
     private static final Type ROOT_LOGIN = new Type.Choice(List.of("no", "prohibit-password", "yes"));
     private static final Type FLAG = new Type.Flag();
     private static final Type DAYS = new Type.IntegerRange(0, 3650);
+    private static final Type LIMIT = new Type.IntegerRange(1, 100_000_000);
     private static final Type MILLISECONDS = new Type.IntegerRange(1, 3_600_000);
 
     private static Field required(String name, Item item, String doc) {
@@ -287,7 +305,10 @@ public final class PolicyKeys {
                     new Field("members", new Type.ListOf(Item.SUBJECT), true, "the tenant's groups, users and tokens"),
                     listField("pools", Item.POOL, "the tenant's pools, including their members"),
                     listField("storages", Item.NAME, "the storages that the tenant may use"),
-                    listField("paths", Item.PATH, "additional ACL paths, including everything below them")));
+                    listField("paths", Item.PATH, "additional ACL paths, including everything below them"),
+                    new Field("max_memory_gib", LIMIT, false, "the total memory of the guests in its pools, in GiB"),
+                    new Field("max_cores", LIMIT, false, "their total number of virtual CPUs"),
+                    new Field("max_disk_gib", LIMIT, false, "the total size of their disks, in GiB")));
 
     private static final Type LISTS = new Type.Maps(
             "an access list",
@@ -373,6 +394,11 @@ public final class PolicyKeys {
                     new Type.Choice(PROFILES),
                     Policy::profile,
                     "The built-in profile that provides the defaults for all other keys."),
+            new Key(
+                    "checks_version",
+                    new Type.Choice(CHECKS_VERSIONS),
+                    Policy::checksVersion,
+                    "The [set of built-in checks](compliance.md#new-checks) that counts. Later checks are shown as new, and affect neither the exit code nor fixes."),
             new Key(
                     "sshd.root_login",
                     ROOT_LOGIN,
@@ -502,6 +528,66 @@ public final class PolicyKeys {
                     new Type.IntegerRange(1, 1_000_000),
                     p -> p.logging().maxFailedLogins(),
                     "The maximum number of failed logins per day for one user or source address. More failures are reported as password guessing."),
+            new Key(
+                    "logging.days",
+                    new Type.IntegerRange(1, 3650),
+                    p -> p.logging().days(),
+                    "How many days the journal and the API access log must be kept on each node."),
+            new Key(
+                    "logging.require_forwarding",
+                    FLAG,
+                    p -> p.logging().requireForwarding(),
+                    "Whether logs must be forwarded. If false, forwarding is only checked where logging.collector is set."),
+            new Key(
+                    "logging.collector",
+                    new Type.One(Item.COLLECTOR),
+                    p -> p.logging().collector().orElse(""),
+                    "The syslog server that receives the logs over TLS."),
+            new Key(
+                    "logging.collector_ca",
+                    new Type.CaFilePath(),
+                    p -> p.logging().collectorCa().path(),
+                    "A file on the controller with the CAs that issue the collector's certificate. If empty, the CAs that the node trusts are used."),
+            new Key(
+                    "logging.verify_command",
+                    new Type.One(Item.COMMAND),
+                    p -> p.logging().verifyCommand().orElse(""),
+                    "A command on the controller that succeeds if the collector has received a marked line."),
+            new Key(
+                    "updates.channel",
+                    new Type.One(Item.CHANNEL),
+                    p -> p.updates().channel().orElse(""),
+                    "The Proxmox repository that a fix configures. If empty, repositories are only checked."),
+            new Key(
+                    "updates.max_days",
+                    DAYS,
+                    p -> p.updates().maxDays(),
+                    "How many days an update from a security or Proxmox repository may be pending."),
+            new Key(
+                    "guests.unconfined",
+                    new Type.ListOf(Item.GUEST),
+                    p -> p.guests().unconfined(),
+                    "The guests that may be privileged or unconfined, or have host directories, devices or raw QEMU arguments."),
+            new Key(
+                    "guests.firewall",
+                    FLAG,
+                    p -> p.guests().firewall(),
+                    "Whether every network device of a guest must have a firewall."),
+            new Key(
+                    "guests.ip_filter",
+                    FLAG,
+                    p -> p.guests().ipFilter(),
+                    "Whether every network device of a guest must have an IP filter, which prevents address spoofing."),
+            new Key(
+                    "guests.without_firewall",
+                    new Type.ListOf(Item.GUEST),
+                    p -> p.guests().withoutFirewall(),
+                    "The guests that need neither a firewall nor an IP filter, such as routers."),
+            new Key(
+                    "guests.require_tenants",
+                    FLAG,
+                    p -> p.guests().requireTenants(),
+                    "Whether a cluster with guests needs access.tenants. Set it to false if all guests belong to one party."),
             new Key(
                     "cluster.require_quorum",
                     FLAG,
@@ -648,6 +734,9 @@ public final class PolicyKeys {
         map.put("pools", tenant.pools());
         map.put("storages", tenant.storages());
         map.put("paths", tenant.paths());
+        tenant.limits().memoryGib().ifPresent(limit -> map.put("max_memory_gib", limit));
+        tenant.limits().cores().ifPresent(limit -> map.put("max_cores", limit));
+        tenant.limits().diskGib().ifPresent(limit -> map.put("max_disk_gib", limit));
         return map;
     }
 

@@ -396,12 +396,18 @@ final class PolicyReader {
                 new Policy.Host(
                         texts(s, "host.root_users"),
                         texts(s, "host.accepted_sudo_commands"),
-                        Optional.of(text(s, "host.admin_user")).filter(user -> !user.isEmpty()),
+                        optional(s, "host.admin_user"),
                         texts(s, "host.admin_keys").stream()
                                 .map(PublicKeyLine::parse)
                                 .flatMap(Optional::stream)
                                 .toList()),
-                new Policy.Logging(number(s, "logging.max_failed_logins")),
+                new Policy.Logging(
+                        number(s, "logging.max_failed_logins"),
+                        number(s, "logging.days"),
+                        flag(s, "logging.require_forwarding"),
+                        optional(s, "logging.collector"),
+                        (CaFile) get(s, "logging.collector_ca"),
+                        optional(s, "logging.verify_command")),
                 new Policy.Cluster(
                         flag(s, "cluster.require_quorum"),
                         number(s, "cluster.min_margin"),
@@ -423,7 +429,15 @@ final class PolicyReader {
                 s.keySet().stream()
                         .filter(path -> path.startsWith(VARIABLE))
                         .collect(Collectors.toMap(path -> path.substring(VARIABLE.length()), path -> texts(s, path))),
-                texts(s, "frameworks"));
+                texts(s, "frameworks"),
+                new Policy.Updates(optional(s, "updates.channel"), number(s, "updates.max_days")),
+                new Policy.Guests(
+                        texts(s, "guests.unconfined"),
+                        flag(s, "guests.firewall"),
+                        flag(s, "guests.ip_filter"),
+                        texts(s, "guests.without_firewall"),
+                        flag(s, "guests.require_tenants")),
+                text(s, "checks_version"));
     }
 
     private static Policy.Access access(Map<String, Setting> s) {
@@ -459,7 +473,9 @@ final class PolicyReader {
                         .toList(),
                 tenant.texts("pools"),
                 tenant.texts("storages"),
-                tenant.texts("paths"));
+                tenant.texts("paths"),
+                new Tenant.Limits(
+                        tenant.number("max_memory_gib"), tenant.number("max_cores"), tenant.number("max_disk_gib")));
     }
 
     private static AccessList accessList(Fields list) {
@@ -513,6 +529,10 @@ final class PolicyReader {
             return Optional.ofNullable((String) map.get(name));
         }
 
+        Optional<Integer> number(String name) {
+            return Optional.ofNullable((Integer) map.get(name));
+        }
+
         Optional<LocalDate> day(String name) {
             return maybe(name).map(LocalDate::parse);
         }
@@ -543,6 +563,10 @@ final class PolicyReader {
 
     private static String text(Map<String, Setting> settings, String path) {
         return (String) get(settings, path);
+    }
+
+    private static Optional<String> optional(Map<String, Setting> settings, String path) {
+        return Optional.of(text(settings, path)).filter(text -> !text.isEmpty());
     }
 
     private static boolean flag(Map<String, Setting> settings, String path) {

@@ -68,6 +68,9 @@ public record PolicySummary(List<String> profiles, List<String> exemptions, List
                         setting("firewall.enabled", !policy.firewall().enabled(), "false"),
                         list("access.without_second_factor", policy.access().withoutSecondFactor()),
                         list("backup.guests_without", policy.backup().guestsWithout()),
+                        list("guests.unconfined", policy.guests().unconfined()),
+                        list("guests.without_firewall", policy.guests().withoutFirewall()),
+                        setting("checks_version", !policy.checksVersion().equals("latest"), policy.checksVersion()),
                         list("firewall.public_ports", policy.firewall().publicPorts()),
                         list("host.accepted_sudo_commands", policy.host().acceptedSudoCommands()))
                 .filter(text -> !text.isEmpty());

@@ -78,7 +78,9 @@ public enum ControlStatus {
                 if (finding.message().startsWith(Verdict.DEVIATION)) {
                     yield DEVIATION;
                 }
-                yield finding.message().startsWith(Verdict.COLLECTING) ? NOT_CHECKED : NOT_APPLICABLE;
+                yield finding.message().startsWith(Verdict.COLLECTING) || finding.uncounted()
+                        ? NOT_CHECKED
+                        : NOT_APPLICABLE;
             }
         };
     }

@@ -1,6 +1,7 @@
 package holdfast.result;
 
 import holdfast.change.Remedy;
+import holdfast.check.ChecksVersion;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Waiver;
@@ -150,6 +151,11 @@ public record Finding(
     /** Whether the check's own result is unknown, waived or not. */
     public boolean undetermined() {
         return status == Status.UNKNOWN || (status == Status.WAIVED && message.startsWith(UNKNOWN_PREFIX));
+    }
+
+    /** Whether the check is later than the policy's {@code checks_version}. */
+    public boolean uncounted() {
+        return status == Status.SKIP && message.startsWith(ChecksVersion.NEW);
     }
 
     /** Whether this is a failure whose waiver has expired. */

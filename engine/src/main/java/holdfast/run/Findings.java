@@ -3,6 +3,7 @@ package holdfast.run;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckDefinition;
+import holdfast.check.ChecksVersion;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
@@ -63,7 +64,8 @@ final class Findings {
      * @param applies whether a waiver applies to the evaluated node or cluster
      * @param evaluated the nodes whose output the verdict is based on
      */
-    Finding of(Check<?> check, Verdict verdict, Predicate<Waiver> applies, Policy policy, List<ScannedNode> evaluated) {
+    Finding of(Check<?> check, Verdict result, Predicate<Waiver> applies, Policy policy, List<ScannedNode> evaluated) {
+        Verdict verdict = ChecksVersion.apply(check.definition(), result, policy);
         boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
         FindingKey key = new FindingKey(
                 check, verdict, (isCurrent ? "" : asOf(check, evaluated)) + subset(check, verdict, evaluated));

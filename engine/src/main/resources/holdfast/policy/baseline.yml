@@ -1,4 +1,5 @@
 # The baseline profile: the requirements that every Proxmox VE node should meet.
+checks_version: latest
 sshd:
   root_login: no
   root_login_from_peers: prohibit-password
@@ -31,6 +32,20 @@ host:
   admin_keys: []
 logging:
   max_failed_logins: 50
+  days: 7
+  require_forwarding: false
+  collector: ""
+  collector_ca: ""
+  verify_command: ""
+updates:
+  channel: ""
+  max_days: 30
+guests:
+  unconfined: []
+  firewall: false
+  ip_filter: false
+  without_firewall: []
+  require_tenants: false
 cluster:
   require_quorum: true
   min_margin: 1

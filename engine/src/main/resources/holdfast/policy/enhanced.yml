@@ -1,4 +1,5 @@
 # The enhanced profile: the baseline with stricter limits that a well-maintained cluster can meet.
+checks_version: latest
 sshd:
   root_login: no
   root_login_from_peers: prohibit-password
@@ -31,6 +32,20 @@ host:
   admin_keys: []
 logging:
   max_failed_logins: 20
+  days: 90
+  require_forwarding: true
+  collector: ""
+  collector_ca: ""
+  verify_command: ""
+updates:
+  channel: ""
+  max_days: 7
+guests:
+  unconfined: []
+  firewall: true
+  ip_filter: false
+  without_firewall: []
+  require_tenants: true
 cluster:
   require_quorum: true
   min_margin: 1

@@ -24,6 +24,7 @@ import java.util.Optional;
 /** Checks that the running pmxcfs writes to a write-ahead log that still exists on disk. */
 @CheckInfo(
         id = "backup.pmxcfs-log",
+        since = 2,
         title = "The write-ahead log of pmxcfs is intact",
         problem = "pmxcfs writes to a deleted write-ahead log",
         severity = Severity.HIGH,

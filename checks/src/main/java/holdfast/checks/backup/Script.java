@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 /** Checks that the installed backup script is not the withdrawn version, which opens the live database. */
 @CheckInfo(
         id = "backup.script",
+        since = 2,
         title = "The configuration backup script is not the withdrawn version",
         problem = "The configuration backup script damages pmxcfs",
         severity = Severity.HIGH,

@@ -28,6 +28,7 @@ import java.util.function.Function;
 /** Checks that the policy's administrator account accepts its keys and can become root without a password. */
 @CheckInfo(
         id = "host.admin-account",
+        since = 2,
         title = "The administrator account can log in with its keys and become root",
         problem = "The administrator account is missing or incomplete",
         severity = Severity.HIGH,

@@ -1,5 +1,6 @@
 package holdfast.cli.notify;
 
+import holdfast.check.CheckRegistry;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.UsageError;
@@ -7,6 +8,7 @@ import holdfast.cli.history.Archive;
 import holdfast.cli.history.RunLookup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.notify.Channel;
+import holdfast.notify.KnownChecks;
 import holdfast.notify.Notice;
 import holdfast.notify.Notification;
 import holdfast.notify.NotifyException;
@@ -59,12 +61,18 @@ public final class Notifier {
      * @param baseline the run to compare with for a channel that has no delivered state
      * @return whether all events were delivered
      */
-    public boolean send(Archive archive, Run run, Optional<Run> baseline) throws InterruptedException {
+    public boolean send(Archive archive, CheckRegistry registry, Run run, Optional<Run> baseline)
+            throws InterruptedException {
         return send(
                 archive,
                 run.context().series(),
                 Optional.of(run),
-                delivered -> Notification.of(run, delivered, baseline, () -> previous(archive, run), topics));
+                delivered -> new KnownChecks(registry)
+                        .filter(
+                                Notification.of(run, delivered, baseline, () -> previous(archive, run), topics),
+                                run,
+                                delivered,
+                                baseline));
     }
 
     /** An unreadable earlier run must not prevent a notification. */

@@ -2,6 +2,7 @@ package holdfast.cli.scan;
 
 import holdfast.check.Check;
 import holdfast.check.CheckRegistry;
+import holdfast.check.ChecksVersion;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.cli.console.StepPrinter;
@@ -383,12 +384,30 @@ final class Overview {
                 .distinct()
                 .limit(MAX_UNKNOWN_CAUSES)
                 .toList();
+        lines = Stream.concat(uncounted(run), lines.stream()).toList();
         lines.forEach(
                 line -> Text.wrap("  " + symbols.of(Finding.Status.SKIP) + " ", Clean.line(line), terminal.columns())
                         .forEach(out::println));
         if (!lines.isEmpty()) {
             out.println();
         }
+    }
+
+    private static Stream<String> uncounted(Run run) {
+        List<Finding> later = run.findings().filter(Finding::uncounted).toList();
+        if (later.isEmpty()) {
+            return Stream.empty();
+        }
+        List<String> failing = later.stream()
+                .filter(finding -> finding.message().startsWith(ChecksVersion.NEW_FAILURE))
+                .map(Finding::check)
+                .distinct()
+                .toList();
+        return Stream.of("%s not counted because of checks_version; %s would fail"
+                .formatted(
+                        Plural.count(
+                                later.stream().map(Finding::check).distinct().count(), "new check"),
+                        failing.isEmpty() ? "none" : Plural.list(failing, NAMES)));
     }
 
     private static Optional<String> note(Finding finding) {

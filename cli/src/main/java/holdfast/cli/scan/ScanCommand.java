@@ -243,7 +243,8 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             }
             // The shard that finishes last sends the notifications for the entire run.
             boolean notified = stored.merged().isEmpty()
-                    || notifier.send(archive, stored.merged().get(), earlier.map(RunLookup.ReferenceRun::run));
+                    || notifier.send(
+                            archive, registry, stored.merged().get(), earlier.map(RunLookup.ReferenceRun::run));
             if (stored.error().isPresent()) {
                 notifier.failed(store, context.series(), stored.error().get());
             }
