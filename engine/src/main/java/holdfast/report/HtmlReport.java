@@ -244,6 +244,11 @@ public final class HtmlReport {
                         counts.passRate().isPresent()
                                 ? TrendChart.percent(counts) + " of evaluated checks passed"
                                 : "no checks could be evaluated"))
+                .raw(
+                        assessments.isEmpty() || counts.passRate().isEmpty()
+                                ? ""
+                                : " This pass rate counts every check of the scan. A framework's score counts only its"
+                                        + " controls, so the two can differ.")
                 .raw("</p>\n");
     }
 
