@@ -10,9 +10,12 @@ import java.util.stream.Stream;
 /** The items that the health check gains when a plan changes PAM or sudo. */
 public final class PasswordLogins {
 
-    private static final String SCRIPT = ScriptFile.beside(PasswordLogins.class, "passwords.sh");
+    private static final String SCRIPT = "api_login_text=%s\n%s"
+            .formatted(
+                    Shell.quote(ScriptFile.beside(PasswordLogins.class, "api-login.pl")),
+                    ScriptFile.beside(PasswordLogins.class, "passwords.sh"));
 
-    static final String FUNCTIONS = "passwords_text=%s\n%s".formatted(Shell.quote(SCRIPT), SCRIPT);
+    static final String FUNCTIONS = "passwords_text=%s\neval \"$passwords_text\"\n".formatted(Shell.quote(SCRIPT));
 
     static final Pattern AFFECTED =
             Pattern.compile("/etc/pam\\.|/etc/security\\b|pam-configs|pam-auth-update|libpam|sudoers|/etc/sudo\\.conf");
@@ -41,7 +44,7 @@ public final class PasswordLogins {
                         item("sshd", "password authentication for SSH on " + node),
                         item("login", "password authentication for the console on " + node),
                         item("sudo", "sudo with a password on " + node),
-                        item("api", "the Proxmox VE login in the realm pam on " + node))
+                        item("api", "the API login in the realm pam on " + node))
                 .filter(item ->
                         discovered.lines().anyMatch(("@password " + item.call().getLast())::equals))
                 .toList();

@@ -5,7 +5,7 @@ discover_passwords() {
     command -v unshare >/dev/null || return 0
     if perl -MAuthen::PAM -e 1 2>/dev/null; then printf '@password %s\n' sshd login; fi
     if command -v sudo >/dev/null; then echo '@password sudo'; fi
-    if [ -e /usr/share/perl5/PVE/Auth/PAM.pm ]; then echo '@password api'; fi
+    if [ -e /usr/share/perl5/PVE/HTTPServer.pm ]; then echo '@password api'; fi
 }
 
 test_password() { # SERVICE
@@ -52,12 +52,10 @@ add_account() { # DIRECTORY
 
 # Reads the password. No remote address is given to PAM, so that fail2ban has none to ban.
 authenticate() { # SERVICE
+    # shellcheck disable=SC2154 # the text of api-login.pl is given
     case $1 in
     sudo) setpriv --reuid "$uid" --regid 65534 --clear-groups sudo -S -k -p '' /usr/bin/true ;;
-    api)
-        perl -MPVE::RPCEnvironment -MPVE::Auth::PAM -e 'chomp(my $password = <STDIN>); PVE::RPCEnvironment->init("cli");
-            PVE::Auth::PAM->authenticate_user({}, "pam", $ARGV[0], $password)' "$account"
-        ;;
+    api) perl -e "$api_login_text" "$account" ;;
     *)
         perl -MAuthen::PAM -e 'chomp(my $password = <STDIN>);
             my $pam = Authen::PAM->new(@ARGV, sub { ((PAM_SUCCESS(), $password) x (@_ / 2), PAM_SUCCESS()) });

@@ -27,6 +27,6 @@ final class PasswordLoginsTest {
     void testsOnlyKnownServicesThatTheNodeHas() {
         assertThat(PasswordLogins.items("pve1", "@password sudo\n@password ../x\n@password api\n"))
                 .extracting(HealthItem::what)
-                .containsExactly("sudo with a password on pve1", "the Proxmox VE login in the realm pam on pve1");
+                .containsExactly("sudo with a password on pve1", "the API login in the realm pam on pve1");
     }
 }

@@ -188,8 +188,8 @@ final class PlanSteps {
                             : "cluster health check before and after");
         }
         if (PasswordLogins.areTested(target)) {
-            steps.add("a correct and a wrong password of a temporary account, with sudo and with PAM for SSH,"
-                    + " the console and the realm pam");
+            steps.add("a correct and a wrong password of a temporary account, with sudo, an API login,"
+                    + " and PAM for SSH and the console");
         }
         if (!checks(target).isEmpty()) {
             steps.add("re-check %s".formatted(String.join(", ", checks(target))));
