@@ -46,8 +46,8 @@ sub realms {
     return $printed;
 }
 
-# JSON::PP ships with Perl but is slow to load. Only the fields named here are printed. Before Proxmox VE 7, the file
-# had lines of the form USER:TYPE:...
+# Proxmox VE has JSON::XS, which loads faster than JSON::PP. Only the fields named here are printed. Before
+# Proxmox VE 7, the file had lines of the form USER:TYPE:...
 sub factors {
     my ($text) = @_;
     my $user = qr/^[^\s:\/]+\@[A-Za-z][A-Za-z0-9._-]+$/a;
@@ -59,8 +59,8 @@ sub factors {
             push @rows, ["factor", $who, $type eq "oath" ? "totp" : $type, 1, 0, 1];
         }
     } else {
-        require JSON::PP;
-        my $all = eval { JSON::PP->new->decode($text) };
+        my $json = eval { require JSON::XS; JSON::XS->new } // do { require JSON::PP; JSON::PP->new };
+        my $all = eval { $json->decode($text) };
         ref $all eq "HASH" or die "tfa.cfg is not valid JSON\n";
         my $users = $all->{users} // {};
         ref $users eq "HASH" or die "tfa.cfg has no valid list of users\n";

@@ -3,11 +3,12 @@ command -v openssl >/dev/null || { echo 'openssl is not installed' >&2; exit 127
 file=/etc/pve/local/pve-ssl.pem
 # shellcheck disable=SC2154
 { [ -z "$key" ] && [ ! -e /etc/pve/local/pveproxy-ssl.key ]; } || file=/etc/pve/local/pveproxy-ssl.pem
-# Prints the response. Status 3: the served certificate differs from the file.
+# Prints the response. Status 3: the served certificate differs from the file. The directory of CAs has the same
+# certificates as the CA file, which is expensive to load.
 tls() {
     # shellcheck disable=SC2154 # given
     printf 'GET /api2/json/access/domains HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' |
-        { timeout -k 1 "$1" openssl s_client -ign_eof -showcerts -connect "$address:$PORT" 2>&1; printf '\nstatus %s\n' "$?"; } |
+        { timeout -k 1 "$1" openssl s_client -ign_eof -showcerts -no-CAfile -connect "$address:$PORT" 2>&1; printf '\nstatus %s\n' "$?"; } |
         awk -v file="$file" '
             function leaf(line) { gsub(/[ \r]/, "", line); return line }
             # Session keys must not leave the node. Dropping lines that vary also lets unchanged output be recognized.

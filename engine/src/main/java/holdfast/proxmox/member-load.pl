@@ -23,7 +23,8 @@ push @running, map { m{ \@\S*/lxc/(\d+)/command$} && !$seen{$1}++ ? ["ct:$1", "l
 # Rows GUEST TARGET for replication jobs whose last run succeeded within two days (pve-guest-common, ReplicationState.pm).
 contents("synced", "/var/lib/pve-manager/pve-replication-state.json", sub {
     return "" if $_[0] =~ /^(?:\{\})?$/;
-    my $state = eval { require JSON::PP; JSON::PP->new->decode($_[0]) } // die "pve-replication-state.json is not valid JSON\n";
+    my $json = eval { require JSON::XS; JSON::XS->new } // eval { require JSON::PP; JSON::PP->new };
+    my $state = eval { $json->decode($_[0]) } // die "pve-replication-state.json is not valid JSON\n";
     join "", map {
         my ($guest, $jobs) = ($_, $state->{$_});
         map { !$jobs->{$_}{fail_count} && ($jobs->{$_}{last_sync} // 0) > time - 2 * 86400 && m{^local/([A-Za-z0-9-]+)$} ? "$guest $1\n" : () } sort keys %$jobs;

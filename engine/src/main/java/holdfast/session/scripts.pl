@@ -5,6 +5,21 @@ sub run { eval $_[0]; if ($@) { print STDERR $@; exit 255 } exit 0 }
 sub common { eval "$_[0]\n1" or die $@ }
 my ($folder, $end, $common, @rest) = @ARGV;
 common($common);
+
+# Several scripts run the same sshd, systemctl or ss command. The first runs it, and the others wait for its output.
+my $output = \&output;
+local *output = sub {
+    my @command = @_;
+    return $output->(@command) if $::time_limit || "@command" !~ /^(?:sshd -T|systemctl show|ss) /;
+    my $name = join("\n", @command) =~ s{([/%])}{sprintf "%%%x", ord $1}ger;
+    open(my $shared, "+>>", "$folder/$name.shared") or return $output->(@command);
+    flock($shared, 2) or return $output->(@command);
+    my @result = (slurp("$folder/$name.shared") // "") =~ /\A(.*)\0(\d+)\z/s;
+    syswrite $shared, join "\0", @result = $output->(@command) unless @result;
+    close $shared;
+    return @result[0, 1];
+};
+
 my (%name, %limit, %over);
 while (@rest) {
     my ($name, $limit, $before, $text) = splice @rest, 0, 5;

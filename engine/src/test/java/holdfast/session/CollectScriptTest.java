@@ -33,6 +33,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -173,6 +174,28 @@ final class CollectScriptTest {
     }
 
     // ------------------------------------------------------------------ one run with all probes
+
+    @Test
+    void scriptsShareTheOutputOfIdenticalQueries(@TempDir Path bin) throws IOException {
+        Files.writeString(bin.resolve("ss"), "#!/bin/sh\necho \"$1 $$\"; exit 3\n");
+        assertThat(bin.resolve("ss").toFile().setExecutable(true)).isTrue();
+        String query = "$ENV{PATH} = shift; print join '|', output('ss', @ARGV)";
+        CollectScript sharing = script(List.of(
+                command("first", Perl.command(query, bin.toString(), "a/b"), 5),
+                command("same", Perl.command(query, bin.toString(), "a/b"), 5),
+                command("other", Perl.command(query, bin.toString(), "c"), 5)));
+
+        Map<String, Reading<Output>> outputs =
+                parse(sharing, run(sharing, input(sharing)).out()).outputs();
+
+        assertThat(Stream.of("first", "same", "other")
+                        .map(name ->
+                                outputs.get(name) instanceof Reading.Known<Output>(var output) ? output.stdout() : "")
+                        .distinct())
+                .satisfiesExactly(
+                        shared -> assertThat(shared).matches("a/b \\d+\n\\|3"),
+                        other -> assertThat(other).startsWith("c "));
+    }
 
     @Test
     void scriptSucceedsAndReportsUserAndTime() {

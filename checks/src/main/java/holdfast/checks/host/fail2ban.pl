@@ -2,8 +2,9 @@
 # Only jail names, exemptions and ports leave the node: the configuration can contain API keys.
 my ($file, @outdated) = @ARGV;
 if (!installed("fail2ban-client") || !-e "/etc/fail2ban/jail.conf") { absent("unit"); section("finished"); exit 0 }
-my ($unit, $failed) = output("systemctl", "show", "-p", "LoadState,ActiveState,UnitFileState", "fail2ban.service");
+my ($unit, $failed) = output("systemctl", "show", "-p", "LoadState,ActiveState,UnitFileState,Listen", "fail2ban.service", "ssh.socket");
 give_up("systemctl show fail2ban.service failed: $unit") if $failed;
+my $socket = $unit =~ s/\n\n(.*)/\n/s ? $1 : "";
 section("unit", $unit . (-l "/etc/systemd/system/multi-user.target.wants/fail2ban.service" ? "Linked=yes\n" : ""));
 my $active = $unit =~ /^ActiveState=active$/m;
 section("started", $active ? (stat "/run/fail2ban/fail2ban.pid")[9] : "");
@@ -42,7 +43,6 @@ section("running", join "", map {
 } sort split /, /, $jails // "");
 
 # With socket activation, systemd chooses the ports.
-my ($socket) = output("systemctl", "show", "-p", "ActiveState,Listen", "ssh.socket");
 my @ports = $socket =~ /^ActiveState=active$/m ? $socket =~ /^Listen=\S*?(\d+) \(Stream\)/mg : ();
 push @ports, (output("sshd", "-T", "-C", "user=root,host=localhost,addr=127.0.0.1,laddr=127.0.0.1,lport=22"))[0] =~ /^listenaddress \S+:(\d+)/mg;
 push @ports, ($ENV{SSH_CONNECTION} // "") =~ / (\d+)$/;

@@ -1,7 +1,7 @@
 # Arguments: "sockets", and "programs" if a check needs them, because ss then reads the descriptors of every process.
 my $programs = grep { $_ eq "programs" } @ARGV;
 subject("sockets", sub {
-    my ($text, $status) = output("ss", "-H", "-lntu", $programs ? "-p" : ());
+    my ($text, $status) = output("ss", "-H", $programs ? "-ltunp" : "-ltun");
     die "ss: " . ($text =~ s/\n.*//sr) . "\n" if $status;
     my %seen;
     for (split /\n/, $text) {

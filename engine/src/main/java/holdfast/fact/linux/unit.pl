@@ -43,7 +43,21 @@ sub affected {
     return (@found, map { ["conflicts", $_] } changeable(listed($name, @conflicts)));
 }
 
-show(@ARGV);
+# Showing a unit costs a tenth of starting systemctl. It is not needed for one that has no file and is not in memory.
+sub unknown_units {
+    my @directories;
+    for my $parent (map { "$_/systemd" } "/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib") {
+        opendir(my $all, $parent) or next;
+        push @directories, map { "$parent/$_" } grep { /^(?:system|transient|generator)(?:\.\w+)?\z/ } readdir $all;
+    }
+    my @names = grep { my $name = $_; !/@/ && !grep { lstat "$_/$name" } @directories } changeable(@ARGV);
+    return if @names < 12;
+    my ($text, $status) = output("systemctl", "list-units", "--all", "--full", "--plain", "--", @names);
+    return $status ? () : grep { index($text, $_) < 0 } @names;
+}
+
+$unit{$_} = { Id => $_, LoadState => "not-found", ActiveState => "inactive" } for unknown_units();
+if (my @names = grep { !$unit{$_} } @ARGV) { show(@names) }
 for (1 .. 4) {
     my %missing = map { $_ => 1 } grep { !$unit{$_} } changeable(map { $_->[1] } map { affected($_) } @ARGV);
     last if !%missing || keys %missing > 100;

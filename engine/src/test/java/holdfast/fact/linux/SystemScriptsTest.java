@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -116,6 +118,23 @@ class SystemScriptsTest {
                 done""");
         assertThat(refusal(run(new UnitFact(), "{unit: a.service, active: false}")))
                 .contains("corosync.service");
+    }
+
+    @Test
+    void unitsWithoutFileAreShownOnlyIfSystemdHasThemInMemory() throws IOException {
+        node().file("/run/systemd/generator.late/file.service", "").program("systemctl", """
+                if [ "$1" = list-units ]; then echo 'memory.service not-found active running'; exit; fi
+                shift 3
+                echo "$@" >@ROOT@/shown
+                for unit; do printf 'Id=%s\\nLoadState=loaded\\nActiveState=active\\n\\n' "$unit"; done""");
+        String absent =
+                IntStream.range(0, 12).mapToObj("u%d.service"::formatted).collect(Collectors.joining(", "));
+        String item = "{unit: [file.service, memory.service, a@1.service, %s], active: false}".formatted(absent);
+
+        assertThat(failure(new FactBench(new UnitFact()).run(item, node().moving("run")::run)))
+                .contains("file.service", "memory.service")
+                .doesNotContain("u0.service");
+        assertThat(Files.readString(root.resolve("shown"))).isEqualTo("a@1.service file.service memory.service\n");
     }
 
     private void packages(String simulation) {
