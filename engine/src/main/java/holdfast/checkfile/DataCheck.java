@@ -165,8 +165,7 @@ public final class DataCheck {
         public Verdict evaluate(Reading<NodeView> node, Policy policy) {
             return switch (node) {
                 case Reading.Unknown<NodeView>(var why) -> new Verdict.Unknown(why);
-                case Reading.Known<NodeView>(var view) ->
-                    view.inapplicable().orElseGet(() -> view.rules().evaluate(view));
+                case Reading.Known<NodeView>(var view) -> view.verdict();
             };
         }
     }

@@ -43,6 +43,11 @@ final class Findings {
     private final Interner interner;
     private final Map<FindingKey, Finding> plain = new ConcurrentHashMap<>();
 
+    /** Each check's latest finding without a waiver, which the next node often shares. */
+    private final Map<Check<?>, Converted> latest = new ConcurrentHashMap<>();
+
+    private record Converted(Verdict verdict, String suffix, Finding finding) {}
+
     /** Everything that determines a finding other than a failure. */
     private record FindingKey(Check<?> check, Verdict verdict, String suffix) {}
 
@@ -64,23 +69,37 @@ final class Findings {
      * @param applies whether a waiver applies to the evaluated node or cluster
      * @param evaluated the nodes whose output the verdict is based on
      */
+    @SuppressWarnings("ReferenceEquality") // comparing verdicts by value would cost most of the gain
     Finding of(Check<?> check, Verdict result, Predicate<Waiver> applies, Policy policy, List<ScannedNode> evaluated) {
         Verdict verdict = ChecksVersion.apply(check.definition(), result, policy);
         boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
-        FindingKey key = new FindingKey(
-                check, verdict, (isCurrent ? "" : asOf(check, evaluated)) + subset(check, verdict, evaluated));
-        return switch (verdict) {
+        String suffix = (isCurrent ? "" : asOf(check, evaluated)).concat(subset(check, verdict, evaluated));
+        Optional<Waiver> waiver = verdict instanceof Verdict.Fail || verdict instanceof Verdict.Unknown
+                ? waiver(check.id(), applies, policy)
+                : Optional.empty();
+        Converted known = waiver.isEmpty() ? latest.get(check) : null;
+        if (known != null && known.verdict() == verdict && known.suffix().equals(suffix)) {
+            return known.finding();
+        }
+        Finding finding = convert(new FindingKey(check, verdict, suffix), waiver, evaluated);
+        if (waiver.isEmpty()) {
+            latest.put(check, new Converted(verdict, suffix, finding));
+        }
+        return finding;
+    }
+
+    private Finding convert(FindingKey key, Optional<Waiver> waiver, List<ScannedNode> evaluated) {
+        return switch (key.verdict()) {
             case Verdict.Pass pass -> plain(key, Finding.Status.PASS);
             case Verdict.NotApplicable skipped -> plain(key, Finding.Status.SKIP);
             case Verdict.Unknown unknown ->
-                waiver(check.id(), applies, policy)
-                        // A waiver accepts a result; it does not hide an unreachable node.
-                        .filter(waiver ->
-                                !waiver.expiredOn(today()) && evaluated.stream().allMatch(ScannedNode::wasRead))
-                        .map(waiver -> waivedUnknown(key, waiver))
+                // A waiver accepts a result; it does not hide an unreachable node.
+                waiver.filter(accepted -> !accepted.expiredOn(today())
+                                && evaluated.stream().allMatch(ScannedNode::wasRead))
+                        .map(accepted -> waivedUnknown(key, accepted))
                         .orElseGet(() -> plain(key, Finding.Status.UNKNOWN));
             case Verdict.Fail fail -> {
-                Finding made = failure(key, fail, waiver(check.id(), applies, policy));
+                Finding made = failure(key, fail, waiver);
                 yield isForFix ? made : interner.intern(made);
             }
         };
@@ -187,6 +206,9 @@ final class Findings {
     private static String asOf(Check<?> check, List<ScannedNode> evaluated) {
         Instant oldest = Instant.MAX;
         for (ScannedNode node : evaluated) {
+            if (node.asOf.isEmpty()) {
+                continue;
+            }
             for (String name : node.probePlan.names(check)) {
                 Instant given = node.asOf.getOrDefault(name, Instant.MAX);
                 oldest = given.isBefore(oldest) ? given : oldest;
@@ -197,6 +219,9 @@ final class Findings {
 
     /** Returns the waiver that is valid today (UTC), otherwise the one that expired last. */
     private Optional<Waiver> waiver(String check, Predicate<Waiver> applies, Policy policy) {
+        if (policy.waivers().isEmpty()) {
+            return Optional.empty();
+        }
         LocalDate today = today();
         List<Waiver> about = policy.waivers().stream()
                 .filter(waiver -> waiver.isAbout(check) && applies.test(waiver))

@@ -8,11 +8,9 @@ import java.security.MessageDigest;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Types;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,7 +44,7 @@ final class RunWriter implements AutoCloseable {
     private final ContentCache bodies;
     private final Map<Scope, Integer> subjects = new HashMap<>();
     private final Map<SlotKey, SlotValue> held = new HashMap<>();
-    private final Map<SlotKey, Integer> newSlots = new LinkedHashMap<>();
+    private final List<Object[]> newSlots = new ArrayList<>();
     private final Map<Digest, Integer> known = new HashMap<>();
     private final Map<Digest, Integer> basesBySimilarity = new HashMap<>();
     private final List<Pending> pending = new ArrayList<>();
@@ -194,7 +192,10 @@ final class RunWriter implements AutoCloseable {
         if (now != null && now.patch != null && Digest.of(applied(now)).equals(digest)) {
             return;
         }
-        int slot = now != null ? now.slot : newSlots.computeIfAbsent(slotKey, unused -> ++lastSlot);
+        int slot = now != null ? now.slot : ++lastSlot;
+        if (now == null) {
+            newSlots.add(new Object[] {slot, slotKey.subject, slotKey.item});
+        }
         Pending same = firstPending.computeIfAbsent(
                 digest, first -> new Pending(slot, digest, similarityKey.get(), text.get()));
         pending.add(new Pending(slot, digest, same.similarityKey, same.text));
@@ -214,24 +215,14 @@ final class RunWriter implements AutoCloseable {
         if (pending.isEmpty()) {
             return;
         }
-        try (PreparedStatement insert =
-                connection.prepareStatement("INSERT INTO slot (id, subject, item) VALUES (?, ?, ?)")) {
-            for (Map.Entry<SlotKey, Integer> made : newSlots.entrySet()) {
-                insert.setInt(1, made.getValue());
-                insert.setInt(2, made.getKey().subject);
-                insert.setString(3, made.getKey().item);
-                insert.addBatch();
-            }
-            insert.executeBatch();
-        }
+        Sql.insert(connection, "slot (id, subject, item)", newSlots);
         newSlots.clear();
         lookUp();
         Map<Digest, Integer> occurrences = new HashMap<>();
         pending.forEach(one -> occurrences.merge(one.digest, 1, Integer::sum));
-        try (PreparedStatement content = connection.prepareStatement(
-                        "INSERT INTO content (id, digest, likeness, body) VALUES (?, ?, ?, ?)");
-                PreparedStatement change = connection.prepareStatement(
-                        "INSERT INTO change (run, slot, content, patch) VALUES (?, ?, ?, ?)")) {
+        List<Object[]> changes = new ArrayList<>(pending.size());
+        try (PreparedStatement content =
+                connection.prepareStatement("INSERT INTO content (id, digest, likeness, body) VALUES (?, ?, ?, ?)")) {
             for (Pending one : pending) {
                 Integer id = known.get(one.digest);
                 byte[] difference = null;
@@ -258,19 +249,11 @@ final class RunWriter implements AutoCloseable {
                         bodies.put(id, one.text);
                     }
                 }
-                change.setLong(1, seq);
-                change.setInt(2, one.slot);
-                change.setInt(3, id);
-                if (difference == null) {
-                    change.setNull(4, Types.BINARY);
-                } else {
-                    change.setBytes(4, difference);
-                }
-                change.addBatch();
+                changes.add(new Object[] {seq, one.slot, id, difference});
             }
             content.executeBatch();
-            change.executeBatch();
         }
+        Sql.insert(connection, "change (run, slot, content, patch)", changes);
         pending.clear();
         firstPending.clear();
     }

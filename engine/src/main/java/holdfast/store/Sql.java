@@ -60,6 +60,32 @@ final class Sql {
         }
     }
 
+    /**
+     * Inserts rows, many with each statement, which is faster than a JDBC batch in SQLite.
+     *
+     * @param table the table with its columns in parentheses
+     */
+    static void insert(Connection connection, String table, List<Object[]> rows) throws SQLException {
+        int from = 0;
+        while (from < rows.size()) {
+            int count = Math.min(100, rows.size() - from);
+            String row = "(?" + ", ?".repeat(rows.getFirst().length - 1) + ")";
+            try (PreparedStatement statement = connection.prepareStatement(
+                    "INSERT INTO " + table + " VALUES " + String.join(", ", Collections.nCopies(count, row)))) {
+                for (; from + count <= rows.size(); from += count) {
+                    int at = 1;
+                    for (Object[] values : rows.subList(from, from + count)) {
+                        for (Object value : values) {
+                            statement.setObject(at++, value);
+                        }
+                    }
+                    statement.addBatch();
+                }
+                statement.executeBatch();
+            }
+        }
+    }
+
     /** Returns the single number that a query selects. */
     static long number(Connection connection, String sql, Object... parameters) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
