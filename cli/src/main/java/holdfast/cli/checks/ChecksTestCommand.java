@@ -94,10 +94,12 @@ final class ChecksTestCommand implements Callable<Integer> {
         CheckRegistry builtIn = environment.builtInChecks().get();
         Problems problems = new Problems();
         CheckFiles files = new CheckFiles(paths, problems);
+        Settings settings = Settings.ofProcess();
         if (!on.isEmpty()) {
-            files.requireSafe(Settings.ofProcess());
+            files.requireSafe(settings);
         }
         List<DataCheck> checks = files.read(builtIn);
+        files.requireUniqueIn(CheckSources.directories(settings, List.of()), checks);
         problems.throwIfAny();
         if (checks.isEmpty()) {
             throw new UsageError("no checks were found; name a check file, or a directory with *.yml or *.yaml files");

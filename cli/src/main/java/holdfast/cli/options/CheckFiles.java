@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -108,10 +109,7 @@ public final class CheckFiles {
                             "%s is the id of a built-in check; choose another, such as site%s"
                                     .formatted(id, id.substring(id.indexOf('.'))));
                 } else if (first != null) {
-                    problems.add(
-                            check.where(),
-                            "duplicate id %s, already defined at %s; rename or remove one of them"
-                                    .formatted(id, first.where()));
+                    duplicate(check, first);
                 } else if (checks.size() == MAX_CHECKS) {
                     problems.add(check.where(), TOO_MANY);
                     return List.of();
@@ -121,5 +119,33 @@ public final class CheckFiles {
             }
         }
         return List.copyOf(checks.values());
+    }
+
+    /**
+     * Adds a problem for each of these files' checks whose id is also defined in another file of the directories. Errors
+     * in those other files are ignored.
+     */
+    public void requireUniqueIn(List<Path> installed, List<DataCheck> checks) {
+        Map<String, DataCheck> others = new HashMap<>();
+        CheckFiles rest = new CheckFiles(List.of(), new Problems());
+        rest.seen.addAll(seen);
+        installed.forEach(rest::add);
+        for (Path file : rest.files) {
+            CheckFile.read(file, Facts.ALL, new Problems())
+                    .forEach(other -> others.putIfAbsent(other.check().id(), other));
+        }
+        for (DataCheck check : checks) {
+            DataCheck other = others.get(check.check().id());
+            if (other != null) {
+                duplicate(check, other);
+            }
+        }
+    }
+
+    private void duplicate(DataCheck check, DataCheck first) {
+        problems.add(
+                check.where(),
+                "duplicate id %s, already defined at %s; rename or remove one of them"
+                        .formatted(check.check().id(), first.where()));
     }
 }

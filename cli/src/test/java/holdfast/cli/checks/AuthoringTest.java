@@ -6,9 +6,13 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import holdfast.checkfile.CheckFile;
 import holdfast.checkfile.CheckSchema;
 import holdfast.checks.Facts;
 import holdfast.cli.Invocation;
+import holdfast.cli.options.CheckFiles;
+import holdfast.problem.Problem;
+import holdfast.problem.Problems;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -62,6 +66,24 @@ final class AuthoringTest {
         assertThat(create("time.skew").err()).contains("already a built-in check");
         assertThat(create("../Site").err()).contains("not a valid check ID");
         assertThat(file).content().contains("id: site.other");
+    }
+
+    @Test
+    void idOfAnotherInstalledFileIsReported() throws IOException {
+        Files.writeString(directory.resolve("broken.yml"), "id: [");
+        assertThat(clashes(file)).isEmpty();
+        Path draft = Files.copy(file, directory.resolveSibling("draft.yml"));
+        assertThat(clashes(draft))
+                .singleElement()
+                .asString()
+                .contains(draft + ":", "duplicate id site.cron, already defined at " + file);
+    }
+
+    private List<Problem> clashes(Path tested) {
+        Problems problems = new Problems();
+        CheckFiles files = new CheckFiles(List.of(tested), problems);
+        files.requireUniqueIn(List.of(directory), CheckFile.read(tested, Facts.ALL, problems));
+        return problems.list();
     }
 
     @Test
