@@ -3,6 +3,7 @@ package holdfast.checkfile;
 import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.change.SshdService;
+import holdfast.change.UndoScript;
 import holdfast.fact.Patterns;
 import holdfast.fact.ValueType;
 import holdfast.fact.linux.FileWrites;
@@ -164,7 +165,7 @@ final class StepReader {
                 .flatMap(command -> undo.map(reverse -> List.of(new Change.Run(
                         command,
                         brief(command),
-                        reverse + Change.Run.UNLESS_FAILED,
+                        new UndoScript(brief(reverse), reverse + Change.Run.UNLESS_FAILED).text(),
                         List.of(),
                         Duration.ofSeconds(seconds)))));
     }

@@ -3,6 +3,7 @@ package holdfast.fix;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.change.Change;
+import holdfast.change.UndoScript;
 import holdfast.change.WithdrawnContent;
 import holdfast.inventory.Assignment;
 import holdfast.journal.Entry;
@@ -359,7 +360,16 @@ public final class Undoer {
             }
         }
         for (Entry.CommandChange command : entry.commands().reversed()) {
-            if (!command.undo().isBlank()) {
+            Optional<UndoScript> described = UndoScript.parse(command.undo());
+            if (described.isPresent()) {
+                commands.add(new PlannedCommand(
+                        described.get().command(),
+                        described.get().purpose(),
+                        new UndoScript(command.purpose(), command.command()).text(),
+                        List.of(),
+                        COMMAND_LIMIT,
+                        entry.guarded()));
+            } else if (!command.undo().isBlank()) {
                 commands.add(new PlannedCommand(
                         /* command= */ command.undo(),
                         Stage.user(entry.target())

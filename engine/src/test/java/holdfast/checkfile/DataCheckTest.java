@@ -7,13 +7,18 @@ import holdfast.change.Change;
 import holdfast.change.EditException;
 import holdfast.change.FixRisk;
 import holdfast.change.Remedy;
+import holdfast.check.Check;
+import holdfast.check.Evaluator;
 import holdfast.check.Verdict;
 import holdfast.fact.linux.CommandFact;
 import holdfast.fact.linux.FileFact;
 import holdfast.policy.Policies;
 import holdfast.policy.Policy;
+import holdfast.probe.Probe;
 import holdfast.probe.ProbeCommand;
+import holdfast.probe.Source;
 import holdfast.problem.Problems;
+import holdfast.session.Readings;
 import holdfast.testkit.FactBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.ScriptNode;
@@ -57,6 +62,29 @@ final class DataCheckTest {
     void inventoryOverridesOnlyTheVariablesThatItNames() {
         DataCheck check = bench.load("vars: {a: 1, b: 1, c: 1}\nrequire: [{command: echo $a$b$c, equals: 123}]");
         assertThat(run(check, policy("vars: {b: 2, c: 2}", "vars: {c: 3}"))).isInstanceOf(Verdict.Pass.class);
+    }
+
+    @Test
+    void onlyNodesWithIdenticalOutputShareAVerdict() throws IOException {
+        Path file = Files.writeString(root.resolve("value"), "wrong");
+        DataCheck check = bench.load("require: [{command: cat %s, equals: right}]".formatted(file));
+        Source wrong = FactBench.collect(check, FactBench.POLICY, new ScriptNode(root)::run);
+        Files.writeString(file, "right");
+        Source right = FactBench.collect(check, FactBench.POLICY, new ScriptNode(root)::run);
+        List<Verdict> verdicts = evaluateInOrder((Check.OfNode<?>) check.check(), wrong, wrong, right, wrong);
+        assertThat(verdicts.get(0)).isInstanceOf(Verdict.Fail.class).isSameAs(verdicts.get(1));
+        assertThat(verdicts.get(2)).isInstanceOf(Verdict.Pass.class);
+        assertThat(verdicts.get(3)).isInstanceOf(Verdict.Fail.class);
+    }
+
+    private static <F> List<Verdict> evaluateInOrder(Check.OfNode<F> check, Source... nodes) {
+        Probe<F> probe = check.probe(FactBench.POLICY);
+        ProbeCommand command = ProbeCommand.merge(probe.commands().toList()).getFirst();
+        return Stream.of(nodes)
+                .map(node -> new Readings(
+                        Map.of(command.name(), node.output(command)), node.clock(), node.now(), node.login()))
+                .map(node -> Evaluator.node(check, probe, node, FactBench.POLICY))
+                .toList();
     }
 
     @Test
@@ -138,7 +166,8 @@ final class DataCheckTest {
         Verdict verdict = run(check, policy("vars: {servers: [x, y]}"));
         assertThat(FactBench.edited(verdict, Optional.empty())).isEqualTo("server x\nserver y\nsite FRA\n");
         assertThat(FactBench.changes(verdict, Change.Run.class).getFirst().undo())
-                .isEqualTo("site='FRA'; unregister \"$site\"" + Change.Run.UNLESS_FAILED);
+                .isEqualTo("# purpose: %1$s\n%1$s".formatted("site='FRA'; unregister \"$site\"")
+                        + Change.Run.UNLESS_FAILED);
         assertThat(FactBench.changes(verdict, Change.Reload.class).getFirst().command())
                 .startsWith("sh -c '");
         assertThat(((Remedy.Steps) ((Verdict.Fail) verdict).remedy().orElseThrow()).risk())

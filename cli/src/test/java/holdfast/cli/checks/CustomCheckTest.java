@@ -72,6 +72,19 @@ final class CustomCheckTest {
     }
 
     @Test
+    @Tag("exhaustive")
+    void undoAndRedoNameTheirOwnCommands() throws IOException {
+        Files.writeString(file, CHECK + "  - {run: echo register, undo: echo withdraw}\n");
+        text(run("fix --yes -t site --checks-dir CHECKS"), 0);
+        String undone = text(local("undo last --yes"), 0);
+        assertThat(undone).contains("echo withdraw").doesNotContain("undo: echo");
+        String redo = undone.substring(undone.lastIndexOf("holdfast undo ")).split("\\s+")[2];
+        assertThat(text(local("undo --yes " + redo), 0))
+                .contains("echo register")
+                .doesNotContain("undo: echo");
+    }
+
+    @Test
     void isScannedWaivedFixedUndoneAndReported() throws IOException {
         String first = cluster.node(1).name();
         SortedMap<String, String> before = FixBench.configuration(cluster.node(1));

@@ -1,6 +1,7 @@
 package holdfast.fact.linux;
 
 import holdfast.change.Change;
+import holdfast.change.UndoScript;
 import holdfast.fact.Deviation;
 import holdfast.fact.Observation;
 import holdfast.fact.ValueType;
@@ -93,7 +94,13 @@ final class FilePermissions {
                 : Optional.of(new Change.Run(
                         apply.toString(),
                         "set " + Plural.list(changed, 5),
-                        restores ? undo.toString() : "",
+                        restores
+                                ? new UndoScript(
+                                                "restore the permissions from before setting "
+                                                        + Plural.list(changed, 5),
+                                                undo.toString())
+                                        .text()
+                                : "",
                         List.of(),
                         Duration.ofSeconds(10),
                         String.join(" && ", manual)));

@@ -3,6 +3,7 @@ package holdfast.fact.linux;
 import holdfast.change.Change;
 import holdfast.change.Edit;
 import holdfast.change.Remedy;
+import holdfast.change.UndoScript;
 import holdfast.fact.Attribute;
 import holdfast.fact.Condition;
 import holdfast.fact.Deviation;
@@ -205,7 +206,10 @@ public final class ModuleFact implements Fact<Rows> {
                                 "! grep -q %s /proc/modules || rmmod %s"
                                         .formatted(Shell.quote("^" + name + " "), Shell.quote(name)),
                                 "unload the module " + name,
-                                "modprobe --ignore-install " + Shell.quote(name),
+                                new UndoScript(
+                                                "load the module " + name,
+                                                "modprobe --ignore-install " + Shell.quote(name))
+                                        .text(),
                                 List.of(),
                                 Duration.ofSeconds(30))
                         .manual("rmmod " + name));

@@ -2,6 +2,7 @@ package holdfast.fact.linux;
 
 import holdfast.change.Change;
 import holdfast.change.Remedy;
+import holdfast.change.UndoScript;
 import holdfast.fact.Attribute;
 import holdfast.fact.Condition;
 import holdfast.fact.Deviation;
@@ -143,7 +144,12 @@ public final class PackageFact implements Fact<Rows> {
                                     "a glob does not say which package to install", "name the package in the check")
                             : Remedy.steps(
                                     installable(query.subject()),
-                                    run("install", List.of(query.subject()), "install_package", "undo_install")));
+                                    run(
+                                            "install",
+                                            List.of(query.subject()),
+                                            "install_package",
+                                            "remove",
+                                            "undo_install")));
         }
         List<String> names = deviations.stream()
                 .flatMap(one -> one.found().stream())
@@ -161,7 +167,7 @@ public final class PackageFact implements Fact<Rows> {
                 .findFirst()
                 .<Remedy>map(
                         why -> Remedy.refused(why, "waive the check for this node, or remove the package manually"))
-                .orElseGet(() -> Remedy.steps(run("remove", names, "remove_packages", "undo_remove"))));
+                .orElseGet(() -> Remedy.steps(run("remove", names, "remove_packages", "reinstall", "undo_remove"))));
     }
 
     private static boolean needsRemoval(Deviation deviation) {
@@ -200,13 +206,13 @@ public final class PackageFact implements Fact<Rows> {
                 "check the node's package sources, then update its package lists: apt-get update");
     }
 
-    private static Change run(String verb, List<String> names, String function, String undo) {
+    private static Change run(String verb, List<String> names, String function, String undoVerb, String undo) {
         String arguments = names.stream().map(Shell::quote).collect(Collectors.joining(" "));
         String shown = String.join(" ", names);
         return new Change.Run(
                         FUNCTIONS + function + " " + arguments,
                         verb + " " + shown,
-                        FUNCTIONS + undo + " " + arguments,
+                        new UndoScript(undoVerb + " " + shown, FUNCTIONS + undo + " " + arguments).text(),
                         List.of(),
                         Duration.ofMinutes(4))
                 .manual("apt-get %s %s".formatted(verb, shown));

@@ -3,6 +3,7 @@ package holdfast.fact.linux;
 import holdfast.change.Change;
 import holdfast.change.Edit;
 import holdfast.change.Remedy;
+import holdfast.change.UndoScript;
 import holdfast.fact.Deviation;
 import holdfast.fact.Observation;
 import holdfast.text.Shell;
@@ -185,7 +186,11 @@ final class SysctlFix {
         }
         String name = SysctlFiles.name(key);
         return new Change.Run(
-                        command, "set %s to %s".formatted(name, value), restore(key), List.of(), Duration.ofSeconds(10))
+                        command,
+                        "set %s to %s".formatted(name, value),
+                        new UndoScript("restore the previous value of " + name, restore(key)).text(),
+                        List.of(),
+                        Duration.ofSeconds(10))
                 .manual("sysctl -w " + Shell.word(name + "=" + value));
     }
 

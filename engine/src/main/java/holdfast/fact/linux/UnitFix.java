@@ -2,6 +2,7 @@ package holdfast.fact.linux;
 
 import holdfast.change.Change;
 import holdfast.change.Remedy;
+import holdfast.change.UndoScript;
 import holdfast.fact.Deviation;
 import holdfast.fact.Query;
 import holdfast.probe.ScriptFile;
@@ -98,7 +99,7 @@ final class UnitFix {
         Remedy.Steps steps = Remedy.steps(new Change.Run(
                 start + "record" + recorded + "\n" + commands.replace("systemctl start ", "start "),
                 String.join(", ", verbs) + " " + id,
-                start + "restore",
+                new UndoScript("restore the previous state of " + id, start + "restore").text(),
                 List.of(),
                 Duration.ofMinutes(2),
                 commands));

@@ -47,7 +47,7 @@ class ModuleFactTest {
         assertThat(FactBench.edited(verdict, Optional.of("blacklist usb_storage")))
                 .isEqualTo("blacklist usb_storage\ninstall usb_storage /bin/false\nsoftdep usb_storage pre:\n");
         assertThat(FactBench.changes(verdict, Change.Run.class).getFirst().undo())
-                .isEqualTo("modprobe --ignore-install 'usb_storage'");
+                .isEqualTo("# purpose: load the module usb_storage\nmodprobe --ignore-install 'usb_storage'");
     }
 
     @Test

@@ -59,7 +59,9 @@ class PackageFactTest {
         Change.Run run = FactBench.changes(NODE.evaluate("{package: cups*, exists: false}"), Change.Run.class)
                 .getFirst();
         assertThat(run.command()).endsWith("remove_packages 'cups' 'cups-daemon'");
-        assertThat(run.undo()).endsWith("undo_remove 'cups' 'cups-daemon'");
+        assertThat(run.undo())
+                .startsWith("# purpose: reinstall cups cups-daemon\n")
+                .endsWith("undo_remove 'cups' 'cups-daemon'");
     }
 
     @Test
