@@ -39,8 +39,10 @@ import holdfast.checks.access.UnusedUsers;
 import holdfast.checks.access.Webauthn;
 import holdfast.checks.backup.ClusterConfig;
 import holdfast.checks.backup.Guests;
+import holdfast.checks.backup.Jobs;
 import holdfast.checks.backup.PmxcfsLog;
 import holdfast.checks.backup.Script;
+import holdfast.checks.ceph.Health;
 import holdfast.checks.certificate.Expiry;
 import holdfast.checks.certificate.Names;
 import holdfast.checks.certificate.Renewal;
@@ -50,13 +52,19 @@ import holdfast.checks.cluster.Encryption;
 import holdfast.checks.cluster.Links;
 import holdfast.checks.cluster.Margin;
 import holdfast.checks.cluster.MemberLogin;
+import holdfast.checks.cluster.MigrationEncryption;
 import holdfast.checks.cluster.Partition;
 import holdfast.checks.cluster.Quorum;
 import holdfast.checks.cluster.Versions;
 import holdfast.checks.cluster.Votes;
+import holdfast.checks.config.Drift;
 import holdfast.checks.firewall.Enabled;
 import holdfast.checks.firewall.Exposure;
+import holdfast.checks.guest.Firewall;
+import holdfast.checks.guest.Isolation;
+import holdfast.checks.guest.TenantSeparation;
 import holdfast.checks.ha.Fencing;
+import holdfast.checks.ha.State;
 import holdfast.checks.host.AdminAccount;
 import holdfast.checks.host.Boots;
 import holdfast.checks.host.BruteForce;
@@ -73,6 +81,7 @@ import holdfast.checks.sshd.MaxAuthTries;
 import holdfast.checks.sshd.PasswordAuthentication;
 import holdfast.checks.sshd.RootLogin;
 import holdfast.checks.storage.Redundancy;
+import holdfast.checks.storage.Replication;
 import holdfast.checks.time.Skew;
 import holdfast.checks.time.Synchronized;
 import java.util.List;
@@ -119,27 +128,36 @@ public final class Catalogue {
             new ClusterConfig(),
             new holdfast.checks.backup.Encryption(),
             new Guests(),
+            new Jobs(),
             new PmxcfsLog(),
             new Script(),
             new Expiry(),
             new Names(),
             new Renewal(),
             new Served(),
+            new Health(),
             new Config(),
             new Encryption(),
             new Links(),
             new Margin(),
             new MemberLogin(),
+            new MigrationEncryption(),
             new Partition(),
             new Quorum(),
             new Versions(),
             new Votes(),
+            new Drift(),
             new Enabled(),
             new Exposure(),
+            new Firewall(),
+            new Isolation(),
+            new TenantSeparation(),
             new Fencing(),
+            new State(),
             new AdminAccount(AdminLogin::probe),
             new Boots(),
             new BruteForce(),
+            CoreCheck.of("host.cpu-vulnerabilities", 2),
             new PrivilegedUsers(),
             new AuthFailures(),
             new GuestSeparation(),
@@ -152,6 +170,7 @@ public final class Catalogue {
             new PasswordAuthentication(),
             new RootLogin(),
             new Redundancy(),
+            new Replication(),
             new Skew(),
             new Synchronized());
 

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Builds a check's page from its class and its Markdown file, for the docs and for {@code holdfast checks ID}. */
@@ -107,10 +106,10 @@ public final class Pages {
      * Returns the Markdown file next to the check's class, with the sections "Why", "How to fix it" and "When not to".
      */
     public static String explanation(Check<?> check) {
-        String file = check.id().substring(check.id().indexOf('.') + 1).toLowerCase(Locale.ROOT) + ".md";
-        try (InputStream text = check.getClass().getResourceAsStream(file)) {
+        String file = check.id().replace('.', '/') + ".md";
+        try (InputStream text = Pages.class.getResourceAsStream(file)) {
             if (text == null) {
-                throw new IllegalStateException(check.id() + " has no page " + file + " next to its class");
+                throw new IllegalStateException(check.id() + " has no page " + file + " in the package of its area");
             }
             return new String(text.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

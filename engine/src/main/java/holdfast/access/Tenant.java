@@ -30,4 +30,21 @@ public record Tenant(
         storages = List.copyOf(storages);
         paths = List.copyOf(paths);
     }
+
+    /** Whether a guest is in one of its pools, or below one of its paths. */
+    public boolean owns(int guest, UserConfig config) {
+        return paths.stream().anyMatch(path -> isBelow("/vms/" + guest, path))
+                || config.pools().values().stream()
+                        .anyMatch(pool -> pool.guests().contains(guest) && owns(pool));
+    }
+
+    /** Whether a pool is one of its pools, or nested in one. */
+    public boolean owns(UserConfig.Pool pool) {
+        return pools.stream().anyMatch(name -> isBelow(pool.name(), name));
+    }
+
+    /** Whether a path or pool name equals another or is below it. */
+    public static boolean isBelow(String path, String above) {
+        return path.equals(above) || path.startsWith(above.endsWith("/") ? above : above + "/");
+    }
 }

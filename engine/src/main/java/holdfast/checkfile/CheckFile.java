@@ -44,6 +44,7 @@ public final class CheckFile {
             RuleReader.SAME,
             "vars",
             "require",
+            "recognized",
             "fix",
             "tests");
 
@@ -179,8 +180,11 @@ public final class CheckFile {
     private static void scope(Mapping map, Rules rules, Fields fields) {
         map.get("scope").ifPresent(value -> fields.choice(value, "scope", List.of("node", "cluster")));
         if (DataCheck.isForCluster(map)) {
-            map.get("deviation")
-                    .ifPresent(value -> fields.problems.add(value.where(), "'deviation' needs 'scope: node'"));
+            for (String key : List.of("deviation", "recognized")) {
+                map.get(key)
+                        .ifPresent(
+                                value -> fields.problems.add(value.where(), "'%s' needs 'scope: node'".formatted(key)));
+            }
             map.get("fix")
                     .ifPresent(fix -> fields.problems.add(
                             fix.where(),

@@ -82,6 +82,7 @@ public final class CheckSchema {
         key(keys, "references", VALUES, "The sources of the requirement");
         key(keys, "advice", VALUES, "The manual steps that a failure shows");
         key(keys, "warning", VALUE, "A consequence of the fix, which the plan shows");
+        key(keys, "recognized", ITEMS, "Items without which a pass is unknown");
         ObjectNode deviation =
                 object(key(keys, "deviation", "Accepts a failure on nodes that need it"), "reason", "when");
         key(deviation, "reason", VALUE, "Why these nodes need it");

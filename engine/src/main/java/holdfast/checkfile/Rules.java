@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * What a check requires and how it is fixed, for one set of variables.
  *
  * @param when the rules that decide whether the check applies
+ * @param recognized the rules without which a pass is unknown
  * @param exception when a failure is an accepted deviation
  * @param steps the explicit fix
  * @param unset the variables that need a value before the check can be evaluated
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 record Rules(
         Optional<Rule.Group> when,
         Rule.Group require,
+        Optional<Rule.Group> recognized,
         Optional<Exemption> exception,
         boolean fixesAutomatically,
         Optional<Remedy.Steps> steps,
@@ -80,6 +82,7 @@ record Rules(
         return new Rules(
                 when,
                 require,
+                check.get("recognized").map(list -> new RuleReader(facts, fields, false).read(list, "recognized")),
                 check.get("deviation")
                         .flatMap(value -> fields.map(value, "deviation"))
                         .flatMap(map -> Exemption.read(map, facts, fields)),
@@ -96,7 +99,7 @@ record Rules(
     /** The requirements to read; none while a variable is unset. */
     Stream<Requirement<?>> requirements() {
         return unset.isEmpty()
-                ? Stream.of(when, Optional.of(require), exception.map(Exemption::when))
+                ? Stream.of(when, Optional.of(require), recognized, exception.map(Exemption::when))
                         .flatMap(Optional::stream)
                         .flatMap(Rule::requirements)
                 : Stream.empty();
@@ -121,6 +124,12 @@ record Rules(
     /** Evaluates the requirements on a node that the check applies to. */
     Verdict evaluate(Observer observer) {
         Result result = require.evaluate(observer);
+        if (result.status() == Result.Status.PASS && recognized.isPresent()) {
+            Result known = recognized.get().evaluate(observer);
+            if (known.status() != Result.Status.PASS) {
+                return Verdict.unknown("not recognized: %s", sentence(known.messages()));
+            }
+        }
         if (result.status() != Result.Status.FAIL || exception.isEmpty()) {
             return verdict(result);
         }

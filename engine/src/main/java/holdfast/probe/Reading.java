@@ -32,4 +32,12 @@ public sealed interface Reading<T> {
             case Unknown<T>(var why) -> new Unknown<>(why);
         };
     }
+
+    /** For a parser: returns the value, or throws an exception that makes the probe's reading unknown. */
+    default T orThrow() {
+        return switch (this) {
+            case Known<T>(var value) -> value;
+            case Unknown<T>(var why) -> throw new IllegalArgumentException(why);
+        };
+    }
 }

@@ -1,8 +1,10 @@
 package holdfast.probe;
 
 import holdfast.memory.ApiUsageHistory;
+import holdfast.memory.ConfigSnapshot;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The data collected from one node, which probes are read from. */
@@ -28,6 +30,11 @@ public interface Source {
     /** Returns what earlier scans recorded about the node's cluster; empty if no history was read. */
     default ApiUsageHistory memory() {
         return ApiUsageHistory.NONE;
+    }
+
+    /** Returns the configuration of the node's cluster at the approved run; empty if there is no such run. */
+    default Optional<ConfigSnapshot.Approved> approvedConfig() {
+        return Optional.empty();
     }
 
     /**

@@ -24,6 +24,13 @@ public record CephStatus(String health, List<String> warnings, List<Pool> pools)
      */
     public record Pool(String name, int size, int minSize) {}
 
+    /**
+     * One of Ceph's health checks that currently fails.
+     *
+     * @param code such as {@code OSD_DOWN}
+     */
+    public record HealthCheck(String code, String message, boolean muted) {}
+
     private static final Duration LIMIT = Duration.ofSeconds(15);
 
     public static final Probe<CephStatus> PROBE = Probe.both(
@@ -53,13 +60,33 @@ public record CephStatus(String health, List<String> warnings, List<Pool> pools)
         if (!status.startsWith("HEALTH_")) {
             throw new IllegalArgumentException("ceph health reports no status");
         }
+        return new CephStatus(
+                status,
+                checks(health).stream()
+                        .filter(check -> !check.muted())
+                        .map(HealthCheck::message)
+                        .toList(),
+                pools);
+    }
+
+    /** Parses the JSON of {@code ceph health} and {@code ceph osd pool ls detail}. */
+    public static CephStatus parse(String health, String pools) {
+        return of(PmxcfsJson.object("ceph health", health), pools(pools));
+    }
+
+    /** Returns the failing health checks in the JSON of {@code ceph health}. */
+    public static List<HealthCheck> checks(String health) {
+        return checks(PmxcfsJson.object("ceph health", health));
+    }
+
+    private static List<HealthCheck> checks(Value.Mapping health) {
         Value.Mapping checks = PmxcfsJson.inner(health, "checks");
-        List<String> warnings = checks.entries().keySet().stream()
-                .map(code -> PmxcfsJson.inner(checks, code))
-                .filter(check -> !PmxcfsJson.text(check, "muted").equals("true"))
-                .map(check -> PmxcfsJson.text(PmxcfsJson.inner(check, "summary"), "message"))
+        return checks.entries().keySet().stream()
+                .map(code -> new HealthCheck(
+                        code,
+                        PmxcfsJson.text(PmxcfsJson.inner(PmxcfsJson.inner(checks, code), "summary"), "message"),
+                        PmxcfsJson.text(PmxcfsJson.inner(checks, code), "muted").equals("true")))
                 .toList();
-        return new CephStatus(status, warnings, pools);
     }
 
     private static List<Pool> pools(String json) {

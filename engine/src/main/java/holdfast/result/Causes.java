@@ -27,6 +27,7 @@ public final class Causes {
             Map.entry("access.token-rotation", ROOT_TOKENS),
             Map.entry("firewall.exposure", FIREWALL),
             Map.entry("network.guest-separation", FIREWALL),
+            Map.entry("ha.fencing", "ha.state"),
             Map.entry("cluster.margin", QUORUM),
             Map.entry("cluster.votes", QUORUM));
 
@@ -62,6 +63,8 @@ public final class Causes {
             case "cluster.votes" ->
                 values(identity, "no-qdevice-vote").isEmpty() ? members(values(identity, "missing-member")) : List.of();
             case "cluster.margin" -> margin(identity);
+            case "ha.state" -> identity.stream().filter(Causes::isHaState).toList();
+            case "ha.fencing" -> identity.stream().allMatch(Causes::isHaState) ? identity : List.of();
             default -> check.equals(ROOT_TOKENS) || isCausedBy(check, ROOT_TOKENS) ? rootTokens(identity) : List.of();
         };
         return causes.size() > MAX_CAUSES
@@ -101,6 +104,10 @@ public final class Causes {
     private static boolean isOnlyFrom(List<String> causes, List<String> evidence) {
         return causes.containsAll(
                 members(evidence.stream().map(line -> line.split(": ", 2)[0]).toList()));
+    }
+
+    private static boolean isHaState(String entry) {
+        return key(entry).equals("disarmed") || key(entry).equals("resource-state");
     }
 
     private static List<String> rootTokens(List<String> identity) {

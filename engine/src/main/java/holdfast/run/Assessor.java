@@ -5,12 +5,15 @@ import holdfast.access.AccessLog;
 import holdfast.access.ApiUse;
 import holdfast.check.Check;
 import holdfast.check.Evaluator;
+import holdfast.check.Member;
 import holdfast.check.Verdict;
 import holdfast.memory.ApiUsageHistory;
+import holdfast.memory.ConfigSnapshot;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
+import holdfast.proxmox.ConfigFiles;
 import holdfast.proxmox.Membership;
 import holdfast.proxmox.NodeFacts;
 import holdfast.proxmox.Quorum;
@@ -43,8 +46,13 @@ final class Assessor {
      * @param findings the findings of the cluster checks, in check order
      * @param count the vote count, if it is a cluster
      * @param use the API usage, if the logs were collected
+     * @param config the configuration, if it was collected
      */
-    record DatacenterResult(List<Finding> findings, Optional<ClusterResult.Count> count, Optional<ApiUse> use) {}
+    record DatacenterResult(
+            List<Finding> findings,
+            Optional<ClusterResult.Count> count,
+            Optional<ApiUse> use,
+            Optional<ConfigSnapshot> config) {}
 
     /** Evaluates the node checks, in order. */
     List<Finding> assessNode(ScannedNode node) {
@@ -59,10 +67,12 @@ final class Assessor {
     }
 
     /** Evaluates the cluster checks. Synchronized because a large cluster uses a lot of memory. */
-    synchronized DatacenterResult assessDatacenter(Datacenter datacenter, ApiUsageHistory memory) {
+    synchronized DatacenterResult assessDatacenter(
+            Datacenter datacenter, ApiUsageHistory memory, Optional<ConfigSnapshot.Approved> approved) {
         List<ScannedNode> members = ScannedNode.machines(datacenter.nodes());
         List<Evaluator.Read> read = members.stream()
-                .map(member -> new Evaluator.Read(member.name(), member.source(memory), member.assignment.policy()))
+                .map(member ->
+                        new Evaluator.Read(member.name(), member.source(memory, approved), member.assignment.policy()))
                 .toList();
         List<String> names = datacenter.nodes().stream().map(ScannedNode::name).toList();
         Policy policy = datacenter.nodes().getFirst().assignment.policy();
@@ -83,7 +93,8 @@ final class Assessor {
         return new DatacenterResult(
                 List.copyOf(found),
                 datacenter.cluster().flatMap(cluster -> count(read)),
-                datacenter.key().flatMap(key -> apiUse(read)));
+                datacenter.key().flatMap(key -> apiUse(read)),
+                config(read));
     }
 
     /** Merges a standalone node's findings from both kinds of checks, in check order. */
@@ -154,6 +165,16 @@ final class Assessor {
                         : Integer.compare(one.total(), other.total()))
                 .map(best -> new ClusterResult.Count(
                         best.quorate(), best.total(), best.expected(), best.needed(), best.margin()));
+    }
+
+    private static Optional<ConfigSnapshot> config(List<Evaluator.Read> members) {
+        return Optional.of(Member.known(members.stream()
+                                .map(member -> new Member<>(
+                                        member.name(), member.source().then(ConfigFiles.PROBE::read)))
+                                .toList())
+                        .values())
+                .filter(read -> !read.isEmpty())
+                .map(ConfigFiles::snapshot);
     }
 
     /** Returns the API usage from these members' logs; empty if no log was collected. */

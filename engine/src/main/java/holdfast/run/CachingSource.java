@@ -1,6 +1,7 @@
 package holdfast.run;
 
 import holdfast.memory.ApiUsageHistory;
+import holdfast.memory.ConfigSnapshot;
 import holdfast.probe.ClockOffset;
 import holdfast.probe.LoginTest;
 import holdfast.probe.LoginUsed;
@@ -11,10 +12,12 @@ import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A node's collected data, combined with the stored history of its cluster. */
-record CachingSource(Source source, ApiUsageHistory memory) implements Source {
+record CachingSource(Source source, ApiUsageHistory memory, Optional<ConfigSnapshot.Approved> approvedConfig)
+        implements Source {
 
     @Override
     public Reading<Output> output(ProbeCommand command) {

@@ -187,7 +187,9 @@ public final class Scan {
         private void assess(Datacenter datacenter) {
             if (!assessed.containsKey(datacenter)) {
                 assessed.put(
-                        datacenter, evaluators.submit(() -> assessor.assessDatacenter(datacenter, memory(datacenter))));
+                        datacenter,
+                        evaluators.submit(() -> assessor.assessDatacenter(
+                                datacenter, memory(datacenter), datacenter.key().flatMap(past::approvedConfig))));
             }
         }
 
@@ -219,6 +221,10 @@ public final class Scan {
                 Assessor.DatacenterResult together = together(datacenter);
                 datacenter.nodes().forEach(node -> homes.put(node, datacenter));
                 datacenter.key().ifPresent(key -> together.use().ifPresent(use -> uses.put(key, use)));
+                datacenter
+                        .key()
+                        .filter(key -> !isForFix)
+                        .ifPresent(key -> together.config().ifPresent(config -> past.keepConfig(key, config)));
                 datacenter
                         .cluster()
                         .ifPresent(group -> clusters.add(new ClusterResult(

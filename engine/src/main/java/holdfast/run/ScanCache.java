@@ -2,7 +2,9 @@ package holdfast.run;
 
 import holdfast.memory.ApiUsageHistory;
 import holdfast.memory.CachedProbeResult;
+import holdfast.memory.ConfigSnapshot;
 import java.util.Map;
+import java.util.Optional;
 
 /** The data that earlier scans stored for this one, and that this one stores for the next. Used concurrently. */
 public interface ScanCache {
@@ -29,6 +31,14 @@ public interface ScanCache {
      * @param cluster a key of {@link Scan.Result#uses}
      */
     ApiUsageHistory ofCluster(String cluster);
+
+    /** Returns a cluster's configuration at the approved run, if there is one. */
+    default Optional<ConfigSnapshot.Approved> approvedConfig(String cluster) {
+        return Optional.empty();
+    }
+
+    /** Stores a cluster's configuration. */
+    default void keepConfig(String cluster, ConfigSnapshot config) {}
 
     /** Returns a machine's cached outputs. */
     Map<String, CachedProbeResult> ofMachine(String machine);

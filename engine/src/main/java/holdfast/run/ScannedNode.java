@@ -2,6 +2,7 @@ package holdfast.run;
 
 import holdfast.inventory.Assignment;
 import holdfast.memory.ApiUsageHistory;
+import holdfast.memory.ConfigSnapshot;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.proxmox.Membership;
@@ -86,8 +87,12 @@ final class ScannedNode {
 
     /** Unpacks the node's outputs and combines them with the stored history of its cluster. */
     Reading<Source> source(ApiUsageHistory memory) {
+        return source(memory, Optional.empty());
+    }
+
+    Reading<Source> source(ApiUsageHistory memory, Optional<ConfigSnapshot.Approved> approved) {
         return outputs.then(SpooledOutputs::readings)
-                .then(readings -> Reading.known(new CachingSource(readings, memory)));
+                .then(readings -> Reading.known(new CachingSource(readings, memory, approved)));
     }
 
     /** Caches the node's outputs for the next scan. */

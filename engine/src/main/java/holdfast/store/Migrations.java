@@ -20,8 +20,8 @@ import java.util.Map;
 final class Migrations {
 
     /** The migration files, in order. A released file must never change. */
-    private static final List<String> FILES =
-            List.of("1-history.sql", "2-uses.sql", "3-answers.sql", "4-parts.sql", "5-visits.sql");
+    private static final List<String> FILES = List.of(
+            "1-history.sql", "2-uses.sql", "3-answers.sql", "4-parts.sql", "5-visits.sql", "6-configuration.sql");
 
     private static final String TABLE = "holdfast_schema";
 

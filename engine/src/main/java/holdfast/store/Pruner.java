@@ -130,5 +130,6 @@ public final class Pruner {
         Database.run(connection, "DELETE FROM content WHERE id NOT IN (SELECT content FROM change)");
         Database.run(connection, "DELETE FROM slot WHERE id NOT IN (SELECT slot FROM change)");
         Database.run(connection, "DELETE FROM subject WHERE id NOT IN (SELECT subject FROM slot)");
+        Configurations.prune(connection);
     }
 }

@@ -107,6 +107,10 @@ public final class Store implements AutoCloseable {
         return new ApiUsageStore(transactions);
     }
 
+    public Configurations configurations() {
+        return new Configurations(transactions);
+    }
+
     public ProbeCache probeCache() {
         return new ProbeCache(transactions);
     }

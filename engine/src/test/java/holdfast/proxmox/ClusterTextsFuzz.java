@@ -3,7 +3,10 @@ package holdfast.proxmox;
 import static holdfast.testkit.Fuzzing.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import holdfast.probe.Sections;
 import holdfast.testkit.Fuzzing;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Set;
 
 /** Any {@code /etc/pve} file is either parsed or rejected: section files, guest configurations and JSON. */
@@ -25,6 +28,11 @@ public final class ClusterTextsFuzz {
                 .ifPresent(guest -> require(
                         guest.leastMemory() >= 0 && guest.leastMemory() <= guest.memory(),
                         "a guest's minimum memory does not exceed its maximum"));
+        Fuzzing.unlessRefused(() -> CalendarEvent.parse(text))
+                .flatMap(event -> event.next(Instant.EPOCH, ZoneOffset.UTC))
+                .ifPresent(next -> require(next.isAfter(Instant.EPOCH), "the next event is later"));
+        Fuzzing.unlessRefused(() -> GuestSettings.parse(Sections.parse(text)));
+        Fuzzing.unlessRefused(() -> ConfigFiles.files(text));
         Fuzzing.unlessRefused(() -> PmxcfsJson.object("file", text)).ifPresent(object -> {
             PmxcfsJson.text(object, "state");
             PmxcfsJson.inner(object, "ids");

@@ -190,7 +190,7 @@ public final class TenantIsolation implements AccessCheck {
         Set<String> tenantPaths = new TreeSet<>();
         tenant.storages().forEach(storage -> tenantPaths.add("/storage/" + storage));
         for (Pool pool : access.config().pools().values()) {
-            if (tenant.pools().stream().anyMatch(name -> isBelow(pool.name(), name))) {
+            if (tenant.owns(pool)) {
                 tenantPaths.add(pool.path());
                 pool.guests().forEach(guest -> tenantPaths.add("/vms/" + guest));
                 pool.storages().forEach(storage -> tenantPaths.add("/storage/" + storage));
@@ -200,10 +200,6 @@ public final class TenantIsolation implements AccessCheck {
     }
 
     private static boolean isTenantPath(Tenant tenant, Set<String> tenantPaths, String path) {
-        return tenantPaths.contains(path) || tenant.paths().stream().anyMatch(named -> isBelow(path, named));
-    }
-
-    private static boolean isBelow(String path, String above) {
-        return path.equals(above) || path.startsWith(above.endsWith("/") ? above : above + "/");
+        return tenantPaths.contains(path) || tenant.paths().stream().anyMatch(named -> Tenant.isBelow(path, named));
     }
 }

@@ -98,7 +98,7 @@ record HaStatus(HighAvailability ha, Set<String> managed, long now) {
     }
 
     /** A time in the future is left to {@code time.skew}. */
-    private boolean isStale(long timestamp) {
+    boolean isStale(long timestamp) {
         return now - timestamp > STALE_SECONDS;
     }
 }

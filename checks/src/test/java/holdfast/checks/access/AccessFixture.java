@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Builds the access probe output of a member. The default is a compliant standalone node. */
-final class AccessFixture {
+public final class AccessFixture {
 
     /** Returns the time this many days after the fixed test time, in seconds since 1970. */
     static long in(int days) {
@@ -123,7 +123,7 @@ final class AccessFixture {
                 .guests();
     }
 
-    static AccessFixture with(String userCfg) {
+    public static AccessFixture with(String userCfg) {
         return new AccessFixture().users(userCfg);
     }
 
@@ -304,7 +304,7 @@ final class AccessFixture {
         }
     }
 
-    FakeSource source() {
+    public FakeSource source() {
         StringBuilder files =
                 new StringBuilder(section("version", "libpve-access-control %s installed\n".formatted(version)));
         files.append(users.isEmpty() ? absent("users") : section("users", users));

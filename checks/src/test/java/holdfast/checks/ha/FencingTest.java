@@ -48,7 +48,7 @@ final class FencingTest {
     }
 
     /** Returns the status files of a real cluster, read this many seconds after the manager wrote its status. */
-    private static String files(String state, int age) {
+    static String files(String state, int age) {
         List<String> json =
                 status(state).lines().filter(line -> line.startsWith("{")).toList();
         long written = Long.parseLong(json.getFirst().replaceAll(".*\"timestamp\":(\\d+).*", "$1"));

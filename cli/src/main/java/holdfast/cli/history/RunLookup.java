@@ -137,15 +137,14 @@ public final class RunLookup {
                         .anyMatch(stored -> stored.id().equals(run.id()));
     }
 
-    /** Returns the approved run of the series, falling back to that of the entire inventory. */
+    /** Returns the approval of a series, or else that of the complete scans of the same inventory. */
+    static Optional<Approval> approval(Store store, String series) throws StoreException {
+        Optional<Approval> own = store.approved(series);
+        return own.isPresent() ? own : store.approved(RunOptions.fullSeriesOf(series));
+    }
+
     private Approval approved(String series) throws StoreException {
-        Optional<Approval> own = archive.store().approved(series);
-        if (own.isPresent()) {
-            return own.get();
-        }
-        String inventory = RunOptions.fullSeriesOf(series);
-        return archive.store()
-                .approved(inventory)
+        return approval(archive.store(), series)
                 .orElseThrow(() -> new UsageError(
                         "no approved run in series '%s'; run a scan, then approve it: holdfast approve last --why '…'"
                                 .formatted(Clean.line(series, 300))));

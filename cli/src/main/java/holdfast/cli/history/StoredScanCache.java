@@ -3,7 +3,9 @@ package holdfast.cli.history;
 import holdfast.cli.console.Notices;
 import holdfast.memory.ApiUsageHistory;
 import holdfast.memory.CachedProbeResult;
+import holdfast.memory.ConfigSnapshot;
 import holdfast.run.ScanCache;
+import holdfast.store.Approval;
 import holdfast.store.Store;
 import holdfast.store.StoreException;
 import java.util.HashMap;
@@ -23,6 +25,8 @@ public final class StoredScanCache implements ScanCache {
     private final Notices notices;
     private final boolean deep;
     private final Map<String, Map<String, CachedProbeResult>> pending = new HashMap<>();
+    private final Map<String, ConfigSnapshot> configs = new HashMap<>();
+    private Optional<String> approved = Optional.empty();
     private long pendingBytes;
     private boolean hasWrites;
     private boolean unreadable;
@@ -72,8 +76,45 @@ public final class StoredScanCache implements ScanCache {
         }
     }
 
+    /** Compares configurations with those of the approved run of this series. */
+    public synchronized StoredScanCache approvedIn(String series) {
+        try {
+            approved = store.isEmpty()
+                    ? Optional.empty()
+                    : RunLookup.approval(store.get(), series).map(Approval::run);
+        } catch (StoreException e) {
+            notices.error("cannot read the approved run: " + e.why());
+        }
+        return this;
+    }
+
+    @Override
+    public synchronized Optional<ConfigSnapshot.Approved> approvedConfig(String cluster) {
+        try {
+            return approved.isEmpty()
+                    ? Optional.empty()
+                    : store.orElseThrow().configurations().at(approved.get(), cluster);
+        } catch (StoreException e) {
+            notices.error("cannot read the configuration of the approved run: " + e.why());
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public synchronized void keepConfig(String cluster, ConfigSnapshot config) {
+        configs.put(cluster, config);
+    }
+
     /** Writes the pending results. */
     public synchronized void finish() {
+        try {
+            if (store.isPresent() && !configs.isEmpty()) {
+                store.get().configurations().add(configs);
+            }
+        } catch (StoreException e) {
+            notices.error("cannot store the configuration, so do not approve this run for config.drift: " + e.why());
+        }
+        configs.clear();
         if (hasWrites) {
             write(/* isLast= */ true);
         }

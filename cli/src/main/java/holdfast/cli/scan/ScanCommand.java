@@ -280,7 +280,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                         progress.interrupt("holdfast: interrupted; scans are read-only, so nothing was changed"));
                 LiveProgress live = progress.start(hosts.size())) {
             Instant started = environment.now();
-            StoredScanCache past = archive.past(deep);
+            StoredScanCache past = archive.past(deep).approvedIn(context.series());
             Scan scan = new Scan(
                             sessions,
                             checks,

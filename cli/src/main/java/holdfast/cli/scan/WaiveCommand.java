@@ -14,6 +14,7 @@ import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FrameworkOption;
 import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Host;
@@ -224,7 +225,8 @@ public final class WaiveCommand implements Callable<Integer> {
                             forks.reads(),
                             notices.progress(),
                             new Templates(TemplatesIndex.class.getClassLoader()))
-                    .remembering(archive.past(/* deep= */ true))
+                    .remembering(archive.past(/* deep= */ true)
+                            .approvedIn(String.join(" ", RunOptions.absolute(inventory.sources))))
                     .run(ssh.assignments(hosts, notices, notices.once(false)));
             result.nodes()
                     .forEach(node -> node.error()

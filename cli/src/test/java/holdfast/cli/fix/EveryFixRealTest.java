@@ -75,7 +75,7 @@ final class EveryFixRealTest {
                 Release.BOOKWORM,
                 "all",
                 "firewall.exposure,access.token-privilege-separation,access.token-expiry,access.expired-tokens,"
-                        + "access.orphaned-acls,access.administrators",
+                        + "access.orphaned-acls,access.administrators,cluster.migration-encryption",
                 EveryFixRealTest::clusterFaults),
         ACCESS_LIST(
                 Release.TRIXIE, "pve1", "access.destructive-reach,access.approved-list", EveryFixRealTest::listFaults);
@@ -140,6 +140,7 @@ final class EveryFixRealTest {
                 acl:1:/vms:ci@pve:PVEVMUser:
                 acl:1:/vms/9999:ci@pve:PVEAuditor:
                 """);
+        node.writeFile("/etc/pve/datacenter.cfg", "keyboard: en-us\nmigration: insecure\n");
         cluster.onEveryNode(RealNode::awaitFirewall);
         return """
                 firewall: { admin_networks: [203.0.113.0/24] }

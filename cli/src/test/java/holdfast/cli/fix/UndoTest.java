@@ -197,6 +197,10 @@ final class UndoTest extends OwnState {
                 users(TOKEN_WITHOUT_SEPARATION.formatted("0:1", ",ci@pve!run"))),
         TOKEN_EXPIRED(
                 "access.expired-tokens", "", users(TOKEN_WITHOUT_SEPARATION.formatted("1577836800:1", ",ci@pve!run"))),
+        MIGRATION(
+                "cluster.migration-encryption",
+                "",
+                (cluster, node) -> cluster.share("/etc/pve/datacenter.cfg", "migration: type=insecure\n")),
         ORPHANED_ACL(
                 "access.orphaned-acls",
                 "",

@@ -95,6 +95,7 @@ final class HealthyNode {
                 .file("/sys/class/net/fwpr100p0/ifindex", "11\n")
                 .link("/sys/class/net/tap100i0/master", "../fwbr100i0")
                 .link("/sys/class/net/fwpr100p0/master", "../vmbr1")
+                .file("/sys/devices/system/cpu/vulnerabilities/meltdown", "Not affected\n")
                 .file("/sys/block/sda/size", "201326592\n")
                 // The node boots with GRUB.
                 .file("/boot/vmlinuz-6.8.12-11-pve", "kernel\n")
@@ -196,7 +197,7 @@ final class HealthyNode {
                 if (container) {
                     node.file(
                             "%s/lxc/%d.conf".formatted(folder, guest),
-                            "arch: amd64\ncores: 1\nhostname: ct%d\nmemory: 512\nostype: debian\nrootfs: local-lvm:vm-%d-disk-0,size=4G\n"
+                            "arch: amd64\ncores: 1\nhostname: ct%d\nmemory: 512\nostype: debian\nrootfs: local-lvm:vm-%d-disk-0,size=4G\nunprivileged: 1\n"
                                     .formatted(guest, guest));
                 } else {
                     node.file(
@@ -220,7 +221,8 @@ final class HealthyNode {
                 .file(
                         "/etc/pve/storage.cfg",
                         "dir: local\n\tpath /var/lib/vz\n\tcontent iso,vztmpl,backup\n\npbs: backups\n\tdatastore main\n\tserver 10.0.0.90\n\tcontent backup\n")
-                .file("/state/backups/backups.json", "[" + backups + "]\n");
+                .file("/state/backups/backups.json", "[" + backups + "]\n")
+                .file("/etc/pve/jobs.cfg", "vzdump: nightly\n\tschedule 02:00\n\tall 1\n\tstorage backups\n");
         if (group.size() > 1) {
             node.file("/etc/pve/ha/resources.cfg", "vm: 100\n\tstate started\n\n")
                     .file(

@@ -272,11 +272,13 @@ public final class RealCluster implements AutoCloseable {
                 HostConfig host = command.getHostConfig();
                 if (host != null) {
                     List<Bind> binds = new ArrayList<>(wanted.readable);
+                    binds.add(new Bind(
+                            CPU_REPORT.toString(),
+                            new Volume("/sys/devices/system/cpu/vulnerabilities"),
+                            AccessMode.ro));
                     volume.ifPresent(name ->
                             binds.add(new Bind(name, new Volume("/var/lib/pve-cluster/shared"), AccessMode.rw)));
-                    if (!binds.isEmpty()) {
-                        host.withBinds(binds);
-                    }
+                    host.withBinds(binds);
                 }
             });
         }
@@ -320,9 +322,10 @@ public final class RealCluster implements AutoCloseable {
             put(
                     container,
                     folder + "/lxc/" + guest + ".conf",
-                    "arch: amd64\ncores: 1\nhostname: ct%d\nmemory: 512\nostype: debian\nrootfs: local-lvm:vm-%d-disk-0,size=4G\n"
+                    "arch: amd64\ncores: 1\nhostname: ct%d\nmemory: 512\nostype: debian\nrootfs: local-lvm:vm-%d-disk-0,size=4G\nunprivileged: 1\n"
                             .formatted(guest, guest));
         }
+        put(container, "pve/jobs.cfg", "vzdump: nightly\n\tschedule 02:00\n\tall 1\n\tprune-backups keep-daily=7\n");
         put(container, "pve/ha/resources.cfg", "vm: 100\n\tstate started\n\n");
     }
 
@@ -426,6 +429,22 @@ public final class RealCluster implements AutoCloseable {
                         "-c",
                         "dpkg -i /usr/share/holdfast-lab/repo/corosync-qnetd_*.deb && touch /run/installed"
                                 + " && exec sleep infinity");
+    }
+
+    /** Replaces the kernel's report, so that results do not depend on the CPU of the test machine. */
+    private static final Path CPU_REPORT = cpuReport();
+
+    private static Path cpuReport() {
+        try {
+            Path directory = Files.createTempDirectory("holdfast-lab-cpu");
+            directory.toFile().deleteOnExit();
+            Files.writeString(directory.resolve("meltdown"), "Not affected\n")
+                    .toFile()
+                    .deleteOnExit();
+            return directory;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static Prepared container(String image, List<Link> links, String name, int member) {

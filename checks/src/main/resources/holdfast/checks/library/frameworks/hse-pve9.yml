@@ -35,7 +35,7 @@ controls:
     status: not-covered
     title: Firmware repository
     reason: holdfast has no check for it.
-  "1.1.8": [hse.microcode]
+  "1.1.8": [hse.microcode, host.cpu-vulnerabilities]
   "1.2.1.1":
     status: not-covered
     title: Secure Boot
@@ -59,10 +59,7 @@ controls:
     status: manual
     title: Container platforms in virtual machines
     reason: Decide which workloads may run as containers.
-  "1.2.8":
-    status: not-covered
-    title: Unprivileged containers
-    reason: holdfast has no check for it.
+  "1.2.8": [guest.isolation]
   "1.3.1":
     status: manual
     title: SDN zones and address plan
@@ -132,9 +129,9 @@ controls:
     checks: [cluster.links]
   "3.2": [cluster.encryption]
   "3.3":
-    status: not-covered
-    title: Ceph replicas
-    reason: holdfast has no check for it.
+    status: partly-covered
+    reason: The failure domains of the CRUSH rules are not checked.
+    checks: [ceph.health]
   "3.4":
     status: not-covered
     title: Encrypted OSDs
@@ -152,7 +149,7 @@ controls:
     status: not-covered
     title: Encrypted configuration backups
     reason: holdfast has no check for it.
-  "4.3": [backup.guests]
+  "4.3": [backup.guests, backup.jobs]
   "4.4":
     status: partly-covered
     reason: Only off-site storages are checked.

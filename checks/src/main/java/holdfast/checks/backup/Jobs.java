@@ -1,0 +1,125 @@
+package holdfast.checks.backup;
+
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.Faults;
+import holdfast.check.Member;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.proxmox.ClusterFiles;
+import holdfast.proxmox.Guest;
+import holdfast.proxmox.Membership;
+import holdfast.proxmox.SectionConfig.Section;
+import holdfast.text.Plural;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
+
+/** Checks that the backup jobs are enabled, succeed, remove old backups, and select every guest. */
+@CheckInfo(
+        id = "backup.jobs",
+        since = 2,
+        title = "Backup jobs work and include every guest",
+        problem = "A backup job is disabled, failed or has no retention, or a guest is in no job",
+        severity = Severity.MEDIUM,
+        tags = {"guests"},
+        references = {
+            "Proxmox VE Administration Guide, Backup and Restore, Backup Jobs",
+            "Proxmox VE Administration Guide, Backup and Restore, Backup Retention"
+        })
+public final class Jobs implements Check.OfCluster<Jobs.Facts> {
+
+    record Facts(String node, List<Guest> guests, BackupJobs config) {}
+
+    private static final Probe<Facts> PROBE = Probe.both(
+            Probe.both(Membership.OF_COROSYNC, ClusterFiles.PROBE, Map::entry),
+            BackupJobs.PROBE,
+            (cluster, jobs) -> new Facts(
+                    cluster.getKey().nodeName(), cluster.getValue().guests().orThrow(), jobs));
+
+    @Override
+    public Probe<Facts> probe(Policy policy) {
+        return PROBE;
+    }
+
+    @Override
+    public boolean appliesToStandalone() {
+        return true;
+    }
+
+    @Override
+    public Verdict evaluate(List<Member<Facts>> members, Policy policy) {
+        SequencedMap<String, Facts> read = Member.known(members);
+        if (read.isEmpty()) {
+            return Member.unread(members).orElseThrow();
+        }
+        Facts first = read.firstEntry().getValue();
+        if (first.guests().isEmpty()) {
+            return Verdict.notApplicable("there are no guests");
+        }
+        Faults faults = new Faults();
+        List<Section> jobs = first.config().jobs();
+        jobs.forEach(job -> examine(job, read.values(), faults));
+        // A disabled job is reported once, not again for each of its guests.
+        List<Predicate<Guest>> selections =
+                jobs.stream().map(first.config()::selection).toList();
+        List<String> exempted = new ArrayList<>();
+        for (Guest guest : first.guests()) {
+            if (selections.stream().anyMatch(selection -> selection.test(guest))) {
+                continue;
+            }
+            if (policy.backup().guestsWithout().contains(Integer.toString(guest.id()))) {
+                exempted.add(Integer.toString(guest.id()));
+            } else {
+                faults.add(
+                        FaultId.of("no-job", guest.serviceId()),
+                        guest.serviceId() + " is in no backup job",
+                        "add the guest to a job under Datacenter > Backup, or list its ID under backup.guests_without in the policy");
+            }
+        }
+        boolean onServer = jobs.stream().anyMatch(job -> !first.config().prunes(job));
+        return faults.failure("enabled jobs with retention that succeed and include every guest")
+                .or(() -> Member.unread(members))
+                .orElseGet(() -> Verdict.pass(
+                                "%s in %s, with no failed run%s",
+                                Plural.count(first.guests().size() - exempted.size(), "guest"),
+                                Plural.count(jobs.size(), "enabled job"),
+                                onServer ? "; the retention on Proxmox Backup Server is not checked" : "")
+                        .exempting("backup.guests_without", exempted));
+    }
+
+    private static void examine(Section job, Collection<Facts> members, Faults faults) {
+        if (!BackupJobs.isEnabled(job)) {
+            faults.add(
+                    FaultId.of("disabled", job.name()),
+                    "job %s is disabled".formatted(job.name()),
+                    "enable or remove the job under Datacenter > Backup");
+            return;
+        }
+        List<Facts> running = members.stream()
+                .filter(member -> BackupJobs.runsOn(job, member.node()))
+                .toList();
+        for (Facts member : running) {
+            if ("failed".equals(member.config().results().get(job.name()))) {
+                faults.add(
+                        FaultId.of("failed", job.name(), member.node()),
+                        "the last scheduled run of job %s failed on %s".formatted(job.name(), member.node()),
+                        "find the failed task on that node: pvenode task list --typefilter vzdump --errors");
+            }
+        }
+        if (running.stream()
+                .map(Facts::config)
+                .anyMatch(config -> !config.prunes(job) && !config.isOnBackupServer(job))) {
+            faults.add(
+                    FaultId.of("no-retention", job.name()),
+                    "job %s keeps all backups".formatted(job.name()),
+                    "set the retention of the job or of its storage, so that the storage does not fill up");
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package holdfast.checks.ceph;
+
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.Faults;
+import holdfast.check.Member;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.probe.ScriptFile;
+import holdfast.probe.Sections;
+import holdfast.proxmox.CephStatus;
+import holdfast.proxmox.ClusterFiles;
+import holdfast.text.Plural;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Checks Ceph's own health, forgotten flags, and the redundancy of its pools. */
+@CheckInfo(
+        id = "ceph.health",
+        since = 2,
+        title = "Ceph is healthy",
+        problem = "Ceph is not healthy, or a pool has an unsafe min_size",
+        severity = Severity.HIGH,
+        tags = {"availability", "storage"},
+        references = {
+            "Ceph documentation, Health checks",
+            "Proxmox VE Administration Guide, Deploy Hyper-Converged Ceph Cluster, Ceph Pools"
+        })
+public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
+
+    /**
+     * What a member of a cluster with Ceph reports.
+     *
+     * @param monitors how many monitors are configured
+     * @param monitorStopped whether the member has a monitor that does not listen
+     */
+    record Facts(int monitors, boolean monitorStopped, Reading<Report> report) {}
+
+    record Report(CephStatus status, List<CephStatus.HealthCheck> checks) {}
+
+    private static final Pattern MONITORS = Pattern.compile("([1-9]\\d{0,3}) (none|running|stopped)");
+
+    private static final Probe<Optional<Facts>> PROBE = Probe.command(
+            "ceph.state",
+            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(Health.class, "health.pl")),
+            Duration.ofSeconds(12),
+            output -> parse(Sections.parse(output.stdout()).finished()));
+
+    static Optional<Facts> parse(Sections sections) {
+        return sections.file("monitors").orThrow().map(text -> {
+            Matcher monitors = MONITORS.matcher(text);
+            if (!monitors.matches()) {
+                throw new IllegalArgumentException("unrecognized monitor state");
+            }
+            return new Facts(
+                    Integer.parseInt(monitors.group(1)),
+                    monitors.group(2).equals("stopped"),
+                    sections.text("health")
+                            .then(health -> sections.text("pools")
+                                    .then(pools -> Reading.known(
+                                            new Report(CephStatus.parse(health, pools), CephStatus.checks(health))))));
+        });
+    }
+
+    @Override
+    public Probe<Optional<Facts>> probe(Policy policy) {
+        return PROBE;
+    }
+
+    @Override
+    public boolean appliesToStandalone() {
+        return true;
+    }
+
+    @Override
+    public Verdict evaluate(List<Member<Optional<Facts>>> members, Policy policy) {
+        Map<String, Optional<Facts>> read = Member.known(members);
+        SequencedMap<String, Facts> withCeph = new LinkedHashMap<>();
+        read.forEach((node, facts) -> facts.ifPresent(present -> withCeph.put(node, present)));
+        if (withCeph.isEmpty()) {
+            return read.isEmpty()
+                    ? Member.unread(members).orElseThrow()
+                    : Verdict.notApplicable("the cluster has no Ceph monitor");
+        }
+        List<Member<Report>> reports = new ArrayList<>();
+        withCeph.forEach((node, facts) -> reports.add(new Member<>(node, facts.report())));
+        return Member.known(reports).values().stream()
+                .min(Comparator.comparing(report -> report.status().healthy()))
+                .map(Health::evaluate)
+                .orElseGet(() -> withoutResponse(
+                        withCeph, Member.unread(reports).orElseThrow().because()));
+    }
+
+    private static Verdict withoutResponse(SequencedMap<String, Facts> members, String why) {
+        List<String> stopped = members.entrySet().stream()
+                .filter(member -> member.getValue().monitorStopped())
+                .map(Map.Entry::getKey)
+                .toList();
+        int monitors = members.firstEntry().getValue().monitors();
+        if (2 * stopped.size() < monitors) {
+            return Verdict.unknown("Ceph did not respond: %s", why);
+        }
+        return Verdict.fail(
+                        "Ceph is down: %d of %s stopped (%s)",
+                        stopped.size(), Plural.count(monitors, "monitor"), Plural.list(stopped, 6))
+                .severity(Severity.CRITICAL)
+                .comparedOn("monitor-stopped", stopped)
+                .expected("a majority of the monitors is running")
+                .actual("no monitor quorum")
+                .advice("find the cause on these nodes: systemctl status 'ceph-mon@*'");
+    }
+
+    private static Verdict evaluate(Report report) {
+        Faults faults = new Faults();
+        for (CephStatus.HealthCheck check : report.checks()) {
+            // Muting the warning does not clear the flag.
+            boolean isFlag = check.code().equals("OSD_FLAGS")
+                    || (check.code().equals("OSDMAP_FLAGS") && check.message().contains("noout"));
+            if (isFlag || !check.muted()) {
+                faults.add(
+                        FaultId.of("health", check.code()),
+                        "%s: %s".formatted(check.code(), check.message()),
+                        isFlag && check.code().equals("OSDMAP_FLAGS")
+                                ? "when the maintenance is done: ceph osd unset noout"
+                                : "see the details on a member: ceph health detail");
+            }
+        }
+        for (CephStatus.Pool pool : report.status().pools()) {
+            if (pool.minSize() == 1 || pool.minSize() >= pool.size()) {
+                faults.add(
+                        FaultId.of("min-size", pool.name(), pool.size(), pool.minSize()),
+                        "pool %s has size %d and min_size %d, so it %s"
+                                .formatted(
+                                        pool.name(),
+                                        pool.size(),
+                                        pool.minSize(),
+                                        pool.minSize() == 1
+                                                ? "accepts writes without redundancy"
+                                                : "stops when one OSD is down"),
+                        "use size 3 and min_size 2 for a replicated pool, or min_size k+1 with m of at least 2 for an erasure-coded one");
+            }
+        }
+        String health = report.status().health();
+        return faults.failure("HEALTH_OK without noout, and a min_size above 1 and below size")
+                .map(verdict -> health.equals("HEALTH_ERR") && verdict instanceof Verdict.Fail fail
+                        ? fail.severity(Severity.CRITICAL)
+                        : verdict)
+                .orElseGet(() -> report.status().healthy()
+                        ? Verdict.pass(
+                                "HEALTH_OK, with %s%s",
+                                Plural.count(report.status().pools().size(), "pool"),
+                                report.checks().isEmpty()
+                                        ? ""
+                                        : "; muted: "
+                                                + Plural.list(
+                                                        report.checks().stream()
+                                                                .map(CephStatus.HealthCheck::code)
+                                                                .toList(),
+                                                        6))
+                        : Verdict.unknown("Ceph reports %s without a health check", health));
+    }
+}

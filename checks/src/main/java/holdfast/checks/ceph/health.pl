@@ -1,0 +1,39 @@
+# Prints Ceph's health and pools, and the state of this node's monitor. Given: sections.pl, etc-pve.pl.
+our $time_limit = 7;
+# The library that the ceph command uses costs a ninth of two calls of that command.
+my $query = <<'END';
+import sys
+sys.path.append("/usr/lib/python3/dist-packages")
+import rados
+try:
+    ceph = rados.Rados(conffile="/etc/pve/ceph.conf", conf={"client_mount_timeout": "4", "rados_mon_op_timeout": "4"})
+    ceph.connect()
+    for query in '"prefix":"health"', '"prefix":"osd pool ls","detail":"detail"':
+        status, result, error = ceph.mon_command('{%s,"format":"json"}' % query, b"")
+        if status:
+            sys.exit(error)
+        print("=" + result.decode().strip(), flush=True)
+except rados.Error as error:
+    sys.exit(str(error))
+END
+mounted();
+my $config = needed("/etc/pve/ceph.conf");
+my ($hosts) = $config =~ /^\s*mon[ _]host\s*=\s*(\S.*)/m;
+if (defined $hosts) {
+    my @sections = $config =~ /^\s*\[mon\.[^\]]+\]/mg;
+    my @addresses = $hosts =~ /\[[^\]]*\]\S*|[^\s,;]+/g;
+    my @own = glob "/var/lib/ceph/mon/ceph-*/keyring";
+    my $listens = join("", map { slurp("/proc/net/$_") // "" } "tcp", "tcp6") =~ /^\s*\d+: \w+:(?:0CE4|1A85) \S+ 0A /m;
+    section("monitors", (@sections || @addresses) . " " . (!@own ? "none" : $listens ? "running" : "stopped"));
+    my ($text, $status) = output("python3", "-I", "-S", "-c", $query);
+    my ($health, $pools) = $text =~ /^=(.*)/mg;
+    if (defined $pools) {
+        section("health", $health);
+        section("pools", "[" . join(",", map { "{$_}" } map { join ",", /("(?:pool_name|size|min_size)":(?:"(?:[^"\\]|\\.)*+"|\d+))/g } split /(?="pool_name":)/, $pools =~ s/^.*?(?="pool_name":|\z)//sr) . "]");
+    } else {
+        section("health", $status == 124 ? "no response within $time_limit seconds" : ($text =~ /(.*\S)\s*\z/)[0], $status || 1);
+    }
+} else {
+    absent("monitors");
+}
+section("finished");

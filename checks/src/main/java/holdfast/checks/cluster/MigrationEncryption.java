@@ -1,0 +1,140 @@
+package holdfast.checks.cluster;
+
+import holdfast.change.Change;
+import holdfast.change.Edit;
+import holdfast.change.Remedy;
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.Member;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.ExpectedLines;
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.Sections;
+import holdfast.proxmox.ClusterFiles;
+import holdfast.proxmox.Membership;
+import holdfast.text.Cidr;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Checks that migrations are encrypted, unless they have a network of their own. */
+@CheckInfo(
+        id = "cluster.migration-encryption",
+        since = 2,
+        title = "Migrations are encrypted or use a dedicated network",
+        problem = "Migrations send guests' memory and disks unencrypted",
+        severity = Severity.HIGH,
+        tags = {"encryption"},
+        references = {"Proxmox VE Administration Guide, Cluster Manager, Guest Migration", "datacenter.cfg(5) migration"
+        })
+public final class MigrationEncryption implements Check.OfCluster<MigrationEncryption.Facts> {
+
+    /**
+     * What one member reports.
+     *
+     * @param options the parts of the {@code migration} property, including what {@code migration_unsecure} implies
+     * @param addresses the members' main addresses, on which they are administered
+     */
+    record Facts(List<String> options, List<InetAddress> addresses) {}
+
+    private static final String FILE = "/etc/pve/datacenter.cfg";
+    private static final String NAME = "cluster.migration";
+    private static final String PART = "(?:(?:type=)?(?:in)?secure|network=[0-9A-Fa-f:.]+/\\d{1,3})";
+
+    private static final Probe<Facts> PROBE = Probe.both(
+            ExpectedLines.of(
+                    Probe.command(
+                            NAME,
+                            Perl.command(ClusterFiles.COMMON + """
+                                    mounted();
+                                    section("settings", join "", grep { /^\\s*migration/ } split /^/, needed("/etc/pve/datacenter.cfg"));
+                                    """),
+                            Duration.ofSeconds(4),
+                            output -> options(Sections.parse(output.stdout())
+                                    .text("settings")
+                                    .orThrow())),
+                    NAME,
+                    Map.of("settings", "migration:\\s*%s(?:,%s)?|migration_unsecure:\\s*[01]".formatted(PART, PART))),
+            Membership.PROBE,
+            (options, membership) -> new Facts(
+                    options,
+                    membership.members().orThrow().nodes().values().stream()
+                            .flatMap(node -> node.ip().flatMap(Cidr::address).stream())
+                            .toList()));
+
+    /** The last line counts, and {@code migration_unsecure} only without a type (pve-cluster, PVE/DataCenterConfig.pm). */
+    private static List<String> options(String lines) {
+        Map<String, String> settings = new HashMap<>();
+        lines.lines()
+                .map(line -> line.split(":", 2))
+                .filter(parts -> parts.length == 2)
+                .forEach(parts -> settings.put(parts[0], parts[1].strip()));
+        List<String> options = new ArrayList<>(List.of(
+                settings.getOrDefault("migration", "").replace("type=", "").split(",")));
+        if (!options.contains("secure") && "1".equals(settings.get("migration_unsecure"))) {
+            options.add("insecure");
+        }
+        return options;
+    }
+
+    @Override
+    public Probe<Facts> probe(Policy policy) {
+        return PROBE;
+    }
+
+    @Override
+    public Verdict evaluate(List<Member<Facts>> members, Policy policy) {
+        Collection<Facts> read = Member.known(members).values();
+        return read.stream()
+                .filter(facts -> facts.options().contains("insecure"))
+                .findFirst()
+                .map(MigrationEncryption::insecure)
+                .orElseGet(() -> read.isEmpty()
+                        ? Member.unread(members).orElseThrow()
+                        : Verdict.pass("migrations are encrypted"));
+    }
+
+    private static Verdict insecure(Facts facts) {
+        Optional<Cidr> network = facts.options().stream()
+                .filter(option -> option.startsWith("network="))
+                .findFirst()
+                .flatMap(option -> Cidr.enclosing(option.substring("network=".length())));
+        if (network.isPresent() && facts.addresses().isEmpty()) {
+            return Verdict.unknown("migrations are unencrypted, and the members' addresses could not be read");
+        }
+        if (network.isPresent() && facts.addresses().stream().noneMatch(network.get()::contains)) {
+            return Verdict.pass("migrations are unencrypted, but use the dedicated network %s", network.get());
+        }
+        return Verdict.fail(
+                        "migrations are unencrypted and use the members' main network%s",
+                        network.map(cidr -> " " + cidr).orElse(""))
+                .comparedOn("insecure")
+                .expected("type=secure, or a dedicated migration network")
+                .actual("type=insecure")
+                .remedy(Remedy.steps(new Change.EditFile(FILE, new Secure(), /* live= */ true))
+                        .noting("Encrypted migrations go through an SSH tunnel, which is slower on fast networks."));
+    }
+
+    /** Changes only the type, and keeps the network. */
+    record Secure() implements Edit {
+        @Override
+        public String apply(Optional<String> current) {
+            return current.orElse("")
+                    .replaceAll("(?m)^(migration:.*)\\binsecure\\b", "$1secure")
+                    .replaceAll("(?m)^(migration_unsecure:[ \\t]*)1", "$10");
+        }
+
+        @Override
+        public String purpose() {
+            return "set the migration type to secure";
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package holdfast.checks.config;
+
+import holdfast.memory.ConfigSnapshot;
+import holdfast.probe.CacheMode;
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.ScriptFile;
+import holdfast.probe.Sections;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** A successful API call that can change the configuration, from a member's access log. */
+record ApiChange(Instant at, String user, String address, String method, String path) {
+
+    private static final int KEPT = 200;
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("dd/MM/uuuu:HH:mm:ss Z", Locale.ROOT);
+
+    /** Each scan reads only the new part of the log, and the history keeps the most recent calls. */
+    static final Probe<List<ApiChange>> PROBE = Probe.recalling(
+            Probe.command(
+                    "config.calls",
+                    Perl.command(ScriptFile.beside(ApiChange.class, "calls.pl")),
+                    Duration.ofSeconds(10),
+                    output -> part(output.stdout(), "calls")
+                            .lines()
+                            .flatMap(line -> parse(line).stream())
+                            .toList()),
+            new CacheMode.Continued(earlier -> part(earlier, "position"), ApiChange::merge));
+
+    private static String part(String output, String name) {
+        return Sections.parse(output).text(name).orThrow();
+    }
+
+    private static String merge(String earlier, String later) {
+        List<String> calls = Stream.of(earlier, later)
+                .flatMap(output -> part(output, "calls").lines())
+                .distinct()
+                .toList();
+        return "#: position\n%s\n#= 0\n#: calls\n%s\n#= 0\n"
+                .formatted(
+                        part(later, "position"),
+                        String.join("\n", calls.subList(Math.max(0, calls.size() - KEPT), calls.size())));
+    }
+
+    /** A line that is not recognized names no author. */
+    private static Optional<ApiChange> parse(String line) {
+        String[] parts = line.split("\t", -1);
+        try {
+            return parts.length == 5
+                    ? Optional.of(new ApiChange(
+                            OffsetDateTime.parse(parts[0], TIME).toInstant(), parts[1], parts[2], parts[3], parts[4]))
+                    : Optional.empty();
+        } catch (DateTimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the pattern of the API paths that write an item of a {@link ConfigSnapshot}. */
+    static Optional<Pattern> pathsOf(String item) {
+        String owner = Pattern.quote(ConfigSnapshot.ownerOf(item).orElse(""));
+        String guest = "/nodes/[^/]+/(?:qemu|lxc)/" + owner;
+        String paths = switch (item.replaceFirst("^[^/]*:(?=/)", "").replaceFirst("\\d+", "N")) {
+            case "/etc/pve/user.cfg" -> "/(?:access|pools).*";
+            case "/etc/pve/storage.cfg" -> "/storage.*";
+            case "/etc/pve/firewall/cluster.fw" -> "/cluster/firewall.*";
+            case "/etc/pve/local/host.fw" -> "/nodes/" + owner + "/firewall.*";
+            case "/etc/network/interfaces" -> "/nodes/" + owner + "/network.*";
+            case "/etc/pve/firewall/N.fw" -> guest + "(?:/firewall.*)?";
+            case "vm:N", "ct:N" -> guest + "(?:/config|/snapshot/.*)?";
+            default -> "";
+        };
+        return paths.isEmpty() ? Optional.empty() : Optional.of(Pattern.compile(paths));
+    }
+
+    String describe() {
+        return "%s by %s from %s: %s %s".formatted(at, user, address, method, path);
+    }
+}

@@ -1,0 +1,197 @@
+package holdfast.checks.config;
+
+import com.github.difflib.DiffUtils;
+import com.github.difflib.UnifiedDiffUtils;
+import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
+import com.github.difflib.patch.Patch;
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.Member;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.memory.ConfigSnapshot;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.probe.Source;
+import holdfast.proxmox.ConfigFiles;
+import holdfast.text.Digests;
+import holdfast.text.Plural;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the configuration with the one that was stored by the approved run. */
+@CheckInfo(
+        id = "config.drift",
+        since = 2,
+        title = "The configuration equals that of the approved run",
+        problem = "The configuration has changed since the approved run",
+        severity = Severity.MEDIUM,
+        tags = {"audit"},
+        references = {"Proxmox VE Administration Guide, Proxmox Cluster File System", "holdfast approve"})
+public final class Drift implements Check.OfCluster<Drift.Facts> {
+
+    record Facts(ConfigFiles files, List<ApiChange> calls, Optional<ConfigSnapshot.Approved> approved) {}
+
+    private static final int SHOWN_FILES = 4;
+    private static final int SHOWN_CALLS = 3;
+
+    /** A finding keeps 40 lines of evidence. */
+    private static final int SHOWN_LINES = 39;
+
+    /** The time that a diff takes grows with the square of the lines. */
+    private static final int MAX_DIFF_LINES = 20_000;
+
+    private static final Probe<Facts> PROBE = Probe.both(
+            Probe.both(ConfigFiles.PROBE, ApiChange.PROBE, Map::entry),
+            new Probe.Several<>(List.of(), Source::approvedConfig),
+            (read, approved) -> new Facts(read.getKey(), read.getValue(), approved));
+
+    @Override
+    public Probe<Facts> probe(Policy policy) {
+        return PROBE;
+    }
+
+    @Override
+    public boolean appliesToStandalone() {
+        return true;
+    }
+
+    @Override
+    public Verdict evaluate(List<Member<Facts>> members, Policy policy) {
+        List<Facts> read = List.copyOf(Member.known(members).values());
+        if (read.isEmpty()) {
+            return Member.unread(members).orElseThrow();
+        }
+        if (read.getFirst()
+                .approved()
+                .filter(approved -> !approved.items().isEmpty())
+                .isEmpty()) {
+            return Verdict.notApplicable(
+                    "no approved run has stored this configuration; to compare with this scan: holdfast approve last --why REASON");
+        }
+        ConfigSnapshot.Approved approved = read.getFirst().approved().orElseThrow();
+        // A member that the approved run could not read has nothing to be compared with.
+        Map<Boolean, List<ConfigFiles>> wasRead = read.stream()
+                .map(Facts::files)
+                .collect(Collectors.partitioningBy(files -> approved.items().containsKey(files.node() + ":/")));
+        ConfigSnapshot now =
+                ConfigFiles.snapshot(read.stream().map(Facts::files).toList());
+        Set<String> changed = now.changedSince(approved.items());
+        List<ConfigFiles> unapproved = wasRead.getOrDefault(false, List.of());
+        unapproved.forEach(files -> changed.removeIf(
+                item -> files.own().containsKey(item) && !approved.items().containsKey(item)));
+        if (!changed.isEmpty()) {
+            return failure(
+                    changed,
+                    approved,
+                    now,
+                    read.stream()
+                            .flatMap(facts -> facts.calls().stream())
+                            .filter(call -> !call.at().isBefore(approved.at().truncatedTo(ChronoUnit.SECONDS)))
+                            .sorted(Comparator.comparing(ApiChange::at).reversed())
+                            .toList());
+        }
+        if (!unapproved.isEmpty()) {
+            return Verdict.unknown(
+                    "the approved run did not read %s; approve a run that includes every member",
+                    Plural.list(unapproved.stream().map(ConfigFiles::node).toList(), SHOWN_FILES));
+        }
+        return Member.unread(members).orElseGet(() -> Verdict.pass("unchanged since run %s", approved.run()));
+    }
+
+    private static Verdict failure(
+            Set<String> changed, ConfigSnapshot.Approved approved, ConfigSnapshot now, List<ApiChange> calls) {
+        List<String> messages = new ArrayList<>();
+        List<String> evidence = new ArrayList<>();
+        List<FaultId> ids = new ArrayList<>();
+        for (String item : changed) {
+            String before = approved.items().get(item);
+            String after = now.items().get(item);
+            ids.add(FaultId.of("changed", item, after == null ? "removed" : Digests.sha256(after)));
+            if (messages.size() >= SHOWN_FILES && evidence.size() > SHOWN_LINES) {
+                continue;
+            }
+            List<ApiChange> possible = ApiChange.pathsOf(item)
+                    .map(paths -> calls.stream()
+                            .filter(call -> paths.matcher(call.path()).matches())
+                            .toList())
+                    .orElse(List.of());
+            String message = "%s %s (%s)"
+                    .formatted(
+                            name(item),
+                            before == null ? "added" : after == null ? "removed" : "changed",
+                            possible.isEmpty()
+                                    ? "author unknown"
+                                    : "API calls by "
+                                            + Plural.list(
+                                                    possible.stream()
+                                                            .map(ApiChange::user)
+                                                            .distinct()
+                                                            .toList(),
+                                                    SHOWN_CALLS));
+            messages.add(message);
+            evidence.add(message);
+            possible.stream().limit(SHOWN_CALLS).map(ApiChange::describe).forEach(evidence::add);
+            evidence.addAll(diff(lines(before), lines(after)));
+        }
+        if (evidence.size() > SHOWN_LINES) {
+            evidence.subList(SHOWN_LINES, evidence.size()).clear();
+            evidence.add("the rest of the diff is not shown");
+        }
+        List<String> advice = new ArrayList<>(List.of("show the diff: holdfast scan --checks config.drift -v"));
+        if (!approved.laterRuns().isEmpty()) {
+            advice.add("compare it with holdfast's own later runs (%s)"
+                    .formatted(String.join(", ", approved.laterRuns())));
+        }
+        advice.add("revert the changes, or accept them after a complete scan: holdfast approve last --why REASON");
+        return FaultId.addTo(
+                        Verdict.fail(
+                                "%s%s",
+                                String.join("; ", messages.subList(0, Math.min(SHOWN_FILES, messages.size()))),
+                                Plural.moreClauses(changed.size(), SHOWN_FILES)),
+                        ids.stream())
+                .expected("the configuration of run " + approved.run())
+                .actual(Plural.count(changed.size(), "difference"))
+                .evidence(evidence)
+                .advice(advice.toArray(String[]::new));
+    }
+
+    private static String name(String item) {
+        return item.endsWith(":/")
+                ? "member " + item.replace(":/", "")
+                : item.contains("/") ? item : "network devices of " + item;
+    }
+
+    private static List<String> lines(@Nullable String text) {
+        return text == null ? List.of() : text.lines().toList();
+    }
+
+    private static List<String> diff(List<String> before, List<String> after) {
+        if (before.size() + after.size() > MAX_DIFF_LINES) {
+            return List.of("too long for a diff: %d lines before, %d now".formatted(before.size(), after.size()));
+        }
+        Patch<String> patch = DiffUtils.diff(before, after, new MyersDiffWithLinearSpace<String>());
+        List<String> lines = new ArrayList<>();
+        // This algorithm can list added lines before removed ones. Line numbers would not be those of the file.
+        List<String> added = new ArrayList<>();
+        for (String line : UnifiedDiffUtils.generateUnifiedDiff("", "", before, patch, 1).stream()
+                .skip(3)
+                .toList()) {
+            if (!line.startsWith("+") && !line.startsWith("-")) {
+                lines.addAll(added);
+                added.clear();
+            }
+            (line.startsWith("+") ? added : lines).add(line.startsWith("@@") ? "..." : line);
+        }
+        lines.addAll(added);
+        return lines;
+    }
+}

@@ -1,0 +1,27 @@
+# Prints the API calls that can change the watched configuration, from the position of the previous scan on. Query strings
+# stay on the node. Given: sections.pl.
+my ($inode, $offset) = ($ENV{before} // "") =~ /^(\d+) (\d+)$/;
+my $most = 16 * 2**20;
+my $watched = qr{access/(?:users|groups|roles|acl)|pools|storage|cluster/firewall|nodes/[\w.-]+/(?:firewall|network|qemu|lxc)};
+my (@calls, $position);
+my @logs = grep { -f } "/var/log/pveproxy/access.log.1", "/var/log/pveproxy/access.log";
+shift @logs if @logs > 1 && defined $inode && (stat $logs[1])[1] == $inode;
+for my $log (@logs) {
+    open(my $in, "<:raw", $log) or next;
+    my ($id, $size) = (stat $in)[1, 7];
+    my $start = defined $inode && $id == $inode && $offset <= $size ? $offset : 0;
+    $start = $size - $most if $size - $start > $most;
+    seek($in, $start, 0);
+    read($in, my $text, $size - $start);
+    close($in);
+    $text = substr($text, 0, rindex($text, "\n") + 1);
+    $position = "$id " . ($start + length $text);
+    while ($text =~ m{\] "(?:PUT|POST|DELETE) /api2/}g) {
+        my $from = rindex($text, "\n", pos $text) + 1;
+        my $line = substr($text, $from, index($text, "\n", $from) - $from);
+        next if $line =~ m{/(?:qemu|lxc)/\d+/(?!config|firewall|clone|snapshot/[^/]+/rollback)};
+        push @calls, "$3\t$2\t$1\t$4\t/$5\n" if $line =~ m{^(?:::ffff:)?(\S+) - (\S+) \[([^\]]+)\] "(\w+) /api2/\w+/((?:$watched)[^\s?]{0,200})\S* \S+" 200 };
+    }
+}
+section("position", $position);
+section("calls", join "", @calls > 200 ? @calls[-200 .. -1] : @calls);

@@ -1,0 +1,77 @@
+package holdfast.checks.guest;
+
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.Faults;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.proxmox.GuestSettings;
+import holdfast.text.Plural;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Checks that the kernel filters every network device of every guest, where the policy requires it. */
+@CheckInfo(
+        id = "guest.firewall",
+        since = 2,
+        title = "Guests have the required firewall and IP filter",
+        problem = "A guest's network device has no firewall or no IP filter",
+        severity = Severity.MEDIUM,
+        tags = {"guests", "firewall"},
+        references = {
+            "Proxmox VE Administration Guide, Firewall, VM/Container Configuration",
+            "pve-firewall src/PVE/Firewall.pm, generate_tap_rules_direction"
+        })
+public final class Firewall implements Check.OfNode<GuestFilters> {
+
+    @Override
+    public Probe<GuestFilters> probe(Policy policy) {
+        return wanted(policy) == GuestFilters.Level.NONE ? GuestFilters.NOT_READ : GuestFilters.PROBE;
+    }
+
+    private static GuestFilters.Level wanted(Policy policy) {
+        return policy.guests().ipFilter()
+                ? GuestFilters.Level.IP_FILTER
+                : policy.guests().firewall() ? GuestFilters.Level.FIREWALL : GuestFilters.Level.NONE;
+    }
+
+    @Override
+    public Verdict evaluate(GuestFilters node, Policy policy) {
+        GuestFilters.Level wanted = wanted(policy);
+        if (wanted == GuestFilters.Level.NONE) {
+            return Verdict.notApplicable("not required: set guests.firewall or guests.ip_filter in the policy");
+        }
+        Faults faults = new Faults();
+        Set<String> exempted = new LinkedHashSet<>();
+        int filtered = 0;
+        for (GuestSettings guest : node.guests()) {
+            for (GuestSettings.Nic nic : guest.template() ? List.<GuestSettings.Nic>of() : guest.nics()) {
+                GuestFilters.Level level = node.level(guest, nic);
+                if (level.compareTo(wanted) >= 0) {
+                    filtered++;
+                } else if (policy.guests().withoutFirewall().contains(guest.id())) {
+                    exempted.add(guest.id());
+                } else {
+                    faults.add(
+                            FaultId.of("unfiltered", guest.name(), nic.name(), level),
+                            "%s of %s has no %s"
+                                    .formatted(
+                                            nic.name(),
+                                            guest.name(),
+                                            level == GuestFilters.Level.NONE ? "firewall" : "IP filter"),
+                            node.advice(guest, nic, wanted));
+                }
+            }
+        }
+        String filter = wanted == GuestFilters.Level.FIREWALL ? "a firewall" : "a firewall and an IP filter";
+        Verdict otherwise = filtered == 0
+                ? Verdict.notApplicable("no guest on this node has a network device that needs a firewall")
+                : Verdict.pass("%s with %s", Plural.count(filtered, "network device"), filter);
+        return faults.failure(filter + " on every network device")
+                .orElse(otherwise.exempting("guests.without_firewall", exempted));
+    }
+}

@@ -1,0 +1,101 @@
+package holdfast.checks.guest;
+
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.ScriptFile;
+import holdfast.probe.Sections;
+import holdfast.proxmox.ClusterFiles;
+import holdfast.proxmox.GuestSettings;
+import holdfast.text.Clean;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * A node's guests and how their network devices are filtered.
+ *
+ * @param links the state in the kernel, by the interface of a running guest
+ * @param configured for each guest whose firewall is enabled, the devices with an IP filter, or {@code all}; empty if
+ *     the datacenter firewall is disabled
+ */
+record GuestFilters(
+        List<GuestSettings> guests, Map<String, Level> links, Optional<Map<String, List<String>>> configured) {
+
+    /** Each level includes the ones before it. */
+    enum Level {
+        NONE,
+        FIREWALL,
+        IP_FILTER
+    }
+
+    private static final Pattern LINK = Pattern.compile("(?:tap|veth)\\d+i\\d+ (?:NONE|FIREWALL|IP_FILTER)");
+    private static final Pattern OPTIONS = Pattern.compile("\\d+(?: all| net\\d+)*+");
+
+    /** For a policy that does not need the filters. */
+    static final Probe<GuestFilters> NOT_READ =
+            new Probe.Several<>(List.of(), node -> new GuestFilters(List.of(), Map.of(), Optional.empty()));
+
+    static final Probe<GuestFilters> PROBE = Probe.both(
+            GuestSettings.PROBE,
+            Probe.command(
+                    "guest.filters",
+                    Perl.command(ClusterFiles.COMMON + ScriptFile.beside(GuestFilters.class, "filters.pl")),
+                    Duration.ofSeconds(20),
+                    output -> Sections.parse(output.stdout()).finished()),
+            (guests, sections) -> new GuestFilters(
+                    guests,
+                    rows(sections.text("links").orThrow(), LINK, words -> Level.valueOf(words.get(1))),
+                    sections.file("configured").orThrow().map(text -> rows(text, OPTIONS, words -> words))));
+
+    private static <T> Map<String, T> rows(String text, Pattern expected, Function<List<String>, T> value) {
+        Map<String, T> rows = new HashMap<>();
+        text.lines().forEach(line -> {
+            if (!expected.matcher(line).matches()) {
+                throw new IllegalArgumentException("unrecognized line: " + Clean.line(line, 100));
+            }
+            List<String> words = List.of(line.split(" "));
+            rows.put(words.getFirst(), value.apply(words));
+        });
+        return rows;
+    }
+
+    /** The state in the kernel. For a guest that is stopped, it is the state that the guest would start with. */
+    Level level(GuestSettings guest, GuestSettings.Nic nic) {
+        return links.getOrDefault(guest.link(nic), configuredLevel(guest, nic));
+    }
+
+    private Level configuredLevel(GuestSettings guest, GuestSettings.Nic nic) {
+        return configured
+                .map(all -> all.get(guest.id()))
+                .filter(filters -> isOn(nic))
+                .map(filters ->
+                        filters.contains("all") || filters.contains(nic.name()) ? Level.IP_FILTER : Level.FIREWALL)
+                .orElse(Level.NONE);
+    }
+
+    private static boolean isOn(GuestSettings.Nic nic) {
+        return nic.option("firewall")
+                .filter(flag -> flag.matches("(?i)1|on|yes|true"))
+                .isPresent();
+    }
+
+    /** Says what a device lacks to reach the level. */
+    String advice(GuestSettings guest, GuestSettings.Nic nic, Level wanted) {
+        if (configured.isEmpty()) {
+            return "enable the datacenter firewall: holdfast fix --checks firewall.enabled";
+        }
+        if (configuredLevel(guest, nic).compareTo(wanted) >= 0) {
+            return "the firewall is configured but not loaded; find the cause on the node: pve-firewall status";
+        }
+        if (!isOn(nic)) {
+            return "set the Firewall option of the guest's network device";
+        }
+        return configuredLevel(guest, nic) == Level.NONE
+                ? "add the rules that the guest needs, then enable its firewall under Firewall > Options"
+                : "list the guest's addresses in an IP set named ipfilter-netN, and enable IP filter under Firewall > Options";
+    }
+}

@@ -1,0 +1,73 @@
+package holdfast.checks.guest;
+
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.Faults;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.proxmox.GuestSettings;
+import holdfast.text.Plural;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks that only the guests that the policy names have access to the host. */
+@CheckInfo(
+        id = "guest.isolation",
+        since = 2,
+        title = "Guests are isolated from the host",
+        problem = "A guest is privileged or has access to the host",
+        severity = Severity.MEDIUM,
+        tags = {"guests"},
+        references = {
+            "Proxmox VE Administration Guide, Proxmox Container Toolkit, Security Considerations",
+            "pct.conf(5), qm.conf(5)"
+        })
+public final class Isolation implements Check.OfNode<List<GuestSettings>> {
+
+    @Override
+    public Probe<List<GuestSettings>> probe(Policy policy) {
+        return GuestSettings.PROBE;
+    }
+
+    @Override
+    public Verdict evaluate(List<GuestSettings> all, Policy policy) {
+        List<GuestSettings> guests =
+                all.stream().filter(guest -> !guest.template()).toList();
+        if (guests.isEmpty()) {
+            return Verdict.notApplicable("the node has no guests");
+        }
+        Faults faults = new Faults();
+        List<String> exempted = new ArrayList<>();
+        for (GuestSettings guest : guests) {
+            if (!guest.hostAccess().isEmpty() && policy.guests().unconfined().contains(guest.id())) {
+                exempted.add(guest.id());
+                continue;
+            }
+            for (GuestSettings.HostAccess access : guest.hostAccess()) {
+                faults.add(
+                        FaultId.of("host-access", guest.name(), access.option()),
+                        guest.name() + " " + describe(access),
+                        access.kind() == GuestSettings.HostAccess.Kind.PRIVILEGED
+                                ? "back up the container and restore it as unprivileged, or list its ID under guests.unconfined in the policy"
+                                : "remove the option and restart the guest, or list its ID under guests.unconfined in the policy");
+            }
+        }
+        return faults.failure("unprivileged, confined guests without host directories, devices or raw arguments")
+                .orElseGet(() -> Verdict.pass(
+                                "%s without access to the host", Plural.count(guests.size() - exempted.size(), "guest"))
+                        .exempting("guests.unconfined", exempted));
+    }
+
+    private static String describe(GuestSettings.HostAccess access) {
+        return switch (access.kind()) {
+            case PRIVILEGED -> "is a privileged container";
+            case CONFINEMENT -> "overrides its confinement (%s)".formatted(access.option());
+            case DIRECTORY -> "has a host directory or file (%s)".formatted(access.option());
+            case DEVICE -> "has a host device (%s)".formatted(access.option());
+            case ARGUMENTS -> "has raw QEMU arguments (args)";
+        };
+    }
+}

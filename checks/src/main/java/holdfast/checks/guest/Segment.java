@@ -1,0 +1,48 @@
+package holdfast.checks.guest;
+
+import holdfast.proxmox.GuestSettings;
+import holdfast.text.Clean;
+import java.util.BitSet;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The VLANs that a network device receives on its bridge. VLAN 1 stands for untagged traffic. */
+record Segment(String bridge, BitSet vlans) {
+
+    private static final int LAST = 4094;
+    private static final Pattern RANGE = Pattern.compile("(\\d{1,4})(?:-(\\d{1,4}))?");
+
+    /** Follows pve-common, PVE/Network.pm, tap_plug. Empty for a device without a bridge. */
+    static Optional<Segment> of(GuestSettings.Nic nic) {
+        BitSet vlans = new BitSet();
+        add(vlans, nic.option("tag").orElse("1"));
+        if (nic.onTrunkBridge()) {
+            nic.option("trunks")
+                    .or(() -> nic.option("tag").isEmpty() ? Optional.of("1-" + LAST) : Optional.empty())
+                    .ifPresent(trunks -> add(vlans, trunks));
+        }
+        return nic.option("bridge").map(bridge -> new Segment(bridge, vlans));
+    }
+
+    private static void add(BitSet vlans, String list) {
+        for (String item : list.split(";", -1)) {
+            Matcher range = RANGE.matcher(item);
+            if (!range.matches()) {
+                throw new IllegalArgumentException("unrecognized VLAN: " + Clean.line(item, 40));
+            }
+            int first = Integer.parseInt(range.group(1));
+            vlans.set(first, Math.max(first, range.group(2) == null ? first : Integer.parseInt(range.group(2))) + 1);
+        }
+    }
+
+    /** Names the first VLAN that it has in common with these. */
+    Optional<String> shared(BitSet others) {
+        BitSet common = (BitSet) vlans.clone();
+        common.and(others);
+        return common.stream()
+                .boxed()
+                .findFirst()
+                .map(vlan -> vlan == 1 ? bridge : "%s, VLAN %d,".formatted(bridge, vlan));
+    }
+}

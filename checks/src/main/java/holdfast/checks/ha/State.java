@@ -1,0 +1,83 @@
+package holdfast.checks.ha;
+
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.Faults;
+import holdfast.check.Member;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.proxmox.ClusterFiles;
+import holdfast.proxmox.HighAvailability;
+import holdfast.text.Plural;
+import holdfast.text.Shell;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Checks that maintenance or a failure has left nothing behind in HA. */
+@CheckInfo(
+        id = "ha.state",
+        since = 2,
+        title = "HA is armed, with no failed resource and no node in maintenance",
+        problem = "An HA resource is in error or frozen, HA is disarmed, or a node is in maintenance mode",
+        severity = Severity.HIGH,
+        tags = {"availability"},
+        references = {
+            "Proxmox VE Administration Guide, High Availability, Error Recovery",
+            "Proxmox VE Administration Guide, High Availability, Node Maintenance"
+        })
+public final class State implements Check.OfCluster<HaStatus> {
+
+    private static final Probe<HaStatus> PROBE = Probe.both(ClusterFiles.PROBE, new Probe.Now(), (files, unused) -> {
+        HighAvailability ha = files.highAvailability().orThrow();
+        return new HaStatus(
+                ha,
+                ha.services().stream().map(HighAvailability.Service::id).collect(Collectors.toSet()),
+                files.now().orThrow());
+    });
+
+    @Override
+    public Probe<HaStatus> probe(Policy policy) {
+        return PROBE;
+    }
+
+    @Override
+    public Verdict evaluate(List<Member<HaStatus>> members, Policy policy) {
+        // A member without quorum reports an outdated status.
+        return Member.known(members).values().stream()
+                .max(Comparator.comparingLong(status -> status.ha().timestamp()))
+                .map(State::evaluate)
+                .orElseGet(() -> Member.unread(members).orElseThrow());
+    }
+
+    private static Verdict evaluate(HaStatus status) {
+        HighAvailability ha = status.ha();
+        Faults faults = new Faults();
+        status.faults().stream()
+                .filter(fault -> fault.id().key().matches("disarmed|resource-state"))
+                .forEach(fault -> faults.add(fault.id(), fault.text(), fault.advice()));
+        ha.nodes().keySet().stream()
+                .filter(ha::inMaintenance)
+                .forEach(node -> faults.add(
+                        FaultId.of("maintenance", node),
+                        node + " is in maintenance mode",
+                        "when the work is done: ha-manager crm-command node-maintenance disable " + Shell.quote(node)));
+        return faults.failure("HA is armed, no resource is in error or frozen, and no node is in maintenance mode")
+                .orElseGet(() -> {
+                    if (!status.unrecognized().isEmpty()) {
+                        return Verdict.unrecognized(status.unrecognized());
+                    }
+                    if (ha.services().isEmpty()) {
+                        return Verdict.notApplicable("HA manages no guests");
+                    }
+                    return status.isStale(ha.timestamp())
+                            ? Verdict.unknown("the HA status is outdated, because no HA manager (CRM) is active")
+                            : Verdict.pass(
+                                    "HA is armed, with %s and no node in maintenance mode",
+                                    Plural.count(ha.services().size(), "healthy resource"));
+                });
+    }
+}

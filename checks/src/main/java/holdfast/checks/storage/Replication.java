@@ -1,0 +1,65 @@
+package holdfast.checks.storage;
+
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.Faults;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.proxmox.ReplicationJob;
+import holdfast.text.Plural;
+import java.time.Duration;
+import java.util.List;
+
+/** Checks that the replication jobs of the node's guests succeed on schedule. */
+@CheckInfo(
+        id = "storage.replication",
+        since = 2,
+        title = "Storage replication is up to date",
+        problem = "A replication job fails or is overdue",
+        severity = Severity.HIGH,
+        tags = {"availability", "guests"},
+        references = {"Proxmox VE Administration Guide, Storage Replication", "pvesr(1)"})
+public final class Replication implements Check.OfNode<List<ReplicationJob>> {
+
+    /** Jobs run one after another, and a change of daylight saving time shifts the schedule by an hour. */
+    private static final Duration GRACE = Duration.ofHours(2);
+
+    /** A first transfer can take many hours, but one that hangs must not pass forever. */
+    private static final Duration GRACE_WHILE_RUNNING = Duration.ofHours(24);
+
+    @Override
+    public Probe<List<ReplicationJob>> probe(Policy policy) {
+        return ReplicationJob.PROBE;
+    }
+
+    @Override
+    public Verdict evaluate(List<ReplicationJob> jobs, Policy policy) {
+        if (jobs.isEmpty()) {
+            return Verdict.notApplicable("no guest on this node has an enabled replication job");
+        }
+        Duration grace = jobs.stream().anyMatch(ReplicationJob::running) ? GRACE_WHILE_RUNNING : GRACE;
+        Faults faults = new Faults();
+        for (ReplicationJob job : jobs) {
+            String last = job.lastSync().map(time -> "last success: " + time).orElse("it has never succeeded");
+            if (job.failures() > 0) {
+                faults.add(
+                        FaultId.of("failing", job.id(), job.target()),
+                        "job %s to %s fails (%s)".formatted(job.id(), job.target(), last),
+                        "read the error on the node: pvesr status");
+            } else if (job.due()
+                    .filter(due -> due.plus(grace).isBefore(job.now()))
+                    .isPresent()) {
+                faults.add(
+                        FaultId.of("overdue", job.id(), job.target()),
+                        "job %s to %s is overdue (%s)".formatted(job.id(), job.target(), last),
+                        "check the scheduler on the node: systemctl status pvescheduler");
+            }
+        }
+        return faults.failure("every job succeeds on schedule")
+                .orElseGet(() ->
+                        Verdict.pass("%s, none failing or overdue", Plural.count(jobs.size(), "replication job")));
+    }
+}

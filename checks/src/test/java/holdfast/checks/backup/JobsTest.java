@@ -1,0 +1,73 @@
+package holdfast.checks.backup;
+
+import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
+
+import holdfast.testkit.CheckBench;
+import holdfast.testkit.RecordedMember;
+import holdfast.testkit.Transcripts;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class JobsTest {
+
+    private static final String GUESTS =
+            "{\"ids\": {\"100\": {\"node\": \"pve1\", \"type\": \"qemu\"}, \"201\": {\"node\": \"pve1\", \"type\": \"lxc\"}}}";
+
+    private static CheckBench node(String jobs) {
+        return bench(
+                new Jobs(),
+                RecordedMember.of("quorate", "pve1")
+                        .outputs("cluster.files", section("vmlist", GUESTS) + finished())
+                        .outputs("backup.jobs", jobs));
+    }
+
+    private static CheckBench job(String options, String storage, String defaults) {
+        return node(section("jobs", "vzdump: j\n" + options)
+                + section("results", "")
+                + section("storages", storage)
+                + section("defaults", "node: defaults\n" + defaults)
+                + section("pools", "pool: p\n\tvmid 100\n")
+                + finished());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"guests-pve8", "guests-pve9"})
+    void recordedJobsPassAndEachFaultIsNamed(String release) {
+        node(Transcripts.read(release + "/jobs.txt"))
+                .passes("2 guests in 1 enabled job")
+                .neverPassesUnread()
+                .detectsMutations();
+        node(Transcripts.read(release + "/jobs-faulty.txt"))
+                .fails("")
+                .showing("the last scheduled run of job nightly failed on pve1")
+                .showing("job off is disabled")
+                .showing("job keep keeps all backups")
+                .showing("ct:201 is in no backup job");
+    }
+
+    @Test
+    void theJobOverridesTheStorageWhichOverridesTheNode() {
+        String keep = "\tprune-backups keep-last=3\n";
+        String all = "\tprune-backups keep-all=1\n";
+        job("\tall 1\n", "dir: local\n" + keep, all).passes();
+        job("\tall 1\n", "dir: local\n", keep).passes();
+        job("\tall 1\n", "dir: local\n" + all, keep).fails("keeps all backups");
+        job("\tall 1\n" + all, "dir: local\n" + keep, "").fails("keeps all backups");
+        job("\tall 1\n\tremove 0\n" + keep, "dir: local\n", "").fails("keeps all backups");
+        job("\tall 1\n\tprune-backups keep-last=0\n", "dir: local\n", "").fails("keeps all backups");
+        job("\tall 1\n\tstorage far\n", "pbs: far\n", "").passes("Proxmox Backup Server is not checked");
+    }
+
+    @Test
+    void poolsNodesAndExemptionsDecideWhichGuestsAreInAJob() {
+        String keep = "\tmaxfiles 3\n";
+        job("\tpool p\n" + keep, "", "").fails("ct:201 is in no backup job").notShowing("vm:100");
+        job("\tall 1\n\tnode pve2\n" + keep, "", "").fails("vm:100 is in no backup job");
+        job("\tvmid 100\n" + keep, "", "")
+                .under("backup: {guests_without: [201]}")
+                .passes("exempted by policy");
+    }
+}

@@ -1,0 +1,50 @@
+package holdfast.checks.ceph;
+
+import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.absent;
+import static holdfast.testkit.SectionOutput.finished;
+
+import holdfast.check.Severity;
+import holdfast.testkit.FakeSource;
+import holdfast.testkit.Transcripts;
+import org.junit.jupiter.api.Test;
+
+final class HealthTest {
+
+    private static FakeSource member(String state) {
+        return new FakeSource().outputs("ceph.state", Transcripts.read("ceph-pve9/state-" + state + ".txt"));
+    }
+
+    @Test
+    void healthyCephPassesAndNoCephIsSkipped() {
+        bench(new Health(), member("healthy")).passes("HEALTH_OK, with 2 pools").neverPassesUnread();
+        bench(new Health(), new FakeSource().outputs("ceph.state", absent("monitors") + finished()))
+                .skips("no Ceph");
+    }
+
+    @Test
+    void cephsOwnCodesAndUnsafePoolsFail() {
+        bench(new Health(), member("degraded"))
+                .fails("")
+                .showing("OSD_DOWN: 1 osds down")
+                .showing("pool rbd has size 3 and min_size 1")
+                .showing("pool .mgr has size 3 and min_size 3");
+    }
+
+    @Test
+    void nooutFailsEvenIfItsWarningIsMuted() {
+        bench(new Health(), member("muted-noout")).fails("noout").advising("ceph osd unset noout");
+    }
+
+    @Test
+    void stoppedMonitorsAreCriticalAndHungOnesUnknown() {
+        bench(new Health(), member("stopped"), member("stopped"), member("hung"))
+                .failsAs(Severity.CRITICAL, "Ceph is down: 2 of 3 monitors");
+        bench(new Health(), member("stopped"), member("hung"), member("hung")).isUnknown("Ceph did not respond");
+    }
+
+    @Test
+    void oneMemberThatReachesCephIsEnough() {
+        bench(new Health(), member("hung"), member("healthy")).passesThoughUnread("HEALTH_OK");
+    }
+}

@@ -1,0 +1,42 @@
+package holdfast.checks.cluster;
+
+import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.section;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.testkit.CheckBench;
+import holdfast.testkit.RecordedMember;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class MigrationEncryptionTest {
+
+    private static CheckBench with(String settings) {
+        return bench(
+                new MigrationEncryption(),
+                RecordedMember.of("quorate", "pve1").outputs("cluster.migration", section("settings", settings)));
+    }
+
+    @Test
+    void encryptedMigrationsAndADedicatedNetworkPass() {
+        with("").passes("are encrypted").neverPassesUnread();
+        with("migration: secure\nmigration_unsecure: 1").passes("are encrypted");
+        with("migration: network=203.0.113.7/24,type=insecure").passes("dedicated network 203.0.113.0/24");
+        with("migration: type=plain").doesNotRecognize("type=plain");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"migration: insecure", "migration: type=insecure,network=0.0.0.0/0", "migration_unsecure: 1"})
+    void unencryptedMigrationsOnTheMainNetworkFailUntilTheEdit(String line) {
+        with(line)
+                .fails("unencrypted")
+                .fixedBy(steps -> assertThat(steps.changes()).hasSize(1));
+        String edited = new MigrationEncryption.Secure().apply(Optional.of(line));
+        with(edited).passes("are encrypted");
+        assertThat(new MigrationEncryption.Secure().apply(Optional.of("# insecure\n" + line + "\nkeyboard: de\n")))
+                .isEqualTo("# insecure\n" + edited + "\nkeyboard: de\n");
+    }
+}

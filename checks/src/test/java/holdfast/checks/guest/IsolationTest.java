@@ -1,0 +1,61 @@
+package holdfast.checks.guest;
+
+import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.finished;
+import static holdfast.testkit.SectionOutput.section;
+
+import holdfast.testkit.CheckBench;
+import holdfast.testkit.FakeSource;
+import holdfast.testkit.Transcripts;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class IsolationTest {
+
+    private static CheckBench node(String transcript) {
+        return bench(new Isolation(), new FakeSource().outputs("guest.settings", Transcripts.read(transcript)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"guests-pve8", "guests-pve9"})
+    void ordinaryGuestsPassAndEachKindOfHostAccessFails(String release) {
+        node(release + "/guests.txt").passes("2 guests").neverPassesUnread().detectsMutations();
+        node(release + "/guests-faulty.txt")
+                .fails("vm:101 has raw QEMU arguments")
+                .showing("vm:101 has a host device (hostpci0)")
+                .showing("vm:101 has a host device (usb0)")
+                .showing("vm:101 has a host device (scsi1)")
+                .showing("ct:201 is a privileged container")
+                .showing("ct:201 has a host directory or file (mp0)")
+                .showing("ct:201 overrides its confinement (lxc.apparmor.profile)")
+                .showing("ct:201 overrides its confinement (lxc.cap.drop)")
+                .notShowing("usb1")
+                .notShowing("lxc.environment")
+                .notShowing("vm:100");
+    }
+
+    @Test
+    void policyExemptsOnlyTheNamedGuests() {
+        node("guests-pve9/guests-faulty.txt")
+                .under("guests: {unconfined: [101]}")
+                .fails("ct:201")
+                .notShowing("vm:101");
+        node("guests-pve9/guests-faulty.txt")
+                .under("guests: {unconfined: [101, 201]}")
+                .passes("exempted by policy (guests.unconfined: 101, 201)");
+    }
+
+    @Test
+    void templatesAreLeftOut() {
+        bench(
+                        new Isolation(),
+                        new FakeSource()
+                                .outputs(
+                                        "guest.settings",
+                                        section("guests", "ct:9\t512\t1\t8\thost=privileged unprivileged\ttemplate\n")
+                                                + section("trunks", "")
+                                                + finished()))
+                .skips("no guests");
+    }
+}

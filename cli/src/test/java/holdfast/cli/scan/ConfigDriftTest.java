@@ -1,0 +1,172 @@
+package holdfast.cli.scan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.Program;
+import holdfast.cli.token.TokenNodes;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+@Tag("integration")
+final class ConfigDriftTest {
+
+    private static final String SECRET = "PLANTED-SECRET";
+
+    @TempDir
+    private Path directory;
+
+    private SimulatedCluster cluster;
+
+    @BeforeEach
+    void start() throws IOException {
+        TokenNodes.assumePerl();
+        cluster = TokenNodes.start(2);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private Invocation run(String... words) {
+        return Program.in(directory).run(List.of(words));
+    }
+
+    private Invocation scan(String checks, String... more) {
+        return run(Stream.of(
+                        Stream.of("scan", "--checks", checks, "--format", "json"),
+                        Stream.of(more),
+                        TokenNodes.with(cluster).stream())
+                .flatMap(words -> words)
+                .toArray(String[]::new));
+    }
+
+    private JsonNode drift() {
+        return scan("config.drift").json().at("/clusters/0/findings/0");
+    }
+
+    private void approve(String run) {
+        assertThat(run("approve", run, "--why", "test").code()).isZero();
+    }
+
+    @Test
+    void showsChangesSinceTheApprovedRunAlsoAfterPruning() {
+        Invocation first = scan("config.drift");
+        assertThat(first.with("skip")).hasSize(1);
+        approve("last");
+        assertThat(drift().get("status").asString()).isEqualTo("pass");
+
+        SimulatedNode node = cluster.node(2);
+        String rules = node.read("/etc/pve/firewall/cluster.fw");
+        cluster.share("/etc/pve/firewall/cluster.fw", rules.replace("DROP", "ACCEPT"));
+        node.file("/etc/cron.d/new", "* * * * * root true\n");
+        String time = DateTimeFormatter.ofPattern("dd/MM/uuuu:HH:mm:ss Z").format(OffsetDateTime.now(ZoneOffset.UTC));
+        node.file("/var/log/pveproxy/access.log", node.read("/var/log/pveproxy/access.log") + """
+                192.0.2.7 - old@pve [01/01/2020:10:00:00 +0000] "PUT /api2/json/cluster/firewall/options HTTP/1.1" 200 5
+                192.0.2.7 - denied@pve [%1$s] "PUT /api2/json/cluster/firewall/options HTTP/1.1" 403 5
+                192.0.2.7 - alice@pve [%1$s] "PUT /api2/json/cluster/firewall/options HTTP/1.1" 200 5
+                """.formatted(time));
+        JsonNode changed = drift();
+        assertThat(changed.get("message").asString())
+                .isEqualTo(
+                        "/etc/pve/firewall/cluster.fw changed (API calls by alice@pve); %s:/etc/cron.d/new added (author unknown)",
+                        node.name());
+        assertThat(changed.get("evidence").valueStream().map(JsonNode::asString))
+                .containsSequence("-policy_in: DROP", "+policy_in: ACCEPT");
+
+        // The call is remembered after the log has been rotated, and pruning keeps the approved configuration.
+        node.file("/var/log/pveproxy/access.log", "");
+        assertThat(run("history", "prune", "--keep-last", "1", "--yes").code()).isZero();
+        assertThat(drift()).isEqualTo(changed);
+        approve("last");
+        assertThat(drift().get("status").asString()).isEqualTo("pass");
+
+        // An older run can be approved again.
+        approve(first.json().at("/run/id").asString());
+        assertThat(drift().get("status").asString()).isEqualTo("fail");
+    }
+
+    @Test
+    void anUnreachableMemberIsNotReportedAsRemoved() {
+        scan("config.drift");
+        approve("last");
+        cluster.node(2).refuse();
+        assertThat(drift().get("message").asString()).startsWith("unchanged").endsWith("(checked on 1 of 2 members)");
+    }
+
+    @Test
+    void secretsStayOnTheNodeAndTheirChangesAreDetected() throws IOException {
+        SimulatedNode node = cluster.node(1);
+        Map<String, String> files = Map.of(
+                "/etc/cron.d/sync", "* * * * * root curl -u me:%s https://example.invalid\n",
+                "/etc/sudoers.d/db", "ops ALL=(root) /bin/mysql -p%1$s # %1$s\nDefaults env_keep += \"KEY=%1$s\"\n",
+                "/etc/network/interfaces.d/wg", "iface wg0 inet manual\n\twpa-psk %1$s\n\tpost-up wg set %1$s\n%1$s\n",
+                "/etc/pve/storage.cfg", "cifs: share\n\tpassword %1$s\n\tapi_key %1$s\n",
+                "/etc/pve/user.cfg", "user:old@pve:1:0:::::%1$s:\n%1$s\n",
+                "/etc/pve/local/lxc/102.conf", "#%1$s\nlxc.environment: KEY=%1$s\nlxc.hook.start: /bin/x %1$s\n",
+                "/etc/pve/local/qemu-server/100.conf", "args: -object secret,data=%1$s\ncipassword: %1$s\n",
+                "/etc/pve/jobs.cfg", "vzdump: nightly\n\tall 1\n\tcomment %1$s\n\tscript /bin/x %1$s\n",
+                "/etc/pve/replication.cfg", "local: 100-0\n\ttarget pve2\n\tcomment %s\n",
+                "/var/lib/pve-manager/pve-replication-state.json",
+                        "{\"100\":{\"local/pve2\":{\"error\":\"\\\"%s\",\"fail_count\":1}}}");
+        files.forEach((path, text) -> node.file(path, text.formatted(SECRET)));
+        node.record();
+        String checks = "config.drift,guest.*,backup.jobs,storage.replication";
+        Path policy = Files.writeString(directory.resolve("policy.yml"), "profile: enhanced\n");
+        assertThat(scan(checks, "--policy", policy.toString()).with("unknown")).isEmpty();
+        approve("last");
+        files.forEach((path, text) -> node.file(path, text.formatted(SECRET + "-2")));
+
+        assertThat(scan(checks).out()).contains("5 differences");
+        assertThat(node.exchanges().stream()
+                        .map(SimulatedNode.Exchange::printed)
+                        .collect(Collectors.joining()))
+                .contains("wpa-psk (hidden")
+                .doesNotContain(SECRET);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void fiveThousandGuestsOnOneNodeGiveAResult() {
+        SimulatedNode node = cluster.node(1);
+        for (int id = 10_000; id < 15_000; id++) {
+            node.file(
+                    "/etc/pve/local/qemu-server/%d.conf".formatted(id),
+                    "cores: 4\nmemory: 8192\nscsi0: rbd:vm-%d-disk-0,size=32G\nnet0: virtio=BC:24:11:00:00:01,bridge=vmbr0,firewall=1,tag=12\n"
+                            .formatted(id));
+            node.file("/etc/pve/firewall/%d.fw".formatted(id), "[OPTIONS]\nenable: 1\n\n[RULES]\nGROUP web\n");
+        }
+        scan("config.drift,guest.isolation");
+        approve("last");
+        Invocation second = scan("config.drift,guest.isolation");
+        assertThat(second.code()).as(second.out()).isZero();
+        assertThat(second.message(node.name(), "guest.isolation")).startsWith("5003 guests");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aHungClusterFileSystemGivesUnknownResults() {
+        cluster.nodes().forEach(SimulatedNode::hangClusterFiles);
+        Invocation scan = scan("config.drift,guest.isolation,backup.jobs,ha.state,cluster.migration-encryption");
+        assertThat(scan.code()).isEqualTo(3);
+        assertThat(scan.with("pass")).isEmpty();
+        assertThat(scan.with("skip")).isEmpty();
+    }
+}

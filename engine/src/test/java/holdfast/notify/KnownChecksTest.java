@@ -1,0 +1,94 @@
+package holdfast.notify;
+
+import static holdfast.run.Runs.finding;
+import static holdfast.run.Runs.node;
+import static holdfast.run.Runs.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.CheckRegistry;
+import holdfast.check.ChecksVersion;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.drift.Drift;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.result.Finding;
+import holdfast.result.Finding.Status;
+import holdfast.result.Run;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class KnownChecksTest {
+
+    @CheckInfo(
+            id = "updates.possible",
+            title = "",
+            problem = "",
+            severity = Severity.CRITICAL,
+            references = {},
+            since = 2)
+    private static final class Later implements Check.OfNode<Instant> {
+        @Override
+        public Probe<Instant> probe(Policy policy) {
+            return new Probe.Now();
+        }
+
+        @Override
+        public Verdict evaluate(Instant now, Policy policy) {
+            return Verdict.fail("too old");
+        }
+    }
+
+    private static final Finding OLD = finding("time.skew", Severity.HIGH, Status.PASS, "fine");
+
+    private Map<String, String> state = Map.of();
+
+    private List<String> notified(Finding... findings) {
+        Run run = run(0, List.of(node("pve1", findings)));
+        Notification all = Notification.of(run, state, Optional.empty(), Optional::empty, EnumSet.allOf(Topic.class));
+        Notification filtered =
+                new KnownChecks(CheckRegistry.of(List.of(new Later()))).filter(all, run, state, Optional.empty());
+        state = filtered.conditions();
+        return filtered.events().stream()
+                .map(event -> event.check() + " " + event.change().label())
+                .toList();
+    }
+
+    private static Finding later(Status status, String message) {
+        return finding("updates.possible", Severity.CRITICAL, status, message);
+    }
+
+    @Test
+    void theFirstResultOfANewCheckIsNotNotifiedButLaterChangesAre() {
+        notified(OLD);
+        Finding broken = finding("time.skew", Severity.HIGH, Status.FAIL, "apart");
+        assertThat(notified(broken, later(Status.FAIL, "too old"))).containsExactly("time.skew began");
+        assertThat(notified(broken, later(Status.FAIL, "too old"))).isEmpty();
+        assertThat(notified(broken, later(Status.PASS, "fine"))).containsExactly("updates.possible ended");
+        assertThat(notified(broken, later(Status.FAIL, "too old"))).containsExactly("updates.possible began");
+    }
+
+    @Test
+    void aNewChannelIsNotifiedOfCriticalFailuresOfAllChecks() {
+        assertThat(notified(OLD, later(Status.FAIL, "too old"))).containsExactly("updates.possible began");
+    }
+
+    @Test
+    void raisingThePinnedVersionIsNeitherNotifiedNorDrift() {
+        Finding pinned = later(Status.SKIP, ChecksVersion.NEW_FAILURE + ": too old");
+        notified(OLD, pinned);
+        assertThat(notified(OLD, later(Status.FAIL, "too old"))).isEmpty();
+        assertThat(Drift.between(
+                                run(0, List.of(node("pve1", pinned))),
+                                run(1, List.of(node("pve1", later(Status.FAIL, "too old")))),
+                                "")
+                        .any())
+                .isFalse();
+    }
+}
