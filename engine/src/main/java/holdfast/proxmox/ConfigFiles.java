@@ -41,7 +41,7 @@ public record ConfigFiles(
                     Probe.command(
                             "config.files",
                             Perl.command(ClusterFiles.COMMON + ScriptFile.beside(ConfigFiles.class, "config-files.pl")),
-                            Duration.ofSeconds(15),
+                            Duration.ofSeconds(8),
                             output -> Sections.parse(output.stdout()).finished()),
                     GuestSettings.PROBE,
                     Map::entry),

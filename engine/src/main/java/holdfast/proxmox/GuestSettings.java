@@ -63,7 +63,7 @@ public record GuestSettings(
     public static final Probe<List<GuestSettings>> PROBE = Probe.command(
             "guest.settings",
             Perl.command(ClusterFiles.COMMON + ScriptFile.beside(GuestSettings.class, "guest-settings.pl")),
-            Duration.ofSeconds(15),
+            Duration.ofSeconds(8),
             output -> parse(Sections.parse(output.stdout()).finished()));
 
     private static final Pattern START = Pattern.compile("(?:vm|ct):\\d{1,9}(?:\t\\d{1,18}){3}(?:\t.*)?");

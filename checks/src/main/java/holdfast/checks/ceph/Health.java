@@ -56,7 +56,7 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
     private static final Probe<Optional<Facts>> PROBE = Probe.command(
             "ceph.state",
             Perl.command(ClusterFiles.COMMON + ScriptFile.beside(Health.class, "health.pl")),
-            Duration.ofSeconds(12),
+            Duration.ofSeconds(8),
             output -> parse(Sections.parse(output.stdout()).finished()));
 
     static Optional<Facts> parse(Sections sections) {

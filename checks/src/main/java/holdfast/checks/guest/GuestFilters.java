@@ -44,7 +44,7 @@ record GuestFilters(
             Probe.command(
                     "guest.filters",
                     Perl.command(ClusterFiles.COMMON + ScriptFile.beside(GuestFilters.class, "filters.pl")),
-                    Duration.ofSeconds(20),
+                    Duration.ofSeconds(10),
                     output -> Sections.parse(output.stdout()).finished()),
             (guests, sections) -> new GuestFilters(
                     guests,
