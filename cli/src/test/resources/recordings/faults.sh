@@ -8,6 +8,10 @@ systemctl reload ssh
 
 systemctl stop pve-firewall chrony
 
+# A repository that apt has never fetched, and a changed program.
+echo 'deb http://apt.example.invalid/debian stable main' >/etc/apt/sources.list.d/faults.list
+echo '# changed' >>/usr/bin/zless
+
 case $(hostname) in
     *1) # A token that has expired, and one that never does and has all of root's privileges.
         pveum user token add root@pam old --expire 1700000000 >/dev/null

@@ -68,6 +68,7 @@ import holdfast.checks.ha.State;
 import holdfast.checks.host.AdminAccount;
 import holdfast.checks.host.Boots;
 import holdfast.checks.host.BruteForce;
+import holdfast.checks.host.PackageIntegrity;
 import holdfast.checks.host.PrivilegedUsers;
 import holdfast.checks.logging.AuthFailures;
 import holdfast.checks.network.GuestSeparation;
@@ -84,6 +85,9 @@ import holdfast.checks.storage.Redundancy;
 import holdfast.checks.storage.Replication;
 import holdfast.checks.time.Skew;
 import holdfast.checks.time.Synchronized;
+import holdfast.checks.updates.Possible;
+import holdfast.checks.updates.Running;
+import holdfast.checks.updates.Security;
 import java.util.List;
 
 /** All checks, in the order in which they are reported. */
@@ -158,6 +162,7 @@ public final class Catalogue {
             new Boots(),
             new BruteForce(),
             CoreCheck.of("host.cpu-vulnerabilities", 2),
+            new PackageIntegrity(),
             new PrivilegedUsers(),
             new AuthFailures(),
             new GuestSeparation(),
@@ -172,7 +177,10 @@ public final class Catalogue {
             new Redundancy(),
             new Replication(),
             new Skew(),
-            new Synchronized());
+            new Synchronized(),
+            new Possible(),
+            new Running(),
+            new Security());
 
     private Catalogue() {}
 

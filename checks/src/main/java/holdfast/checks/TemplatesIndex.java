@@ -10,6 +10,8 @@ import holdfast.checks.sshd.PasswordAuthentication;
 import holdfast.checks.sshd.RootLogin;
 import holdfast.checks.time.ChronyFix;
 import holdfast.checks.time.Synchronized;
+import holdfast.checks.updates.Possible;
+import holdfast.checks.updates.RepositoryFix;
 import holdfast.problem.ProblemsException;
 import holdfast.template.Snippet;
 import holdfast.template.Templates;
@@ -49,7 +51,13 @@ public final class TemplatesIndex {
                     new PasswordAuthentication().id(),
                     PasswordAuthentication.DropIn.class),
             new Snippet("sshd/root-login.conf", RootLogin.DROP_IN, new RootLogin().id(), RootLogin.DropIn.class),
-            new Snippet("time/holdfast.sources", ChronyFix.FILE, new Synchronized().id(), ChronyFix.Sources.class));
+            new Snippet("time/holdfast.sources", ChronyFix.FILE, new Synchronized().id(), ChronyFix.Sources.class),
+            new Snippet("updates/proxmox.list", RepositoryFix.LIST, new Possible().id(), RepositoryFix.Sources.class),
+            new Snippet(
+                    "updates/proxmox.sources",
+                    RepositoryFix.SOURCES,
+                    new Possible().id(),
+                    RepositoryFix.Sources.class));
 
     private TemplatesIndex() {}
 

@@ -24,6 +24,7 @@ import holdfast.check.Check;
 import holdfast.check.CheckInfo;
 import holdfast.checks.Catalogue;
 import holdfast.checks.Pages;
+import holdfast.checks.host.NextKernel;
 import holdfast.cli.console.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -155,8 +156,11 @@ final class ArchitectureTest {
             .because("everything else reaches the nodes over SSH");
 
     @ArchTest
-    static final ArchRule check_packages_are_independent =
-            slices().matching("holdfast.checks.(*)..").should().notDependOnEachOther();
+    static final ArchRule check_packages_are_independent = slices().matching("holdfast.checks.(*)..")
+            .should()
+            .notDependOnEachOther()
+            // updates.running must expect the same kernel as host.boots.
+            .ignoreDependency(DescribedPredicate.alwaysTrue(), JavaClass.Predicates.type(NextKernel.class));
 
     @ArchTest
     static final ArchRule no_package_cycles =

@@ -47,6 +47,10 @@ final class SecretsStayTest {
             Map.entry("/etc/pve/priv/acme/default", "{\"key\":\"%s\"}\n"),
             Map.entry("/etc/pve/local/pve-ssl.key", "-----BEGIN PRIVATE KEY-----\n%s\n"),
             Map.entry("/etc/fstab", "curlftpfs#ftp://backup:%s@nas.example.invalid /mnt/ftp fuse nofail 0 0\n"),
+            Map.entry("/etc/apt/auth.conf.d/pve.conf", "machine enterprise.proxmox.com login key password %s\n"),
+            Map.entry(
+                    "/etc/apt/sources.list.d/vendor.list",
+                    "deb https://me:%1$s@apt.example.invalid/%1$s/deb any main\n"),
             Map.entry("/etc/corosync/authkey", "%s"),
             Map.entry("/etc/shadow", "root:$y$%s:20000:0:99999:7:::\n"),
             Map.entry("/root/.ssh/id_rsa", "-----BEGIN OPENSSH PRIVATE KEY-----\n%s\n"),

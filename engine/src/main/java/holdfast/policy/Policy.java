@@ -6,6 +6,7 @@ import holdfast.text.BackupTarget;
 import holdfast.text.Cidr;
 import holdfast.text.PublicKeyLine;
 import holdfast.text.Recipient;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -220,8 +221,9 @@ public record Policy(
      *
      * @param channel the Proxmox repository that fixes configure; empty if the policy sets none
      * @param maxDays how long a security update may be pending
+     * @param supportedUntil until when the release counts as supported, whatever its end of life
      */
-    public record Updates(Optional<String> channel, int maxDays) {}
+    public record Updates(Optional<String> channel, int maxDays, Optional<LocalDate> supportedUntil) {}
 
     /**
      * The guest settings.

@@ -184,6 +184,7 @@ public final class PolicyKeys {
                 "^(|([A-Za-z0-9][A-Za-z0-9.-]{0,252}|\\[[0-9A-Fa-f:.]{2,45}\\]):[1-9][0-9]{0,4})$"),
         COMMAND("a command on one line, or an empty string", "commands", "^[^\\x00-\\x1f]{0,1000}$"),
         LINE("a single line of text", "single lines of text", "^[^\\n\\r]{1,500}$"),
+        OPTIONAL_DAY("a date such as 2026-12-31, or an empty string", "dates", "^(|[0-9]{4}-[0-9]{2}-[0-9]{2})$"),
         DAY("a date such as 2026-12-31", "dates such as 2026-12-31", "^[0-9]{4}-[0-9]{2}-[0-9]{2}$");
 
         private final String singular;
@@ -212,6 +213,7 @@ public final class PolicyKeys {
                 case REALM -> Principal.isRealm(text);
                 case PATH -> UserConfig.path(text).filter(text::equals).isPresent();
                 case DAY -> isDay(text);
+                case OPTIONAL_DAY -> text.isEmpty() || isDay(text);
                 case LINE -> !text.isBlank() && text.length() <= 500 && text.equals(Clean.line(text));
                 case BACKUP_TARGET -> text.isEmpty() || BackupTarget.parse(text).isPresent();
                 case RECIPIENT -> Recipient.parse(text).isPresent();
@@ -563,6 +565,11 @@ public final class PolicyKeys {
                     DAYS,
                     p -> p.updates().maxDays(),
                     "How many days an update from a security or Proxmox repository may be pending."),
+            new Key(
+                    "updates.supported_until",
+                    new Type.One(Item.OPTIONAL_DAY),
+                    p -> p.updates().supportedUntil().map(LocalDate::toString).orElse(""),
+                    "The date until which the installed release counts as supported, for an extended support contract or a release whose end of life holdfast does not know."),
             new Key(
                     "guests.unconfined",
                     new Type.ListOf(Item.GUEST),

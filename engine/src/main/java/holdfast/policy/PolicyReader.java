@@ -430,7 +430,10 @@ final class PolicyReader {
                         .filter(path -> path.startsWith(VARIABLE))
                         .collect(Collectors.toMap(path -> path.substring(VARIABLE.length()), path -> texts(s, path))),
                 texts(s, "frameworks"),
-                new Policy.Updates(optional(s, "updates.channel"), number(s, "updates.max_days")),
+                new Policy.Updates(
+                        optional(s, "updates.channel"),
+                        number(s, "updates.max_days"),
+                        optional(s, "updates.supported_until").map(LocalDate::parse)),
                 new Policy.Guests(
                         texts(s, "guests.unconfined"),
                         flag(s, "guests.firewall"),

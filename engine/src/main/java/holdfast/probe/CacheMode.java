@@ -19,8 +19,18 @@ public sealed interface CacheMode {
      * started by every scan, and continues only if those files have changed.
      *
      * @param lasts whether an output may be cached; that of an outage may not
+     * @param isDated whether a scan appends the section {@link #FIRST_SEEN} to the output
      */
-    record Daily(Predicate<String> lasts) implements CacheMode {
+    record Daily(Predicate<String> lasts, boolean isDated) implements CacheMode {
+
+        /** The section whose lines are dated. A line is identified by its text up to the first tab. */
+        public static final String DATED = "dated";
+
+        /**
+         * Times in milliseconds since the epoch: that of the machine's first scan, and then for each dated line that of the
+         * scan since which it has been present. {@code --deep} does not reset them.
+         */
+        public static final String FIRST_SEEN = "first-seen";
 
         /**
          * A scan passes in {@code before} how many members may query a server at once. If more would, the script exits
@@ -30,6 +40,10 @@ public sealed interface CacheMode {
 
         /** The exit status of a script whose inputs are those of the cached output. */
         public static final int UNCHANGED = 76;
+
+        public Daily(Predicate<String> lasts) {
+            this(lasts, false);
+        }
     }
 
     /**

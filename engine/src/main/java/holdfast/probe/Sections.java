@@ -131,6 +131,27 @@ public record Sections(Map<String, Section> all) {
         return Reading.known(section.text());
     }
 
+    /**
+     * Like {@link #text}, for a section that a script always prints.
+     *
+     * @throws IllegalArgumentException if it is missing or its command failed
+     */
+    public String required(String name) {
+        return switch (text(name)) {
+            case Reading.Known<String>(var text) -> text;
+            case Reading.Unknown<String>(var why) -> throw new IllegalArgumentException(why);
+        };
+    }
+
+    /** Like {@link #required}, for an integer. */
+    public long number(String name) {
+        String text = required(name);
+        if (!text.matches("-?\\d{1,18}")) {
+            throw new IllegalArgumentException(name + " is not a number");
+        }
+        return Long.parseLong(text);
+    }
+
     /** Like {@link #text}, but empty for a missing file. */
     public Reading<Optional<String>> file(String name) {
         Section section = all.get(name);

@@ -5,6 +5,7 @@ import holdfast.probe.CacheMode;
 import holdfast.probe.Output;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
+import holdfast.probe.Sections;
 import holdfast.session.Readings;
 import holdfast.text.Digests;
 import holdfast.text.Reasons;
@@ -17,6 +18,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,6 +47,7 @@ final class NodeProbeCache {
     private final List<ProbeCommand> recalling = new ArrayList<>();
     private final Map<String, Reading<Output>> reused = new HashMap<>();
     private final Map<String, Instant> asOf = new HashMap<>();
+    private final Map<String, CachedProbeResult> histories = new HashMap<>();
 
     /**
      * Plans a collection.
@@ -138,9 +141,36 @@ final class NodeProbeCache {
                     && fresh.output(command) instanceof Reading.Known<Output>(var output)
                     && output.ok()) {
                 others.put(command.name(), together(continued, last, output));
+            } else if (command.recall() instanceof CacheMode.Daily daily
+                    && daily.isDated()
+                    && fresh.output(command) instanceof Reading.Known<Output>(var output)
+                    && output.ok()
+                    && isStorable(output)) {
+                others.putAll(dated(command.name(), output));
             }
         }
         return fresh.with(others);
+    }
+
+    /** Returns the history as a second output, because only outputs are spooled and then stored. */
+    private Map<String, Reading<Output>> dated(String probe, Output output) {
+        if (!(Sections.parse(output.stdout()).text(CacheMode.Daily.DATED) instanceof Reading.Known<String>(var text))) {
+            return Map.of();
+        }
+        String name = probe + "." + CacheMode.Daily.FIRST_SEEN;
+        FirstSeen seen = FirstSeen.of(text.lines().toList(), Optional.ofNullable(earlier.get(name)), now);
+        histories.put(name, seen.history());
+        return Map.of(
+                probe,
+                Reading.known(new Output(0, output.stdout() + seen.section(), output.stderr())),
+                name,
+                Reading.known(new Output(0, seen.history().text(), "")));
+    }
+
+    private static boolean isStorable(Output output) {
+        return !output.truncated()
+                && output.stdout().length() <= MAX_CACHED_LENGTH
+                && output.stdout().indexOf(0) < 0;
     }
 
     private static Reading<Output> together(CacheMode.Continued continued, CachedProbeResult last, Output output) {
@@ -164,14 +194,12 @@ final class NodeProbeCache {
 
     /** Returns the outputs to cache for later scans. */
     Map<String, CachedProbeResult> kept(Readings complete) {
-        Map<String, CachedProbeResult> kept = new HashMap<>();
+        Map<String, CachedProbeResult> kept = new HashMap<>(histories);
         for (ProbeCommand command : recalling) {
             if (!reused.containsKey(command.name())
                     && complete.output(command) instanceof Reading.Known<Output>(var output)
                     && output.ok()
-                    && !output.truncated()
-                    && output.stdout().length() <= MAX_CACHED_LENGTH
-                    && output.stdout().indexOf(0) < 0
+                    && isStorable(output)
                     && isCacheable(command.recall(), output.stdout())) {
                 kept.put(command.name(), new CachedProbeResult(commandDigest(command), now, output.stdout()));
             } else if (command.recall() instanceof CacheMode.Daily && !reused.containsKey(command.name())) {

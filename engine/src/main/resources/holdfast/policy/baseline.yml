@@ -40,6 +40,7 @@ logging:
 updates:
   channel: ""
   max_days: 30
+  supported_until: ""
 guests:
   unconfined: []
   firewall: false

@@ -40,6 +40,7 @@ logging:
 updates:
   channel: ""
   max_days: 7
+  supported_until: ""
 guests:
   unconfined: []
   firewall: true

@@ -10,15 +10,18 @@ import holdfast.probe.Output;
 import holdfast.probe.Perl;
 import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
+import holdfast.probe.Sections;
 import holdfast.session.Readings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +57,27 @@ class NodeProbeCacheTest {
         assertThat(first.due()).isEqualTo(ALL);
         assertThat(first.asOf()).isEmpty();
         return first.kept(respond(first, stdout(text)));
+    }
+
+    @Test
+    void datedLinesKeepTheirFirstScanUntilTheyDisappear() {
+        ProbeCommand dated = new ProbeCommand("apt", "list", LIMIT, new CacheMode.Daily(output -> true, true), "");
+        Map<String, CachedProbeResult> kept = new HashMap<>();
+        List<String> times = new ArrayList<>();
+        List<String> scans = List.of("a\t1", "a\t2\nb\t1", "failed", "b\t1", "a\t2\nb\t1");
+        for (int scan = 0; scan < scans.size(); scan++) {
+            // As with --deep.
+            kept.values().removeIf(result -> !result.isHistory());
+            NodeProbeCache cache = new NodeProbeCache(List.of(dated), kept, Instant.ofEpochMilli(scan));
+            String lines = scans.get(scan);
+            Readings readings =
+                    respond(cache, new Output(lines.equals("failed") ? 1 : 0, "#: dated\n" + lines + "\n#= 0\n", ""));
+            kept.putAll(cache.kept(readings));
+            Sections.parse(Objects.requireNonNull(kept.get("apt")).text())
+                    .section(CacheMode.Daily.FIRST_SEEN)
+                    .ifPresent(section -> times.add(section.text().replace('\n', ' ')));
+        }
+        assertThat(times).containsExactly("0 0", "0 0 1", "0 1", "0 4 1");
     }
 
     @Test

@@ -48,10 +48,26 @@ record KernelBoot(List<BootFault> obstacles, List<String> unread, String summary
     private static final Change.Run UPDATE_GRUB = new Change.Run(
             "update-grub", "regenerate the GRUB menu", "", List.of("/boot/grub/grub.cfg"), Duration.ofMinutes(2));
 
+    /** The pinned kernel, otherwise the one that is chosen in GRUB, otherwise the newest. */
+    static Optional<String> next(Startup startup) {
+        Stream<GrubMenu> menus = switch (startup.loader()) {
+            case Loader.Grub(var menu) -> Stream.of(menu);
+            case Loader.Partitions all ->
+                all.menus().entrySet().stream()
+                        .sorted(Map.Entry.comparingByKey())
+                        .map(Map.Entry::getValue);
+            case Loader.Other other -> Stream.empty();
+        };
+        return startup.pinned()
+                .or(() -> menus.flatMap(menu -> menu.chosenKernel().stream()).findFirst())
+                .or(() -> newest(startup));
+    }
+
     static KernelBoot of(Startup startup) {
-        Optional<String> chosen =
-                startup.loader() instanceof Loader.Grub(var menu) ? menu.chosenKernel() : Optional.empty();
-        Optional<String> wanted = startup.pinned().or(() -> chosen).or(() -> newest(startup));
+        // Each boot partition has its own menu, which is evaluated later.
+        Optional<String> wanted = startup.loader() instanceof Loader.Partitions
+                ? startup.pinned().or(() -> newest(startup))
+                : next(startup);
         if (wanted.isEmpty()) {
             return broken(new BootFault(
                     FaultId.of("no-kernel"),

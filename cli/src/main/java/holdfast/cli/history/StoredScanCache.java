@@ -56,9 +56,13 @@ public final class StoredScanCache implements ScanCache {
     @Override
     public synchronized Map<String, CachedProbeResult> ofMachine(String machine) {
         try {
-            return deep || unreadable || store.isEmpty()
-                    ? Map.of()
-                    : store.get().probeCache().read(machine);
+            if (unreadable || store.isEmpty()) {
+                return Map.of();
+            }
+            Map<String, CachedProbeResult> results =
+                    new HashMap<>(store.get().probeCache().read(machine));
+            results.values().removeIf(result -> deep && !result.isHistory());
+            return results;
         } catch (StoreException e) {
             unreadable = true;
             notices.error("cannot read the probe cache, so all probes run again: " + e.why());

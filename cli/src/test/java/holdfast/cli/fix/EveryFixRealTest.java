@@ -67,6 +67,10 @@ final class EveryFixRealTest {
                                 .sh("head -n 1 ~ops/.ssh/authorized_keys")
                                 .strip())),
         API(Release.BOOKWORM, "all", "certificate.served,certificate.names", EveryFixRealTest::certificateFaults),
+        REPOSITORIES(Release.TRIXIE, "pve1", "updates.possible", cluster -> {
+            cluster.node("pve1").useEnterpriseRepositories();
+            return "updates: { channel: no-subscription }";
+        }),
         MASKED_API(Release.BOOKWORM, "pve1", "pveproxy.listening", cluster -> {
             cluster.node("pve1").stopAndMaskProxy();
             return "{}";

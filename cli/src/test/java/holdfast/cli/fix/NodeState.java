@@ -20,8 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 record NodeState(String script, Map<String, String> files) {
 
-    private static final String PLACES = "/etc/ssh /etc/chrony /etc/default /etc/sudoers.d /etc/shadow /etc/fail2ban"
-            + " /etc/holdfast /etc/systemd/system /etc/pve/firewall /etc/pve/nodes/*/* /home/ops/.ssh";
+    private static final String PLACES =
+            "/etc/apt /etc/ssh /etc/chrony /etc/default /etc/sudoers.d /etc/shadow /etc/fail2ban"
+                    + " /etc/holdfast /etc/systemd/system /etc/pve/firewall /etc/pve/nodes/*/* /home/ops/.ssh";
 
     /**
      * The HA daemon replaces lrm_status every five seconds by renaming a temporary file. find fails if that happens while

@@ -157,6 +157,12 @@ final class UndoTest extends OwnState {
                     .file("/etc/pve/priv/authorized_keys", "ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAAAgQD9 root@pve2\n");
         }),
         SSH_DISABLED_AT_BOOT("host.boots", "", (c, node) -> node.file("/state/ssh.file", "disabled")),
+        ENTERPRISE_REPOSITORY(
+                "updates.possible",
+                "updates: { channel: no-subscription }",
+                (c, node) -> node.file(
+                        "/etc/apt/sources.list.d/ceph.list",
+                        "deb https://enterprise.proxmox.com/debian/ceph-squid bookworm enterprise\n")),
         WEAK_ALGORITHM("sshd.crypto", "", (c, node) -> node.file("/state/weak-macs", "hmac-sha1")),
         ADMIN_ACCOUNT("host.admin-account", "host: { admin_user: admin, admin_keys: [LOGIN_KEY] }", (c, node) -> {}),
         UNAPPROVED_SUDO_USER(

@@ -59,6 +59,25 @@ final class ScanAgainTest extends OwnState {
     }
 
     @Test
+    void deepScanKeepsTheHistoryOfUpdates() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            SimulatedScan.run(cluster, "--checks", "updates.security");
+            cluster.node(1).file("/state/upgradable", """
+                    openssl:
+                      Installed: 1
+                      Candidate: 2
+                         2 500
+                            500 http://security.debian.org bookworm-security/main amd64 Packages
+                     *** 1 100
+                    """);
+
+            assertThat(SimulatedScan.run(cluster, "--checks", "updates.security", "--deep", "-v")
+                            .out())
+                    .contains("1 update is pending, none for more than 30 days");
+        }
+    }
+
+    @Test
     void nodeWithoutGzipIsStillScanned() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             JsonNode first = finding(cluster);

@@ -171,8 +171,25 @@ final class HealthyNode {
                 node.file("/etc/pve/nodes/%s/pve-ssl.pem".formatted(group.node(other)), certificate);
             }
         }
+        updates(node);
         share(node, group, started.getEpochSecond());
         HealthyAccess.files(started).forEach(node::file);
+    }
+
+    /** Writes apt's sources and lists, as after an update. */
+    private static void updates(SimulatedNode node) {
+        String lists = "/var/lib/apt/lists/";
+        node.file("/proc/1/cgroup", "0::/init.scope\n")
+                .file("/proc/1/maps", "")
+                .file("/etc/apt/sources.list", "deb http://security.debian.org bookworm-security main\n")
+                .file(
+                        "/etc/apt/sources.list.d/pve.list",
+                        "deb http://download.proxmox.com/debian/pve bookworm pve-no-subscription\n")
+                .file(lists + "security.debian.org_dists_bookworm-security_main_binary-amd64_Packages", "")
+                .file(
+                        lists
+                                + "download.proxmox.com_debian_pve_dists_bookworm_pve-no-subscription_binary-amd64_Packages",
+                        "");
     }
 
     /** Writes the contents of the cluster file system: guests, HA state, and the members' pinned host keys. */

@@ -26,6 +26,8 @@ final class NodeDirectory {
 
     /** Commands that would expose or modify the host. */
     private static final List<String> STAND_INS = List.of(
+            "apt-cache",
+            "apt-get",
             "chage",
             "chown",
             "chronyc",
@@ -36,6 +38,7 @@ final class NodeDirectory {
             "corosync-quorumtool",
             "date",
             "df",
+            "dpkg",
             "dpkg-query",
             "fail2ban-client",
             "getent",

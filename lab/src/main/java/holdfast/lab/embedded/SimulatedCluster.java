@@ -215,8 +215,8 @@ public final class SimulatedCluster implements AutoCloseable {
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
-        StringBuilder hosts =
-                new StringBuilder("all:\n  vars:\n    holdfast: { access: { administrators: [%s] } }\n  hosts:\n"
+        StringBuilder hosts = new StringBuilder(
+                "all:\n  vars:\n    holdfast: { access: { administrators: [%s] }, updates: { supported_until: 2099-12-31 } }\n  hosts:\n"
                         .formatted(HealthyAccess.ADMINISTRATOR));
         StringBuilder known = new StringBuilder();
         StringBuilder hostBlocks = new StringBuilder();

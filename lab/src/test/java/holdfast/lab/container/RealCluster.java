@@ -292,6 +292,8 @@ public final class RealCluster implements AutoCloseable {
             cluster.onEveryNode(node -> {
                 node.start();
                 node.awaitReady();
+                // Otherwise host.package-integrity would read all packages in every test's scan.
+                node.sh("find /var/lib/dpkg/info -name '*.md5sums' ! -name 'openssh-*' -delete");
                 if (clustered) {
                     node.awaitQuorate();
                 }
@@ -525,7 +527,8 @@ public final class RealCluster implements AutoCloseable {
     /** Returns a YAML inventory with the nodes in group {@code lab}, for a login user. ops has passwordless sudo. */
     public String inventory(String user) {
         StringBuilder yaml = new StringBuilder("all:\n  children:\n    lab:\n      vars:\n");
-        yaml.append("        holdfast: { access: { administrators: [%s] } }\n".formatted(HealthyAccess.ADMINISTRATOR));
+        yaml.append("        holdfast: { access: { administrators: [%s] }, updates: { supported_until: 2099-12-31 } }\n"
+                .formatted(HealthyAccess.ADMINISTRATOR));
         yaml.append("        ansible_user: ").append(user).append('\n');
         yaml.append("        ansible_ssh_private_key_file: ")
                 .append(keys.privateKey())
@@ -561,6 +564,7 @@ public final class RealCluster implements AutoCloseable {
                 """.formatted(peers)));
         access(HealthyAccess.files(Instant.now()));
         onEveryNode(RealNode::recordBackup);
+        onEveryNode(RealNode::useMirror);
         onEveryNode(RealNode::awaitFirewall);
     }
 

@@ -2,6 +2,7 @@ package holdfast.lab.container;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import holdfast.probe.ScriptFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -388,6 +389,16 @@ public final class RealNode {
         await(
                 "on nftables",
                 "nft list table inet proxmox-firewall >/dev/null && ! iptables-legacy -S INPUT | grep -q PVEFW");
+    }
+
+    /** Adds local stand-ins for the Proxmox VE and security repositories, and fetches them. */
+    public void useMirror() {
+        sh(ScriptFile.beside(RealNode.class, "repositories.sh") + "mirror 2>&1");
+    }
+
+    /** Enables the enterprise repositories without a subscription. The public ones are served on loopback. */
+    public void useEnterpriseRepositories() {
+        sh(ScriptFile.beside(RealNode.class, "repositories.sh") + "installed 2>&1");
     }
 
     public void stopChrony() {

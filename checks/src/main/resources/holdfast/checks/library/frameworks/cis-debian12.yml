@@ -65,9 +65,9 @@ controls:
     title: Package repositories
     reason: Confirm that every configured repository is one that you trust.
   "1.2.2.1":
-    status: manual
-    title: Security updates
-    reason: Confirm that updates are installed regularly.
+    status: partly-covered
+    reason: Only updates from security and Proxmox repositories are checked, and only on Proxmox VE.
+    checks: [updates.security]
   "1.3.1.1": [cis.apparmor-packages]
   "1.3.1.2":
     status: partly-covered

@@ -69,9 +69,9 @@ controls:
   "1.2.1.8": [cis.apt-sources-directory]
   "1.2.1.9": [cis.apt-sources]
   "1.2.2.1":
-    status: manual
-    title: Security updates
-    reason: Confirm that updates are installed regularly.
+    status: partly-covered
+    reason: Only updates from security and Proxmox repositories are checked, and only on Proxmox VE.
+    checks: [updates.security]
   "1.3.1.1": [cis.apparmor-packages]
   "1.3.1.2": [cis.apparmor-enabled]
   "1.3.1.4": [cis.apparmor-unconfined]

@@ -1,0 +1,98 @@
+package holdfast.checks.host;
+
+import static holdfast.check.Verdict.fail;
+import static holdfast.check.Verdict.pass;
+
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.CacheMode;
+import holdfast.probe.Partial;
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.ScriptFile;
+import holdfast.probe.Sections;
+import holdfast.text.Plural;
+import holdfast.text.Shell;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks the installed programs and libraries against dpkg's checksums. */
+@CheckInfo(
+        id = "host.package-integrity",
+        title = "Installed programs match their packages",
+        problem = "An installed program differs from its package",
+        severity = Severity.HIGH,
+        proxmoxOnly = false,
+        since = 2,
+        references = {"dpkg(1) --verify"})
+public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Facts> {
+
+    /**
+     * The result of {@code dpkg --verify}.
+     *
+     * @param count the number of programs that differ
+     * @param programs the first of them, each with the key {@code changed} or {@code missing}
+     */
+    record Facts(int packages, int count, List<FaultId> programs, List<String> unrecognized) implements Partial {
+
+        static Facts parse(String output) {
+            Sections sections = Sections.parse(output).finished();
+            List<FaultId> programs = new ArrayList<>();
+            List<String> unrecognized = new ArrayList<>();
+            for (String line : sections.required("programs").lines().toList()) {
+                if (line.startsWith("changed /") || line.startsWith("missing /")) {
+                    programs.add(new FaultId(line.substring(0, 7), line.substring(8)));
+                } else {
+                    unrecognized.add("dpkg --verify: " + line);
+                }
+            }
+            int count = (int) sections.number("count");
+            if (count > 0 && programs.isEmpty() && unrecognized.isEmpty()) {
+                throw new IllegalArgumentException("the list of changed programs is missing");
+            }
+            return new Facts((int) sections.number("packages"), count, programs, unrecognized);
+        }
+    }
+
+    private static final Probe<Facts> PROBE = Probe.recalling(
+            Probe.command(
+                    "host.packages",
+                    Perl.command(ScriptFile.beside(PackageIntegrity.class, "packages.pl")),
+                    Duration.ofMinutes(2),
+                    output -> Facts.parse(output.stdout())),
+            CacheMode.DAILY);
+
+    @Override
+    public Probe<Facts> probe(Policy policy) {
+        return PROBE;
+    }
+
+    @Override
+    public Verdict evaluate(Facts facts, Policy policy) {
+        if (facts.programs().isEmpty()) {
+            return pass("the programs of %s match dpkg's checksums", Plural.count(facts.packages(), "package"));
+        }
+        List<String> lines = facts.programs().stream()
+                .map(program -> "%s is %s".formatted(program.value(), program.key()))
+                .toList();
+        // The web interface is often patched on purpose, and does not run as root.
+        boolean isOnlyInterface = facts.count() == lines.size()
+                && facts.programs().stream().allMatch(program -> program.value().endsWith(".js"));
+        return FaultId.addTo(
+                        fail("%s%s", lines.getFirst(), Plural.moreClauses(facts.count(), 1)), facts.programs().stream())
+                .severity(isOnlyInterface ? Severity.LOW : Severity.HIGH)
+                .expected("no program differs from its package")
+                .actual(Plural.count(facts.count(), "program differs", "programs differ"))
+                .evidence(lines)
+                .advice(
+                        "if the change is unexplained, treat the node as compromised and preserve the file",
+                        "find the file's package: dpkg -S "
+                                + Shell.word(facts.programs().getFirst().value()),
+                        "restore its files: apt install --reinstall PACKAGE");
+    }
+}

@@ -1,0 +1,96 @@
+package holdfast.checks.updates;
+
+import holdfast.probe.CacheMode;
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.ScriptFile;
+import holdfast.probe.Sections;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What apt knows on a node.
+ *
+ * @param lastUpdate the time since the last {@code apt update} started
+ * @param hasTaskFailed whether that was Proxmox VE's task, and apt reported an error
+ * @param unconfigured the number of packages whose installation is incomplete
+ * @param pendingCount the number of updates from security and Proxmox repositories
+ * @param pending the first of them
+ * @param historyStart the first scan of the node in the history
+ */
+record Apt(
+        List<Repository> repositories,
+        Duration lastUpdate,
+        boolean hasTaskFailed,
+        int unconfigured,
+        int pendingCount,
+        List<Update> pending,
+        Optional<Instant> historyStart) {
+
+    /**
+     * A pending update.
+     *
+     * @param firstSeen the first scan that found an update for the installed version
+     */
+    record Update(String name, String installed, String candidate, Optional<Instant> firstSeen) {}
+
+    private static final Pattern UPDATE = Pattern.compile("(\\S+) (\\S+)\t(\\S+)");
+
+    static final Probe<Apt> PROBE = Probe.recalling(
+            Probe.command(
+                    "updates.apt",
+                    Perl.command(ScriptFile.beside(Apt.class, "apt.pl")),
+                    Duration.ofSeconds(60),
+                    output -> parse(output.stdout())),
+            new CacheMode.Daily(output -> true, /* isDated= */ true));
+
+    static Apt parse(String output) {
+        Sections sections = Sections.parse(output).finished();
+        List<Instant> times = sections.section(CacheMode.Daily.FIRST_SEEN).stream()
+                .flatMap(section -> section.text().lines())
+                .takeWhile(line -> line.matches("\\d{1,15}"))
+                .map(line -> Instant.ofEpochMilli(Long.parseLong(line)))
+                .toList();
+        List<Update> pending = new ArrayList<>();
+        for (String line : sections.required(CacheMode.Daily.DATED).lines().toList()) {
+            Matcher row = UPDATE.matcher(line);
+            if (!row.matches()) {
+                throw new IllegalArgumentException("unrecognized update: " + line);
+            }
+            int position = pending.size() + 1;
+            pending.add(new Update(
+                    row.group(1),
+                    row.group(2),
+                    row.group(3),
+                    position < times.size() ? Optional.of(times.get(position)) : Optional.empty()));
+        }
+        int count = (int) sections.number("pending");
+        String task = sections.required("task");
+        if (count < pending.size() || (count > 0 && pending.isEmpty()) || !task.matches("ok|failed")) {
+            throw new IllegalArgumentException("the output is inconsistent");
+        }
+        return new Apt(
+                sections.required("sources").lines().map(Repository::parse).toList(),
+                Duration.ofSeconds(sections.number("started")),
+                task.equals("failed"),
+                (int) sections.number("unconfigured"),
+                count,
+                pending,
+                times.stream().findFirst());
+    }
+
+    /** Whether the last update did not fetch it. apt exits with 0 if a server is unreachable. */
+    boolean hasFailed(Repository repository) {
+        return repository
+                        .age()
+                        .filter(age -> repository.lacksInRelease() || age.compareTo(lastUpdate) <= 0)
+                        .isEmpty()
+                // Other components can be empty, and then have no list.
+                || (repository.isPve() && !repository.isIndexed());
+    }
+}

@@ -1,0 +1,239 @@
+package holdfast.checks.updates;
+
+import static holdfast.check.Verdict.fail;
+import static holdfast.check.Verdict.pass;
+import static holdfast.check.Verdict.unknown;
+
+import holdfast.change.Remedy;
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.proxmox.NodeFacts;
+import holdfast.text.Plural;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Checks that the release is supported, and that apt can fetch its updates. */
+@CheckInfo(
+        id = "updates.possible",
+        title = "The release is supported and its repositories work",
+        problem = "The node cannot get all updates",
+        severity = Severity.HIGH,
+        since = 2,
+        references = {
+            "Proxmox VE Administration Guide, Package Repositories",
+            "Proxmox VE Administration Guide, FAQ",
+            "pve-manager bin/pveupdate"
+        })
+public final class Possible implements Check.OfNode<Possible.Facts> {
+
+    record Facts(Apt apt, NodeFacts node, LocalDate today) {
+        String version() {
+            return node.pveVersion().orElse("");
+        }
+    }
+
+    private record Fault(FaultId id, String message, Severity severity, String advice) {}
+
+    private static final String UPDATE = "show apt's errors and update its lists: apt-get update";
+
+    @Override
+    public Probe<Facts> probe(Policy policy) {
+        return Probe.both(
+                Apt.PROBE,
+                Probe.both(NodeFacts.PROBE, new Probe.Now(), Dated::new),
+                (apt, dated) -> new Facts(apt, dated.node(), LocalDate.ofInstant(dated.now(), ZoneOffset.UTC)));
+    }
+
+    private record Dated(NodeFacts node, Instant now) {}
+
+    @Override
+    public Verdict evaluate(Facts facts, Policy policy) {
+        Optional<Release> release = Release.of(facts.version());
+        Optional<LocalDate> extended =
+                policy.updates().supportedUntil().filter(day -> !facts.today().isAfter(day));
+        boolean isSupported = release.filter(
+                        one -> !facts.today().isAfter(one.lastMonth().atEndOfMonth()))
+                .isPresent();
+        List<Fault> faults = new ArrayList<>();
+        release.filter(one -> one.isEndAnnounced() && !isSupported && extended.isEmpty())
+                .ifPresent(one -> faults.add(new Fault(
+                        FaultId.of("end-of-life", one.major()),
+                        "Proxmox VE %s reached its end of life in %s".formatted(one.major(), one.lastMonth()),
+                        Severity.HIGH,
+                        "upgrade to the next major release, following its upgrade guide")));
+        List<Fault> mixed = release.map(one -> mixed(facts, one)).orElse(List.of());
+        faults.addAll(mixed);
+        faults.addAll(repositories(facts.apt(), policy, repository -> true));
+        if (facts.apt().repositories().stream().noneMatch(Repository::isSecurity)) {
+            faults.add(new Fault(
+                    FaultId.of("no-security-repository"),
+                    "Debian's security repository is not enabled",
+                    Severity.HIGH,
+                    "add Debian's security repository to apt's sources"));
+        }
+        if (!faults.isEmpty()) {
+            Verdict.Fail failure = failure(faults);
+            return release.flatMap(one -> policy.updates()
+                            .channel()
+                            .flatMap(channel -> RepositoryFix.of(facts.apt(), one, channel, !mixed.isEmpty())))
+                    .map(remedy -> failure.remedy(remedy.advising(advice(faults, remedy))))
+                    .orElse(failure);
+        }
+        if (!isSupported && extended.isEmpty()) {
+            return unknown(
+                    "this version of holdfast does not know how long Proxmox VE %s is supported; update holdfast, or set updates.supported_until",
+                    facts.version());
+        }
+        for (Repository one : facts.apt().repositories()) {
+            if (!one.isFresh() && (one.isPve() || one.isCeph() || one.isSecurity())) {
+                return unknown(
+                        "%s has no InRelease file, so apt does not record whether it still responds", one.name());
+            }
+        }
+        if (facts.node().debianRelease().isEmpty()) {
+            return unknown("the Debian release could not be determined");
+        }
+        return pass("Proxmox VE %s is supported, and the last update fetched all repositories", facts.version())
+                .exempting(
+                        "updates.supported_until",
+                        isSupported ? List.of() : extended.stream().toList());
+    }
+
+    /** The fix is responsible only for the repositories of Proxmox VE and Ceph. */
+    @Override
+    public Verdict evaluateFixed(Facts facts, Policy policy) {
+        List<Fault> faults = repositories(facts.apt(), policy, one -> one.isPve() || one.isOfficial());
+        return faults.isEmpty() ? pass("apt fetched the Proxmox repositories") : failure(faults);
+    }
+
+    /** A fix's own steps replace the advice for the faults that it addresses. */
+    private static List<String> advice(List<Fault> faults, Remedy remedy) {
+        return Stream.concat(
+                        faults.stream()
+                                .filter(fault -> remedy instanceof Remedy.Refused
+                                        || fault.id().key().matches("end-of-life|no-security-repository|lists-stale"))
+                                .map(Fault::advice),
+                        remedy.advice().stream())
+                .distinct()
+                .toList();
+    }
+
+    private static Verdict.Fail failure(List<Fault> faults) {
+        List<Fault> sorted = faults.stream()
+                .sorted(Comparator.comparing(Fault::severity).reversed())
+                .toList();
+        return FaultId.addTo(
+                        fail("%s%s", sorted.getFirst().message(), Plural.moreClauses(sorted.size(), 1)),
+                        sorted.stream().map(Fault::id))
+                .severity(sorted.getFirst().severity())
+                .expected(
+                        "a supported release, with Proxmox and security repositories that were updated in the last 3 days")
+                .actual(Plural.count(sorted.size(), "fault"))
+                .evidence(sorted.stream().map(Fault::message).toList())
+                .advice(sorted.stream().map(Fault::advice).distinct().toArray(String[]::new));
+    }
+
+    private static List<Fault> mixed(Facts facts, Release release) {
+        List<Fault> faults = new ArrayList<>();
+        String advice =
+                "complete the upgrade between major releases, or change all repositories to " + release.codename();
+        facts.node()
+                .debianRelease()
+                .filter(debian -> !debian.equals(release.debian()))
+                .ifPresent(debian -> faults.add(new Fault(
+                        FaultId.of("other-debian", debian),
+                        "releases are mixed: Proxmox VE %s runs on Debian %s".formatted(release.major(), debian),
+                        Severity.HIGH,
+                        advice)));
+        for (Repository one : facts.apt().repositories()) {
+            one.release()
+                    .filter(name -> !name.equals(release.codename()))
+                    .ifPresent(name -> faults.add(new Fault(
+                            FaultId.of("other-release", one.name(), name),
+                            "releases are mixed: %s in %s is for %s, not %s"
+                                    .formatted(one.name(), one.file(), name, release.codename()),
+                            Severity.HIGH,
+                            advice)));
+        }
+        return faults;
+    }
+
+    private static List<Fault> repositories(Apt apt, Policy policy, Predicate<Repository> counts) {
+        List<Fault> faults = new ArrayList<>();
+        Optional<String> channel = policy.updates().channel();
+        String choose = channel.map("enable only the %s repositories of Proxmox VE and Ceph"::formatted)
+                .orElse("enable the enterprise repositories with a subscription, otherwise only the no-subscription"
+                        + " ones; holdfast does that if the policy sets updates.channel");
+        if (apt.repositories().stream().noneMatch(Repository::isPve)) {
+            faults.add(new Fault(
+                    FaultId.of("no-proxmox-repository"), "no Proxmox VE repository is enabled", Severity.HIGH, choose));
+        }
+        List<Duration> stale = new ArrayList<>();
+        List<Repository> counted = apt.repositories().stream().filter(counts).toList();
+        for (Repository one : counted) {
+            if (apt.hasFailed(one)) {
+                boolean isEnterprise = one.host().equals("enterprise.proxmox.com");
+                faults.add(new Fault(
+                        FaultId.of("repository-failed", one.name()),
+                        "%s %s in %s%s"
+                                .formatted(
+                                        one.age().isEmpty() ? "apt has never fetched" : "the last update did not fetch",
+                                        one.name(),
+                                        one.file(),
+                                        isEnterprise ? ", which requires a subscription" : ""),
+                        isIndispensable(apt, one) ? Severity.HIGH : Severity.MEDIUM,
+                        isEnterprise && !channel.equals(Optional.of("enterprise")) ? choose : UPDATE));
+            } else if (channel.filter(wanted -> RepositoryFix.isOther(one, wanted))
+                    .isPresent()) {
+                faults.add(new Fault(
+                        FaultId.of("other-channel", one.name()),
+                        "%s in %s is not the policy's channel".formatted(one.name(), one.file()),
+                        Severity.MEDIUM,
+                        choose));
+            } else if (!one.isFresh() && !one.lacksInRelease()) {
+                one.age().ifPresent(stale::add);
+            }
+        }
+        stale.stream()
+                .max(Comparator.naturalOrder())
+                .ifPresent(
+                        age -> faults.add(
+                                new Fault(
+                                        FaultId.of("lists-stale"),
+                                        age.isNegative()
+                                                ? "apt's lists are dated in the future"
+                                                : "apt's lists were last updated %s ago"
+                                                        .formatted(Plural.count(age.toDays(), "day")),
+                                        Severity.HIGH,
+                                        "update the lists now and daily: apt-get update; systemctl enable --now pve-daily-update.timer")));
+        if (apt.hasTaskFailed() && counted.stream().noneMatch(apt::hasFailed)) {
+            faults.add(new Fault(
+                    FaultId.of("task-failed"),
+                    "apt-get update failed in Proxmox VE's last update task",
+                    Severity.MEDIUM,
+                    UPDATE));
+        }
+        return faults;
+    }
+
+    /** Whether the node is left without a current list of Proxmox VE or security updates. */
+    private static boolean isIndispensable(Apt apt, Repository failed) {
+        return (failed.isPve() || failed.isSecurity())
+                && apt.repositories().stream()
+                        .filter(failed.isPve() ? Repository::isPve : Repository::isSecurity)
+                        .noneMatch(one -> one.isFresh() && one.isIndexed());
+    }
+}

@@ -1,0 +1,176 @@
+package holdfast.checks.updates;
+
+import static holdfast.check.Verdict.fail;
+import static holdfast.check.Verdict.pass;
+import static holdfast.check.Verdict.unknown;
+
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.checks.host.NextKernel;
+import holdfast.policy.Policy;
+import holdfast.probe.CacheMode;
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.probe.ScriptFile;
+import holdfast.probe.Sections;
+import holdfast.text.Plural;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Checks that the kernel, the services and the VMs run the code that is installed. */
+@CheckInfo(
+        id = "updates.running",
+        title = "The kernel, services and VMs run the installed versions",
+        problem = "An installed update needs a reboot or restart",
+        severity = Severity.MEDIUM,
+        proxmoxOnly = false,
+        since = 2,
+        references = {"Proxmox VE Administration Guide, Host Bootloader", "proc_pid_maps(5)"})
+public final class Running implements Check.OfNode<Running.Facts> {
+
+    /**
+     * A service or VM that maps a deleted file.
+     *
+     * @param name the unit, or the VM's id
+     */
+    record Stale(boolean isVm, String name, String file) {}
+
+    record Facts(NextKernel kernel, Reading<List<Stale>> processes) {}
+
+    private static final Pattern ROW = Pattern.compile("(vm|service) (\\S+) (\\S+)");
+
+    /** Services whose restart affects neither guests nor the cluster. */
+    private static final Pattern RESTARTABLE = Pattern.compile(
+            "(?:ssh|cron|chrony|rsyslog|postfix(?:@-)?|fail2ban|smartmontools|rpcbind|rrdcached|zfs-zed|getty@tty\\d"
+                    + "|systemd-(?:journald|udevd|timesyncd)|pve(?:proxy|daemon|statd|fw-logger)|spiceproxy)\\.service");
+
+    /** A restart changes none of the inputs, so only an empty list is cached. */
+    static final Probe<List<Stale>> PROCESSES = Probe.recalling(
+            Probe.command(
+                    "updates.processes",
+                    Perl.command(ScriptFile.beside(Running.class, "processes.pl")),
+                    Duration.ofSeconds(20),
+                    output -> parse(output.stdout())),
+            new CacheMode.Daily(output -> parse(output).isEmpty()));
+
+    static List<Stale> parse(String output) {
+        return Sections.parse(output)
+                .finished()
+                .required("stale")
+                .lines()
+                .map(line -> {
+                    Matcher row = ROW.matcher(line);
+                    if (!row.matches()) {
+                        throw new IllegalArgumentException("unrecognized line: " + line);
+                    }
+                    return new Stale(row.group(1).equals("vm"), row.group(2), row.group(3));
+                })
+                .toList();
+    }
+
+    @Override
+    public Probe<Facts> probe(Policy policy) {
+        return Probe.both(NextKernel.PROBE, Probe.attempt(PROCESSES), Facts::new);
+    }
+
+    @Override
+    public boolean failsOnCachedOutput() {
+        return false;
+    }
+
+    @Override
+    public Verdict evaluate(Facts facts, Policy policy) {
+        NextKernel kernel = facts.kernel();
+        if (!kernel.isContainer() && kernel.running().isEmpty()) {
+            return unknown("the version of the running kernel could not be read");
+        }
+        Optional<String> other = kernel.next().filter(next -> !kernel.isContainer() && !next.equals(kernel.running()));
+        List<Stale> stale = facts.processes() instanceof Reading.Known<List<Stale>>(var known) ? known : List.of();
+        if (other.isPresent() || !stale.isEmpty()) {
+            return failure(kernel, other, stale);
+        }
+        if (facts.processes() instanceof Reading.Unknown<List<Stale>>(var why)) {
+            return unknown("%s", why);
+        }
+        if (!kernel.isContainer() && kernel.next().isEmpty()) {
+            return unknown("no kernel was found in /boot; see host.boots");
+        }
+        return pass(
+                "%s, and no service or VM uses a deleted program or library",
+                kernel.isContainer()
+                        ? "a container uses its host's kernel"
+                        : "the running kernel %s is selected for the next boot".formatted(kernel.running()));
+    }
+
+    private static Verdict failure(NextKernel kernel, Optional<String> other, List<Stale> stale) {
+        List<String> services =
+                stale.stream().filter(one -> !one.isVm()).map(Stale::name).toList();
+        List<String> vms = stale.stream().filter(Stale::isVm).map(Stale::name).toList();
+        List<String> faults = new ArrayList<>();
+        List<FaultId> ids = new ArrayList<>();
+        other.ifPresent(next -> {
+            faults.add("kernel %s is running, but %s is %s for the next boot"
+                    .formatted(kernel.running(), next, kernel.isPinned() ? "pinned" : "selected"));
+            ids.add(FaultId.of("other-kernel", kernel.running(), next));
+        });
+        if (!services.isEmpty()) {
+            faults.add("%s deleted programs or libraries: %s"
+                    .formatted(
+                            Plural.count(services.size(), "service uses", "services use"), Plural.list(services, 3)));
+            services.forEach(service -> ids.add(FaultId.of("stale-service", service)));
+        }
+        if (!vms.isEmpty()) {
+            faults.add("%s a replaced QEMU or library: %s"
+                    .formatted(Plural.count(vms.size(), "VM uses", "VMs use"), Plural.list(vms, 5)));
+            // Without ids: a migration is no drift.
+            ids.add(FaultId.of("stale-vms"));
+        }
+        return FaultId.addTo(fail("%s", String.join("; ", faults)), ids.stream())
+                .severity(other.isPresent() ? Severity.MEDIUM : Severity.LOW)
+                .expected("the installed versions are running")
+                .actual(other.isPresent() ? "kernel " + kernel.running() : "deleted files are in use")
+                .evidence(stale.stream()
+                        .map(one ->
+                                "%s%s uses the deleted %s".formatted(one.isVm() ? "VM " : "", one.name(), one.file()))
+                        .toList())
+                .advice(advice(other.isPresent(), services, vms).toArray(String[]::new));
+    }
+
+    private static List<String> advice(boolean isOtherKernel, List<String> services, List<String> vms) {
+        String reboot =
+                "migrate or shut down the guests and reboot the node, after checking the cluster: holdfast quorum";
+        if (isOtherKernel) {
+            return List.of(reboot);
+        }
+        List<String> steps = new ArrayList<>();
+        List<String> safe =
+                services.stream().filter(RESTARTABLE.asMatchPredicate()).toList();
+        if (!safe.isEmpty()) {
+            steps.add("systemctl restart " + String.join(" ", safe));
+        }
+        if (!vms.isEmpty()) {
+            steps.add("a reboot inside a VM keeps its QEMU process, so migrate each VM or restart it: qm reboot VMID");
+        }
+        if (safe.size() < services.size()) {
+            steps.add("restarting %s can interrupt guests or the cluster, so %s"
+                    .formatted(
+                            Plural.list(
+                                    services.stream()
+                                            .filter(RESTARTABLE
+                                                    .asMatchPredicate()
+                                                    .negate())
+                                            .toList(),
+                                    3),
+                            reboot));
+        }
+        return steps;
+    }
+}

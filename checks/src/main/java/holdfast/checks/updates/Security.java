@@ -1,0 +1,115 @@
+package holdfast.checks.updates;
+
+import static holdfast.check.Verdict.fail;
+import static holdfast.check.Verdict.notApplicable;
+import static holdfast.check.Verdict.pass;
+import static holdfast.check.Verdict.unknown;
+
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.checks.updates.Apt.Update;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.text.Plural;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Checks how long updates from Debian's security repository and from Proxmox have been pending. */
+@CheckInfo(
+        id = "updates.security",
+        title = "Security and Proxmox updates are installed in time",
+        problem = "Security or Proxmox updates are overdue",
+        severity = Severity.HIGH,
+        since = 2,
+        references = {"Proxmox VE Administration Guide, System Software Updates", "apt-cache(8) policy"})
+public final class Security implements Check.OfNode<Security.Facts> {
+
+    record Facts(Apt apt, Instant now) {
+        Duration age(Update update) {
+            return Duration.between(update.firstSeen().orElse(now), now);
+        }
+    }
+
+    @Override
+    public Probe<Facts> probe(Policy policy) {
+        return Probe.both(Apt.PROBE, new Probe.Now(), Facts::new);
+    }
+
+    @Override
+    public Verdict evaluate(Facts facts, Policy policy) {
+        Apt apt = facts.apt();
+        int days = policy.updates().maxDays();
+        List<Update> overdue = apt.pending().stream()
+                .filter(update -> days == 0 || facts.age(update).compareTo(Duration.ofDays(days)) > 0)
+                .sorted(Comparator.comparing(facts::age).reversed())
+                .toList();
+        if (!overdue.isEmpty()) {
+            return failure(facts, overdue, days);
+        }
+        Optional<String> stale = stale(apt, "Proxmox VE", Repository::isPve)
+                .or(() -> stale(apt, "Debian security", Repository::isSecurity))
+                .or(() -> stale(apt, "Ceph", Repository::isCeph)
+                        .filter(any -> apt.repositories().stream().anyMatch(Repository::isCeph)));
+        if (stale.isPresent()) {
+            return unknown("apt has no current list of %s updates; see updates.possible", stale.get())
+                    .evidence(apt.pending().stream().map(Security::text).toList());
+        }
+        if (apt.unconfigured() > 0) {
+            return unknown(
+                    "the installation of %s is running or was interrupted; to complete it: dpkg --configure -a",
+                    Plural.count(apt.unconfigured(), "package"));
+        }
+        if (apt.pending().isEmpty()) {
+            return pass("no update from a security or Proxmox repository is pending");
+        }
+        String pending = Plural.count(apt.pendingCount(), "update is", "updates are") + " pending";
+        String names = Plural.list(apt.pending().stream().map(Update::name).toList(), 10);
+        // An update that the first scan found can have any age.
+        if (apt.pending().stream().anyMatch(update -> update.firstSeen().equals(apt.historyStart()))) {
+            return notApplicable(
+                    "%s: %s, and the history does not show since when: %s", Verdict.COLLECTING, pending, names);
+        }
+        return pass("%s, none for more than %s: %s", pending, Plural.count(days, "day"), names);
+    }
+
+    private static Optional<String> stale(Apt apt, String name, Predicate<Repository> kind) {
+        return apt.repositories().stream()
+                        .filter(kind)
+                        .anyMatch(one -> one.isFresh() && (one.isIndexed() || one.isCeph()))
+                ? Optional.empty()
+                : Optional.of(name);
+    }
+
+    private static Verdict failure(Facts facts, List<Update> overdue, int days) {
+        List<String> names = overdue.stream().map(Update::name).toList();
+        String limit = days == 0 ? "" : " for more than " + Plural.count(days, "day");
+        return fail(
+                        "%s been pending%s: %s",
+                        Plural.count(names.size(), "update has", "updates have"), limit, Plural.list(names, 5))
+                .comparedOn("overdue", names)
+                .expected("no update is pending" + limit)
+                .actual(Plural.count(facts.apt().pendingCount(), "pending update"))
+                .evidence(overdue.stream()
+                        .map(update -> facts.age(update).toDays() == 0
+                                ? text(update)
+                                : "%s, first seen %s ago"
+                                        .formatted(
+                                                text(update),
+                                                Plural.count(facts.age(update).toDays(), "day")))
+                        .toList())
+                .advice(
+                        "an upgrade restarts cluster services, so check the cluster first: holdfast quorum",
+                        "upgrade one node at a time: apt update && apt dist-upgrade",
+                        "if packages are kept back, list those on hold: apt-mark showhold");
+    }
+
+    private static String text(Update update) {
+        return "%s %s can be upgraded to %s".formatted(update.name(), update.installed(), update.candidate());
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package holdfast.checks.updates;
+
+import org.jspecify.annotations.NullMarked;

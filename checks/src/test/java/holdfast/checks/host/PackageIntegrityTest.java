@@ -1,0 +1,72 @@
+package holdfast.checks.host;
+
+import static holdfast.testkit.CheckBench.bench;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import holdfast.check.Severity;
+import holdfast.policy.Policies;
+import holdfast.testkit.CheckBench;
+import holdfast.testkit.ScriptNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the probe with the real dpkg and a private root. */
+final class PackageIntegrityTest {
+
+    private static final String EMPTY_MD5 = "d41d8cd98f00b204e9800998ecf8427e";
+
+    private static final String STATUS = """
+            Package: tool
+            Status: install ok installed
+            Architecture: all
+            Version: 1
+            Maintainer: none
+            Description: none
+            Conffiles:
+             /etc/tool.sh %s
+            """.formatted(EMPTY_MD5);
+
+    private static ScriptNode node(Path root) {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/dpkg")), "dpkg is not installed");
+        ScriptNode node = new ScriptNode(root)
+                .moving("var")
+                .program("dpkg", "exec /usr/bin/dpkg --root=@ROOT@ \"$@\"")
+                .file("/var/lib/dpkg/status", STATUS);
+        StringBuilder list = new StringBuilder();
+        StringBuilder sums = new StringBuilder();
+        for (String file : "/usr/bin/tool /usr/share/ui.js /usr/share/data.txt /usr/share/doc/tool/a.sh /etc/tool.sh"
+                .split(" ", -1)) {
+            node.file(file, "");
+            list.append(file).append('\n');
+            sums.append("%s  %s\n".formatted(EMPTY_MD5, file.substring(1)));
+        }
+        return node.file("/var/lib/dpkg/info/tool.list", list.toString())
+                .file("/var/lib/dpkg/info/tool.md5sums", sums.toString());
+    }
+
+    private static CheckBench check(ScriptNode node) {
+        PackageIntegrity check = new PackageIntegrity();
+        return bench(check, node.read(check.probe(Policies.builtIn().base())));
+    }
+
+    @Test
+    void onlyChangedProgramsFail(@TempDir Path root) {
+        ScriptNode node = node(root)
+                .file("/etc/tool.sh", "own")
+                .file("/usr/share/data.txt", "own")
+                .file("/usr/share/doc/tool/a.sh", "own");
+        check(node).passes("the programs of 1 package match").detectsMutations();
+        check(node.file("/usr/share/ui.js", "patched")).failsAs(Severity.LOW, "/usr/share/ui.js is changed");
+        check(node.file("/usr/bin/tool", "patched")).failsAs(Severity.HIGH, "/usr/bin/tool is changed, and 1 more");
+    }
+
+    @Test
+    void interruptedUpgradeAndDamagedDatabaseAreUnknown(@TempDir Path root) {
+        ScriptNode node = node(root);
+        check(node.file("/var/lib/dpkg/info/tool.md5sums", "damaged\n")).isUnknown("md5sums");
+        check(node.file("/var/lib/dpkg/status", STATUS.replace("ok installed", "ok unpacked")))
+                .isUnknown("dpkg --configure -a");
+    }
+}

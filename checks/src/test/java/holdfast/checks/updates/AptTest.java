@@ -1,0 +1,109 @@
+package holdfast.checks.updates;
+
+import static holdfast.testkit.CheckBench.bench;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import holdfast.probe.CacheMode;
+import holdfast.probe.Output;
+import holdfast.probe.Sections;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the probe with the real apt. */
+final class AptTest {
+
+    private static AptNode healthy(Path root) {
+        AptNode apt = new AptNode(root)
+                .installed("pve-manager", "openssl", "pinned", "tzdata")
+                .repository("pve", "trixie", "pve-no-subscription", "Proxmox", "pve-manager")
+                .repository("security", "trixie-security", "main", "Debian", "openssl", "pinned")
+                .repository("debian", "trixie", "main", "Debian", "tzdata", "openssl");
+        apt.sh("apt-get -qq update");
+        return apt;
+    }
+
+    @Test
+    void listsRelevantUpdatesAndChangesNothing(@TempDir Path root) {
+        AptNode apt = healthy(root);
+        // This outdates apt's cache.
+        apt.node.file("/etc/apt/preferences", "Package: pinned\nPin: version 1\nPin-Priority: 1000\n");
+        apt.installed("pve-manager", "openssl", "pinned", "tzdata", "other");
+        String state = "find '/var/' '/etc/' -printf '%p %C@\\n'";
+        String before = apt.sh(state);
+
+        Output output = apt.probe();
+
+        assertThat(Apt.parse(output.stdout()).pending())
+                .extracting(Apt.Update::name)
+                .containsExactly("openssl", "pve-manager");
+        bench(new Possible(), AptNode.pve(9, output.stdout())).passes();
+        assertThat(apt.sh(state)).isEqualTo(before);
+        apt.node.variable("before", "inputs=" + Sections.parse(output.stdout()).required("inputs"));
+        assertThat(apt.probe().exit()).isEqualTo(CacheMode.Daily.UNCHANGED);
+        apt.repository("new", "trixie", "main", "Vendor", "other");
+        bench(new Possible(), apt.read()).fails("apt has never fetched local trixie main");
+    }
+
+    @Test
+    void manualUpdateClearsFailedTask(@TempDir Path root) {
+        AptNode apt = healthy(root);
+        long now = Instant.now().getEpochSecond();
+        apt.node.file(
+                "/var/log/pve/tasks/index",
+                "UPID:pve1:00002117:003B056D:%08X:aptupdate::root@pam: %08X command 'apt-get update' failed: exit code 100\n"
+                        .formatted(now - 60, now));
+        bench(new Possible(), apt.read()).fails("apt-get update failed in Proxmox VE's last update task");
+
+        apt.sh("sleep 1; apt-get -qq update; touch '/var/lib/apt/lists/partial'");
+        bench(new Possible(), apt.read()).passes();
+    }
+
+    @Test
+    @Tag("integration")
+    void unchangedSignedRepositoriesPassUntilOneIsUnreachable(@TempDir Path root) {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/gpg-agent")), "GnuPG is not installed");
+        AptNode apt = healthy(root);
+        apt.sh("""
+                set -e; cd %s; export GNUPGHOME=$PWD; trap 'gpgconf --kill gpg-agent' EXIT
+                gpg -q --batch --passphrase '' --quick-gen-key test@example.invalid ed25519 sign never
+                mkdir etc/apt/trusted.gpg.d; gpg --export >etc/apt/trusted.gpg.d/test.gpg
+                gpg --clearsign -o repo/pve/dists/trixie/InRelease repo/pve/dists/trixie/Release
+                gpg -ab -o repo/debian/dists/trixie/Release.gpg repo/debian/dists/trixie/Release
+                rm var/lib/apt/lists/*_*; apt-get -qq update
+                """.formatted(root));
+        // As root, apt also changes this directory when it downloads nothing.
+        String update = "sleep 1; apt-get -qq update; touch '/var/lib/apt/lists/partial'";
+        apt.sh(update);
+        assertThat(Apt.parse(apt.probe().stdout()).repositories())
+                .filteredOn(Repository::lacksInRelease)
+                .hasSize(2);
+        bench(new Possible(), apt.read()).passes();
+
+        apt.sh("rm -r %s/repo/pve; %s".formatted(root, update));
+        bench(new Possible(), apt.read()).fails("the last update did not fetch local trixie pve-no-subscription");
+    }
+
+    @Test
+    void credentialsStayOnTheNode(@TempDir Path root) {
+        AptNode apt = healthy(root);
+        apt.node.file("/etc/apt/sources.list", "deb https://me:SECRET@apt.example.invalid/SECRET/deb SECRET/\n");
+        assertThat(apt.probe().toString()).contains("apt.example.invalid").doesNotContain("SECRET");
+
+        apt.node.file("/etc/apt/sources.list", "https://me:SECRET@apt.example.invalid/ any main\n");
+        assertThat(apt.probe().toString()).contains("apt-get failed").doesNotContain("SECRET");
+    }
+
+    @Test
+    void interruptedUpgradeIsUnknown(@TempDir Path root) {
+        AptNode apt = healthy(root);
+        apt.node.file(
+                "/var/lib/dpkg/status",
+                "Package: openssl\nArchitecture: all\nVersion: 2\nStatus: install ok unpacked\n");
+        bench(new Security(), apt.read()).isUnknown("dpkg --configure -a");
+    }
+}

@@ -1,0 +1,148 @@
+package holdfast.checks.updates;
+
+import static holdfast.checks.updates.AptNode.pve;
+import static holdfast.checks.updates.AptNode.recorded;
+import static holdfast.testkit.CheckBench.bench;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.change.Change;
+import holdfast.check.Evaluator;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policies;
+import holdfast.testkit.CheckBench;
+import holdfast.testkit.FakeSource;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+final class PossibleTest {
+
+    private static final String HEALTHY = recorded("pve9-pending");
+    private static final String PUBLIC = "updates: { channel: no-subscription }";
+
+    private static CheckBench check(FakeSource source) {
+        return bench(new Possible(), source);
+    }
+
+    private static FakeSource changed(String regex, String replacement) {
+        return pve(9, HEALTHY.replaceAll(regex, replacement));
+    }
+
+    @Test
+    void supportedReleaseWithCurrentListsPasses() {
+        check(pve(9, HEALTHY))
+                .passes("9.2.1 is supported")
+                .detectsMutations()
+                .under(PUBLIC)
+                .passes();
+    }
+
+    @Test
+    void endOfLifeFailsAfterItsLastMonthButDoesNotFailTheFix() {
+        String apt = HEALTHY.replace("trixie", "bookworm");
+        check(pve(8, apt).now(Instant.parse("2026-08-31T23:00:00Z"))).passes();
+        FakeSource later = pve(8, apt).now(Instant.parse("2026-09-01T00:00:00Z"));
+        check(later).under(PUBLIC).fails("end of life in 2026-08").offersNoFix();
+        check(later).under("updates: { supported_until: 2026-09-01 }").passes("exempted by policy");
+        check(later).under("updates: { supported_until: 2026-08-31 }").fails("end of life");
+        assertThat(Evaluator.fixed(new Possible(), later, Policies.builtIn().base()))
+                .isInstanceOf(Verdict.Pass.class);
+    }
+
+    @Test
+    void releaseWithoutKnownDateIsUnknown() {
+        check(pve(10, HEALTHY)).isUnknown("does not know how long Proxmox VE 10.2.1 is supported");
+        check(pve(9, HEALTHY).now(Instant.parse("2028-09-01T00:00:00Z"))).isUnknown("does not know how long");
+    }
+
+    @Test
+    void newInstallationIsFixedOnlyWithChannel() {
+        CheckBench installed = check(pve(9, recorded("pve9-installed")));
+        installed
+                .failsAs(Severity.HIGH, "requires a subscription")
+                .advising("updates.channel")
+                .offersNoFix();
+        installed
+                .under("updates: { channel: enterprise }")
+                .fails("subscription")
+                .offersNoFix();
+        installed.under(PUBLIC).fails("subscription").offers(RepositoryFix.SOURCES, """
+                # Written by holdfast for the check updates.possible.
+                Types: deb
+                URIs: http://download.proxmox.com/debian/pve
+                Suites: trixie
+                Components: pve-no-subscription
+                Signed-By: /usr/share/keyrings/proxmox-archive-keyring.gpg
+
+                Types: deb
+                URIs: http://download.proxmox.com/debian/ceph-squid
+                Suites: trixie
+                Components: no-subscription
+                Signed-By: /usr/share/keyrings/proxmox-archive-keyring.gpg
+
+                """);
+    }
+
+    @Test
+    void fixDoesNotDuplicateOperatorsEntry() {
+        String own =
+                "/etc/apt/sources.list mirror.example.com pve bookworm pve-no-subscription Proxmox bookworm other 0 indexed\n";
+        String apt = recorded("pve9-installed")
+                .replace("trixie", "bookworm")
+                .replace(".sources", ".list")
+                .replace("#: sources\n", "#: sources\n" + own);
+        check(pve(8, apt)).under(PUBLIC).advising("next major release").offers(RepositoryFix.LIST, """
+                # Written by holdfast for the check updates.possible.
+                deb http://download.proxmox.com/debian/ceph-squid bookworm no-subscription
+                """);
+    }
+
+    @Test
+    void otherChannelFailsAndEnterpriseNeedsCredentials() {
+        check(pve(9, HEALTHY))
+                .under("updates: { channel: enterprise }")
+                .failsAs(Severity.MEDIUM, "is not the policy's channel")
+                .fixedBy(steps -> assertThat(steps.changes())
+                        .hasAtLeastOneElementOfType(Change.Precondition.class)
+                        .doesNotHaveAnyElementsOfTypes(Change.EditFile.class));
+    }
+
+    @Test
+    void unreachableServersFailAlthoughTheTaskSucceeded() {
+        check(pve(9, recorded("pve9-unreachable"))).failsAs(Severity.MEDIUM, "the last update did not fetch");
+    }
+
+    @Test
+    void oldListsFailAndAreUpdatedByTheFix() {
+        String old =
+                HEALTHY.replaceAll("\\d+ indexed", "400000 indexed").replaceAll("started\n\\d+", "started\n400009");
+        check(pve(9, old))
+                .fails("last updated 4 days ago")
+                .isTheSameAfter(pve(9, old.replace("40000", "90000")))
+                .under(PUBLIC)
+                .fixedBy(steps -> assertThat(steps.changes()).singleElement().isInstanceOf(Change.Run.class));
+    }
+
+    @Test
+    void unchangedRepositoryWithoutInReleaseIsNotReportedAsFailed() {
+        check(changed("(deb.debian.org.*) \\d+ ", "$1 400000-unchanged ")).passes();
+        check(changed("security \\d+", "security 400000-unchanged")).isUnknown("no InRelease");
+    }
+
+    @Test
+    void missingRepositoriesFail() {
+        check(changed(".*pve-no-subscription.*\n", "")).fails("no Proxmox VE repository");
+        check(changed(".* security .*\n", "")).fails("security repository is not enabled");
+        check(changed("(pve-no-subscription.*) indexed", "$1 empty")).fails("pve-no-subscription");
+    }
+
+    @Test
+    void mixedReleasesFailAndRefuseTheFix() {
+        check(changed("trixie-security", "bookworm-security"))
+                .fails("is for bookworm, not trixie")
+                .under("updates: { channel: enterprise }")
+                .refusesToFix("releases are mixed");
+        check(changed("deb.debian.org - trixie main Debian trixie", "example.com - buster main Vendor buster"))
+                .passes();
+    }
+}

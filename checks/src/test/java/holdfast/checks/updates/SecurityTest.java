@@ -1,0 +1,59 @@
+package holdfast.checks.updates;
+
+import static holdfast.checks.updates.AptNode.pve;
+import static holdfast.checks.updates.AptNode.recorded;
+import static holdfast.testkit.CheckBench.bench;
+
+import holdfast.testkit.CheckBench;
+import holdfast.testkit.FakeSource;
+import org.junit.jupiter.api.Test;
+
+final class SecurityTest {
+
+    private static final String PENDING = recorded("pve9-pending");
+    private static final String CURRENT = PENDING.replaceAll(".*\t.*\n", "").replace("pending\n2", "pending\n0");
+
+    private static CheckBench check(String apt) {
+        return bench(new Security(), pve(9, apt));
+    }
+
+    /** The ages of the history and of each update. */
+    private static String seen(String apt, int... days) {
+        StringBuilder section = new StringBuilder("#: first-seen\n");
+        for (int age : days) {
+            section.append(FakeSource.NOW.toEpochMilli() - age * 86_400_000L).append('\n');
+        }
+        return section + "#= 0\n" + apt;
+    }
+
+    @Test
+    void noPendingUpdatePasses() {
+        check(CURRENT).passes("no update").detectsMutations();
+    }
+
+    @Test
+    void updatesWithoutAgeAreListed() {
+        check(PENDING).skips("2 updates are pending, and the history does not show since when: bash, pve-manager");
+        check(seen(PENDING, 5, 5, 1)).skips("collecting data");
+        check(PENDING).under("updates: { max_days: 0 }").fails("2 updates have been pending: bash");
+    }
+
+    @Test
+    void updateFailsAfterMaxDays() {
+        check(seen(PENDING, 90, 30, 1)).passes("none for more than 30 days");
+        check(seen(PENDING, 90, 1, 31))
+                .fails("1 update has been pending for more than 30 days: pve-manager")
+                .showing("first seen 31 days ago")
+                .isTheSameAfter(pve(9, seen(PENDING.replace("\t99", "\t100"), 91, 2, 32)));
+    }
+
+    @Test
+    void staleOrMissingListsNeverPass() {
+        check(recorded("pve9-installed")).isUnknown("no current list of Proxmox VE updates; see updates.possible");
+        check(CURRENT.replaceAll("security \\d+", "security 260000")).isUnknown("Debian security");
+        check(CURRENT.replaceAll("(ceph-squid.*) \\d+", "$1 never")).isUnknown("Ceph");
+        check(CURRENT.replaceAll("\\d+ indexed", "-400000 indexed")).isUnknown("no current list");
+        check(seen(PENDING.replaceAll("\\d+ indexed", "400000 indexed"), 90, 40, 40))
+                .fails("2 updates");
+    }
+}
