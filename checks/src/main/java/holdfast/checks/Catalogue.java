@@ -7,6 +7,7 @@ import holdfast.checks.access.ApprovedList;
 import holdfast.checks.access.Consistency;
 import holdfast.checks.access.DestructiveReach;
 import holdfast.checks.access.DroppedLines;
+import holdfast.checks.access.EnforcedTokenPolicy;
 import holdfast.checks.access.ExpiredTokens;
 import holdfast.checks.access.ExpiredUsers;
 import holdfast.checks.access.ExpiringTokens;
@@ -15,9 +16,12 @@ import holdfast.checks.access.IdleUsers;
 import holdfast.checks.access.IneffectiveNoAccess;
 import holdfast.checks.access.IneffectiveTokens;
 import holdfast.checks.access.LockedSecondFactor;
+import holdfast.checks.access.NamedAdministrators;
 import holdfast.checks.access.OrphanedAcls;
+import holdfast.checks.access.Pools;
 import holdfast.checks.access.RealmEncryption;
 import holdfast.checks.access.RealmSecondFactor;
+import holdfast.checks.access.ReviewAge;
 import holdfast.checks.access.RootDailyUse;
 import holdfast.checks.access.RootTokens;
 import holdfast.checks.access.ScriptedPasswords;
@@ -69,7 +73,9 @@ import holdfast.checks.host.AdminAccount;
 import holdfast.checks.host.Boots;
 import holdfast.checks.host.BruteForce;
 import holdfast.checks.host.PackageIntegrity;
+import holdfast.checks.host.PlainSecrets;
 import holdfast.checks.host.PrivilegedUsers;
+import holdfast.checks.host.RootPassword;
 import holdfast.checks.logging.AuthFailures;
 import holdfast.checks.network.GuestSeparation;
 import holdfast.checks.pveproxy.Listening;
@@ -107,9 +113,12 @@ public final class Catalogue {
             new IneffectiveNoAccess(),
             new IneffectiveTokens(),
             new LockedSecondFactor(),
+            new NamedAdministrators(),
             new OrphanedAcls(),
+            new Pools(),
             new RealmEncryption(),
             new RealmSecondFactor(),
+            new ReviewAge(),
             new RootDailyUse(),
             new RootTokens(),
             new ScriptedPasswords(),
@@ -120,6 +129,7 @@ public final class Catalogue {
             new TenantIsolation(),
             new TokenExpiry(),
             new TokenOwnership(),
+            new EnforcedTokenPolicy(),
             new TokenPrivilegeSeparation(),
             new TokenRotation(),
             new TokenSecrets(),
@@ -163,7 +173,9 @@ public final class Catalogue {
             new BruteForce(),
             CoreCheck.of("host.cpu-vulnerabilities", 2),
             new PackageIntegrity(),
+            new PlainSecrets(),
             new PrivilegedUsers(),
+            new RootPassword(),
             new AuthFailures(),
             new GuestSeparation(),
             new Listening(),

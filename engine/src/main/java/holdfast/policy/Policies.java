@@ -37,7 +37,7 @@ public final class Policies {
             PolicyKeys.PROFILES.stream().collect(Collectors.toUnmodifiableMap(name -> name, Policies::profile));
 
     private static final Pattern LATER_KEYS = Pattern.compile(
-            "host\\.admin_|vars:|frameworks:|checks_version:|updates\\.|guests\\.|logging\\.(?!max_failed_logins)");
+            "host\\.(?:admin_|root_password)|access\\.re(?:view|quire)_|vars:|frameworks:|checks_version:|updates\\.|guests\\.|logging\\.(?!max_failed_logins)");
 
     private final Map<String, Setting> file;
     private final List<String> notices = new ArrayList<>();

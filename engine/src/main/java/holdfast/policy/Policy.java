@@ -185,12 +185,14 @@ public record Policy(
      * @param acceptedSudoCommands sudo commands that do not count as root access
      * @param adminUser the administrator account that a fix creates; empty if the policy sets none
      * @param adminKeys its SSH keys
+     * @param rootPasswordDays the maximum age of root's password; 0 for no limit
      */
     public record Host(
             List<String> rootUsers,
             List<String> acceptedSudoCommands,
             Optional<String> adminUser,
-            List<PublicKeyLine> adminKeys) {
+            List<PublicKeyLine> adminKeys,
+            int rootPasswordDays) {
         public Host {
             adminKeys = List.copyOf(adminKeys);
             acceptedSudoCommands = List.copyOf(acceptedSudoCommands);
@@ -298,6 +300,9 @@ public record Policy(
      * @param minRecoveryKeys the minimum number of unused recovery keys for an administrator with a second factor
      * @param rootDays the maximum number of days in the access log on which {@code root@pam} was used
      * @param unusedDays the number of days without use after which a user or token counts as unused
+     * @param reviewDays how long an approval counts as a review; 0 for no limit
+     * @param requirePools whether every guest must be in a pool
+     * @param requireGroups whether people must get their permissions through groups
      * @param tenants the tenants and their resources
      * @param lists the desired access configuration, by cluster
      * @param revokeInUse whether this run may remove tokens that a list marks as in use ({@code fix --revoke}); it
@@ -314,6 +319,9 @@ public record Policy(
             int minRecoveryKeys,
             int rootDays,
             int unusedDays,
+            int reviewDays,
+            boolean requirePools,
+            boolean requireGroups,
             List<Tenant> tenants,
             List<AccessList> lists,
             boolean revokeInUse) {
@@ -347,6 +355,9 @@ public record Policy(
                     minRecoveryKeys,
                     rootDays,
                     unusedDays,
+                    reviewDays,
+                    requirePools,
+                    requireGroups,
                     tenants,
                     lists,
                     true);

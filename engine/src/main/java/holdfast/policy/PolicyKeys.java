@@ -526,6 +526,11 @@ public final class PolicyKeys {
                     p -> p.host().adminKeys().stream().map(PublicKeyLine::text).toList(),
                     "The SSH public keys of host.admin_user, each given as the line from its .pub file. They count as approved keys."),
             new Key(
+                    "host.root_password_days",
+                    DAYS,
+                    p -> p.host().rootPasswordDays(),
+                    "The maximum age of root's password, in days. 0 sets no limit."),
+            new Key(
                     "logging.max_failed_logins",
                     new Type.IntegerRange(1, 1_000_000),
                     p -> p.logging().maxFailedLogins(),
@@ -660,6 +665,21 @@ public final class PolicyKeys {
                     DAYS,
                     p -> p.access().unusedDays(),
                     "A user or token that has not been used for this many days counts as unused. The checks are skipped until the logs and stored scans cover that period."),
+            new Key(
+                    "access.review_days",
+                    DAYS,
+                    p -> p.access().reviewDays(),
+                    "The maximum age of the last approval, in days. With 0, only an approval with --for expires."),
+            new Key(
+                    "access.require_pools",
+                    FLAG,
+                    p -> p.access().requirePools(),
+                    "Whether every guest must be in a pool."),
+            new Key(
+                    "access.require_groups",
+                    FLAG,
+                    p -> p.access().requireGroups(),
+                    "Whether users who can log in must get their permissions through groups."),
             new Key(
                     "access.tenants",
                     TENANTS,

@@ -400,7 +400,8 @@ final class PolicyReader {
                         texts(s, "host.admin_keys").stream()
                                 .map(PublicKeyLine::parse)
                                 .flatMap(Optional::stream)
-                                .toList()),
+                                .toList(),
+                        number(s, "host.root_password_days")),
                 new Policy.Logging(
                         number(s, "logging.max_failed_logins"),
                         number(s, "logging.days"),
@@ -455,6 +456,9 @@ final class PolicyReader {
                 number(s, "access.min_recovery_keys"),
                 number(s, "access.root_days"),
                 number(s, "access.unused_days"),
+                number(s, "access.review_days"),
+                flag(s, "access.require_pools"),
+                flag(s, "access.require_groups"),
                 list(s, "access.tenants").stream()
                         .map(Fields::of)
                         .map(PolicyReader::tenant)

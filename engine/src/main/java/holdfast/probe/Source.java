@@ -2,6 +2,7 @@ package holdfast.probe;
 
 import holdfast.memory.ApiUsageHistory;
 import holdfast.memory.ConfigSnapshot;
+import holdfast.memory.Review;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,11 @@ public interface Source {
     /** Returns what earlier scans recorded about the node's cluster; empty if no history was read. */
     default ApiUsageHistory memory() {
         return ApiUsageHistory.NONE;
+    }
+
+    /** Returns the latest approval of the scan's series, if there is one. */
+    default Optional<Review> review() {
+        return Optional.empty();
     }
 
     /** Returns the configuration of the node's cluster at the approved run; empty if there is no such run. */

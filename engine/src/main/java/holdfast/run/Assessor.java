@@ -9,6 +9,7 @@ import holdfast.check.Member;
 import holdfast.check.Verdict;
 import holdfast.memory.ApiUsageHistory;
 import holdfast.memory.ConfigSnapshot;
+import holdfast.memory.Review;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -68,11 +69,14 @@ final class Assessor {
 
     /** Evaluates the cluster checks. Synchronized because a large cluster uses a lot of memory. */
     synchronized DatacenterResult assessDatacenter(
-            Datacenter datacenter, ApiUsageHistory memory, Optional<ConfigSnapshot.Approved> approved) {
+            Datacenter datacenter,
+            ApiUsageHistory memory,
+            Optional<ConfigSnapshot.Approved> approved,
+            Optional<Review> review) {
         List<ScannedNode> members = ScannedNode.machines(datacenter.nodes());
         List<Evaluator.Read> read = members.stream()
-                .map(member ->
-                        new Evaluator.Read(member.name(), member.source(memory, approved), member.assignment.policy()))
+                .map(member -> new Evaluator.Read(
+                        member.name(), member.source(memory, approved, review), member.assignment.policy()))
                 .toList();
         List<String> names = datacenter.nodes().stream().map(ScannedNode::name).toList();
         Policy policy = datacenter.nodes().getFirst().assignment.policy();

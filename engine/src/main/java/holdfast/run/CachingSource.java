@@ -2,6 +2,7 @@ package holdfast.run;
 
 import holdfast.memory.ApiUsageHistory;
 import holdfast.memory.ConfigSnapshot;
+import holdfast.memory.Review;
 import holdfast.probe.ClockOffset;
 import holdfast.probe.LoginTest;
 import holdfast.probe.LoginUsed;
@@ -16,7 +17,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A node's collected data, combined with the stored history of its cluster. */
-record CachingSource(Source source, ApiUsageHistory memory, Optional<ConfigSnapshot.Approved> approvedConfig)
+record CachingSource(
+        Source source,
+        ApiUsageHistory memory,
+        Optional<ConfigSnapshot.Approved> approvedConfig,
+        Optional<Review> review)
         implements Source {
 
     @Override

@@ -189,7 +189,11 @@ public final class Scan {
                 assessed.put(
                         datacenter,
                         evaluators.submit(() -> assessor.assessDatacenter(
-                                datacenter, memory(datacenter), datacenter.key().flatMap(past::approvedConfig))));
+                                datacenter,
+                                memory(datacenter),
+                                // A fix must not fail for the differences that it makes itself.
+                                datacenter.key().filter(key -> !isForFix).flatMap(past::approvedConfig),
+                                past.review())));
             }
         }
 

@@ -3,6 +3,7 @@ package holdfast.run;
 import holdfast.memory.ApiUsageHistory;
 import holdfast.memory.CachedProbeResult;
 import holdfast.memory.ConfigSnapshot;
+import holdfast.memory.Review;
 import java.util.Map;
 import java.util.Optional;
 
@@ -31,6 +32,11 @@ public interface ScanCache {
      * @param cluster a key of {@link Scan.Result#uses}
      */
     ApiUsageHistory ofCluster(String cluster);
+
+    /** Returns the latest approval of the scan's series, if there is one. */
+    default Optional<Review> review() {
+        return Optional.empty();
+    }
 
     /** Returns a cluster's configuration at the approved run, if there is one. */
     default Optional<ConfigSnapshot.Approved> approvedConfig(String cluster) {

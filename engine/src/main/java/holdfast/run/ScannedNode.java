@@ -3,6 +3,7 @@ package holdfast.run;
 import holdfast.inventory.Assignment;
 import holdfast.memory.ApiUsageHistory;
 import holdfast.memory.ConfigSnapshot;
+import holdfast.memory.Review;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.proxmox.Membership;
@@ -87,12 +88,13 @@ final class ScannedNode {
 
     /** Unpacks the node's outputs and combines them with the stored history of its cluster. */
     Reading<Source> source(ApiUsageHistory memory) {
-        return source(memory, Optional.empty());
+        return source(memory, Optional.empty(), Optional.empty());
     }
 
-    Reading<Source> source(ApiUsageHistory memory, Optional<ConfigSnapshot.Approved> approved) {
+    Reading<Source> source(
+            ApiUsageHistory memory, Optional<ConfigSnapshot.Approved> approved, Optional<Review> review) {
         return outputs.then(SpooledOutputs::readings)
-                .then(readings -> Reading.known(new CachingSource(readings, memory, approved)));
+                .then(readings -> Reading.known(new CachingSource(readings, memory, approved, review)));
     }
 
     /** Caches the node's outputs for the next scan. */

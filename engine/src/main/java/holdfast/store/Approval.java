@@ -1,6 +1,7 @@
 package holdfast.store;
 
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * A record that a run shows the desired state of the fleet.
@@ -11,4 +12,10 @@ import java.time.Instant;
  * @param why the reason given
  * @param at the time of approval
  */
-public record Approval(String run, String series, String who, String why, Instant at) {}
+public record Approval(String run, String series, String who, String why, Instant at, Optional<Instant> until) {
+
+    /** Creates an approval without an end. */
+    public Approval(String run, String series, String who, String why, Instant at) {
+        this(run, series, who, why, at, Optional.empty());
+    }
+}

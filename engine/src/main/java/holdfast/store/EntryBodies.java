@@ -3,6 +3,7 @@ package holdfast.store;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -16,10 +17,11 @@ final class EntryBodies {
 
     private EntryBodies() {}
 
-    static String approval(String who, String why) {
+    static String approval(String who, String why, Optional<Instant> until) {
         ObjectNode json = MAPPER.createObjectNode();
         json.put("who", who);
         json.put("why", why);
+        until.ifPresent(end -> json.put("until", end.toEpochMilli()));
         return MAPPER.writeValueAsString(json);
     }
 
@@ -30,7 +32,8 @@ final class EntryBodies {
                 link.series(),
                 json.path("who").asString(""),
                 json.path("why").asString(""),
-                Instant.ofEpochMilli(link.at()));
+                Instant.ofEpochMilli(link.at()),
+                Optional.ofNullable(json.get("until")).map(end -> Instant.ofEpochMilli(end.asLong(0))));
     }
 
     /**

@@ -304,6 +304,12 @@ public final class Store implements AutoCloseable {
      * @throws StoreException if the run does not exist or has no report
      */
     public Approval approve(String run, String who, String why, Instant at) throws StoreException {
+        return approve(run, who, why, at, Optional.empty());
+    }
+
+    /** The same, with the time at which the next review is due. */
+    public Approval approve(String run, String who, String why, Instant at, Optional<Instant> until)
+            throws StoreException {
         ChainEntry added = transactions.writing("written", () -> {
             ChainEntry approved = entries.resolved(run);
             if (approved.kind() != ChainEntry.Kind.RUN) {
@@ -312,7 +318,11 @@ public final class Store implements AutoCloseable {
                         approved.run(), approved.command());
             }
             return entries.append(
-                    ChainEntry.Kind.APPROVAL, approved.run(), approved.series(), at, EntryBodies.approval(who, why));
+                    ChainEntry.Kind.APPROVAL,
+                    approved.run(),
+                    approved.series(),
+                    at,
+                    EntryBodies.approval(who, why, until));
         });
         chainHead.record(added.seq(), added.digest());
         return EntryBodies.approval(added);

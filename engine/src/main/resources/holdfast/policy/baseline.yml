@@ -30,6 +30,7 @@ host:
   accepted_sudo_commands: []
   admin_user: ""
   admin_keys: []
+  root_password_days: 0
 logging:
   max_failed_logins: 50
   days: 7
@@ -62,6 +63,9 @@ access:
   min_recovery_keys: 3
   root_days: 3
   unused_days: 90
+  review_days: 0
+  require_pools: false
+  require_groups: false
   tenants: []
   lists: []
 backup:

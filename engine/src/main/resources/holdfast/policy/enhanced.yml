@@ -30,6 +30,7 @@ host:
   accepted_sudo_commands: []
   admin_user: ""
   admin_keys: []
+  root_password_days: 365
 logging:
   max_failed_logins: 20
   days: 90
@@ -62,6 +63,9 @@ access:
   min_recovery_keys: 5
   root_days: 1
   unused_days: 60
+  review_days: 90
+  require_pools: true
+  require_groups: true
   tenants: []
   lists: []
 backup:

@@ -462,6 +462,15 @@ final class Access {
                 || known.contains(user.id());
     }
 
+    /** Whether the user can log in, with a password or through OpenID, as opposed to one that only owns tokens. */
+    boolean isPerson(User user) {
+        return canLogIn(user)
+                || (user.isActive(now())
+                        && files().realm(user.realm())
+                                .filter(realm -> realm.type().equals("openid"))
+                                .isPresent());
+    }
+
     /** An extra condition for advice to disable a user, because that also disables the user's tokens. */
     String tokenCondition(User user) {
         List<String> tokens = liveTokens().stream()

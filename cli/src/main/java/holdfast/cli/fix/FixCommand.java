@@ -157,7 +157,8 @@ public final class FixCommand implements Callable<Integer> {
                         screen, notices, registry, options, fixing, spec, id, "fix", started, quorumOverrides);
                 Archive archive = Archive.open(store, false, notices)) {
             Scan scan = new Scan(sessions, checks, options.forks.reads(), notices.progress(), templates)
-                    .remembering(archive.past(/* deep= */ true))
+                    .remembering(
+                            archive.past(/* deep= */ true).approvedIn(options.series(inventory, selection.words())))
                     .forFix();
             InventoryEditor editor = new InventoryEditor(loaded, inventory::load);
             Scan.Result before = operation.withProgress(assignments.size(), () -> scan.run(assignments));

@@ -6,6 +6,7 @@ import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
+import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.result.Counts;
@@ -14,7 +15,10 @@ import holdfast.result.Run;
 import holdfast.store.StoreException;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -35,6 +39,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  holdfast approve last --why 'after the November hardening'",
+            "  holdfast approve last --why 'quarterly access review' --for 90d",
             "  holdfast approve 20261122T045259Z-a1b2c3 --why 'change 4711'",
             "  holdfast scan -i fleet.yml --since approved --fail-on-drift"
         })
@@ -49,6 +54,14 @@ public final class ApproveCommand implements Callable<Integer> {
     @Option(names = "--who", paramLabel = "NAME", description = "Name of the approver (default: the local user)")
     @Nullable
     private String who;
+
+    @Option(
+            names = "--for",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "Require the next review after this time, such as 90d")
+    @Nullable
+    private Duration valid;
 
     @Mixin
     private StoreOptions options;
@@ -77,7 +90,8 @@ public final class ApproveCommand implements Callable<Integer> {
                         "run %s was created by '%s'; only a scan can be approved, because only a scan records the state of all selected nodes"
                                 .formatted(run.id(), Clean.line(run.command(), 20)));
             }
-            archive.store().approve(run.id(), name, why, environment.now());
+            Optional<Instant> until = Optional.ofNullable(valid).map(environment.now()::plus);
+            archive.store().approve(run.id(), name, why, environment.now(), until);
             Counts counts = run.counts();
             terminal.out()
                     .println("approved run %s (started %s) by %s: %s"
@@ -86,6 +100,8 @@ public final class ApproveCommand implements Callable<Integer> {
                                     run.startedAt().truncatedTo(ChronoUnit.SECONDS),
                                     Clean.line(name, 80),
                                     Clean.line(why, 300)));
+            until.ifPresent(end -> terminal.out()
+                    .println("  access.review fails from %s on".formatted(end.truncatedTo(ChronoUnit.SECONDS))));
             String fullSeries = RunOptions.fullSeriesOf(run.context().series());
             boolean partial = !fullSeries.equals(run.context().series());
             terminal.out().println("  " + Clean.line(run.context().series(), 300));

@@ -4,6 +4,7 @@ import holdfast.cli.console.Notices;
 import holdfast.memory.ApiUsageHistory;
 import holdfast.memory.CachedProbeResult;
 import holdfast.memory.ConfigSnapshot;
+import holdfast.memory.Review;
 import holdfast.run.ScanCache;
 import holdfast.store.Approval;
 import holdfast.store.Store;
@@ -26,7 +27,7 @@ public final class StoredScanCache implements ScanCache {
     private final boolean deep;
     private final Map<String, Map<String, CachedProbeResult>> pending = new HashMap<>();
     private final Map<String, ConfigSnapshot> configs = new HashMap<>();
-    private Optional<String> approved = Optional.empty();
+    private Optional<Approval> approved = Optional.empty();
     private long pendingBytes;
     private boolean hasWrites;
     private boolean unreadable;
@@ -80,12 +81,10 @@ public final class StoredScanCache implements ScanCache {
         }
     }
 
-    /** Compares configurations with those of the approved run of this series. */
+    /** Makes the approval of this series available to the checks. */
     public synchronized StoredScanCache approvedIn(String series) {
         try {
-            approved = store.isEmpty()
-                    ? Optional.empty()
-                    : RunLookup.approval(store.get(), series).map(Approval::run);
+            approved = store.isEmpty() ? Optional.empty() : RunLookup.approval(store.get(), series);
         } catch (StoreException e) {
             notices.error("cannot read the approved run: " + e.why());
         }
@@ -93,11 +92,16 @@ public final class StoredScanCache implements ScanCache {
     }
 
     @Override
+    public synchronized Optional<Review> review() {
+        return approved.map(approval -> new Review(approval.who(), approval.at(), approval.until()));
+    }
+
+    @Override
     public synchronized Optional<ConfigSnapshot.Approved> approvedConfig(String cluster) {
         try {
             return approved.isEmpty()
                     ? Optional.empty()
-                    : store.orElseThrow().configurations().at(approved.get(), cluster);
+                    : store.orElseThrow().configurations().at(approved.get().run(), cluster);
         } catch (StoreException e) {
             notices.error("cannot read the configuration of the approved run: " + e.why());
             return Optional.empty();

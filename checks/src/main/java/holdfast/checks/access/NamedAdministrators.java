@@ -1,0 +1,44 @@
+package holdfast.checks.access;
+
+import holdfast.access.Principal;
+import holdfast.access.UserConfig;
+import holdfast.check.CheckInfo;
+import holdfast.check.Member;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import java.util.List;
+
+/** Checks that a person with an account of their own can administer the cluster. */
+@CheckInfo(
+        id = "access.named-administrators",
+        since = 2,
+        title = "An administrator other than root@pam can log in",
+        problem = "root@pam is the only administrator",
+        severity = Severity.LOW,
+        tags = {"accounts"},
+        references = {"Proxmox VE Administration Guide, User Management, Administrator Group"})
+public final class NamedAdministrators implements AccessCheck {
+
+    @Override
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, access -> {
+            List<String> named = access.config().users().values().stream()
+                    .filter(user -> !user.id().equals(UserConfig.ROOT) && access.isPerson(user))
+                    .map(UserConfig.User::id)
+                    .filter(id -> access.isAdministrative(Principal.user(id)))
+                    .toList();
+            return named.isEmpty()
+                    ? Verdict.fail(
+                                    "no administrator other than root@pam can log in, so the logs cannot show who made a change")
+                            .comparedOn("only-root")
+                            .expected("an enabled administrator with a personal account")
+                            .actual("none")
+                            .advice(
+                                    "create a group for administrators: pveum group add admins && pveum acl modify / --groups admins --roles Administrator",
+                                    "add an account for each person: pveum user add NAME@pve --groups admins && pveum passwd NAME@pve",
+                                    "list @admins under access.administrators in the policy")
+                    : Verdict.pass("named administrators: %s", Access.names(named));
+        });
+    }
+}

@@ -1,0 +1,70 @@
+package holdfast.checks.access;
+
+import holdfast.access.Principal;
+import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.Faults;
+import holdfast.check.Member;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Checks that permissions can be managed through pools and groups, where the policy asks for that. */
+@CheckInfo(
+        id = "access.pools",
+        since = 2,
+        title = "Guests are in pools, and people get permissions through groups",
+        problem = "A guest is in no pool, or a person has a direct permission",
+        severity = Severity.LOW,
+        tags = {"acl", "guests"},
+        references = {
+            "Proxmox VE Administration Guide, User Management, Groups",
+            "Proxmox VE Administration Guide, User Management, Pools"
+        })
+public final class Pools implements AccessCheck {
+
+    @Override
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return policy.access().requirePools() || policy.access().requireGroups()
+                ? Access.evaluate(members, access -> evaluate(access, policy.access()))
+                : Verdict.notApplicable(
+                        "not required: set access.require_pools or access.require_groups in the policy");
+    }
+
+    private static Verdict evaluate(Access access, Policy.Access policy) {
+        Faults faults = new Faults();
+        List<String> met = new ArrayList<>();
+        if (policy.requirePools()) {
+            Set<Integer> pooled = access.config().pools().values().stream()
+                    .flatMap(pool -> pool.guests().stream())
+                    .collect(Collectors.toSet());
+            access.files().guests().orThrow().stream()
+                    .filter(guest -> !pooled.contains(guest.id()))
+                    .forEach(guest -> faults.add(
+                            FaultId.of("no-pool", guest.serviceId()),
+                            guest.serviceId() + " is in no pool",
+                            "add the guest to a pool: pveum pool modify POOL --vms ID"));
+            met.add("every guest is in a pool");
+        }
+        if (policy.requireGroups()) {
+            access.config().grants().stream()
+                    .filter(grant -> grant.subject().kind() == Principal.Kind.USER)
+                    .filter(grant -> access.config()
+                            .user(grant.subject().id())
+                            .filter(access::isPerson)
+                            .isPresent())
+                    .forEach(
+                            grant -> faults.add(
+                                    FaultId.of("direct-permission", grant.subject(), grant.path(), grant.role()),
+                                    "%s has %s on %s directly".formatted(grant.subject(), grant.role(), grant.path()),
+                                    "give the role to a group, add the user to that group, and remove the user's own ACL entry"));
+            met.add("no person has a direct permission");
+        }
+        return faults.failure(String.join(", and ", met))
+                .orElseGet(() -> Verdict.pass("%s", String.join(", and ", met)));
+    }
+}

@@ -1,0 +1,90 @@
+package holdfast.checks.access;
+
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.Member;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.memory.Review;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.text.Plural;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Checks that a person has approved a scan recently enough. */
+@CheckInfo(
+        id = "access.review",
+        since = 2,
+        title = "Access was reviewed recently",
+        problem = "An access review is due",
+        severity = Severity.MEDIUM,
+        tags = {"audit"},
+        references = {"holdfast approve", "policy access.review_days"})
+public final class ReviewAge implements Check.OfCluster<ReviewAge.Facts> {
+
+    record Facts(Optional<Review> review, Instant now) {}
+
+    private static final Probe<Facts> PROBE =
+            new Probe.Several<>(List.of(), source -> new Facts(source.review(), source.now()));
+
+    @Override
+    public Probe<Facts> probe(Policy policy) {
+        return PROBE;
+    }
+
+    @Override
+    public boolean appliesToStandalone() {
+        return true;
+    }
+
+    @Override
+    public Verdict evaluate(List<Member<Facts>> members, Policy policy) {
+        return Member.known(members).values().stream()
+                .findFirst()
+                .map(facts -> evaluate(facts, policy.access().reviewDays()))
+                .orElseGet(() -> Member.unread(members).orElseThrow());
+    }
+
+    private static Verdict evaluate(Facts facts, int days) {
+        Optional<Instant> due = facts.review()
+                .flatMap(review -> Stream.concat(
+                                review.until().stream(),
+                                days == 0
+                                        ? Stream.empty()
+                                        : Stream.of(review.at().plus(Duration.ofDays(days))))
+                        .min(Comparator.naturalOrder()));
+        if (due.isEmpty() && days == 0) {
+            return Verdict.notApplicable(
+                    "not required: set access.review_days in the policy, or approve a run with --for");
+        }
+        String last = facts.review()
+                .map(review -> "%s approved a run on %s"
+                        .formatted(review.who(), Access.day(review.at().getEpochSecond())))
+                .orElse("the history has no approved run");
+        if (due.filter(facts.now()::isBefore).isPresent()) {
+            return Verdict.pass(
+                    "%s; the next review is due on %s",
+                    last, Access.day(due.get().getEpochSecond()));
+        }
+        return Verdict.fail(
+                        "%s%s",
+                        last,
+                        due.map(time -> ", and a review was due on " + Access.day(time.getEpochSecond()))
+                                .orElse(""))
+                .comparedOn(facts.review().isPresent() ? "overdue" : "never-approved")
+                .expected(
+                        days == 0
+                                ? "an approval that has not expired"
+                                : "an approval from the last " + Plural.count(days, "day"))
+                .actual(last)
+                .advice(
+                        "review the permissions: holdfast access matrix",
+                        "then record the review after a complete scan: holdfast approve last --why REASON --for %dd"
+                                .formatted(days == 0 ? 90 : days));
+    }
+}

@@ -1,0 +1,86 @@
+package holdfast.checks.host;
+
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.Faults;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.CacheMode;
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.ScriptFile;
+import holdfast.probe.Sections;
+import holdfast.proxmox.ClusterFiles;
+import holdfast.text.Plural;
+import holdfast.text.Shell;
+import java.time.Duration;
+import java.util.List;
+
+/** Checks that no secret of a live API token is in a script, snippet, cron job, shell history or log of the node. */
+@CheckInfo(
+        id = "host.plain-secrets",
+        since = 2,
+        title = "No token secret is in a script, shell history or log",
+        problem = "The secret of a live API token is in a script, shell history or log",
+        severity = Severity.HIGH,
+        tags = {"tokens"},
+        references = {"Proxmox VE Administration Guide, User Management, API Tokens"})
+public final class PlainSecrets implements Check.OfNode<PlainSecrets.Facts> {
+
+    /** @param tokens the number of live tokens */
+    record Facts(int tokens, List<Leak> leaks) {}
+
+    record Leak(String token, String path) {}
+
+    private static final Probe<Facts> PROBE = Probe.recalling(
+            Probe.command(
+                    "host.plain-secrets",
+                    Perl.command(ClusterFiles.COMMON + ScriptFile.beside(PlainSecrets.class, "plain-secrets.pl")),
+                    Duration.ofSeconds(60),
+                    output -> parse(output.stdout())),
+            new CacheMode.Daily(output -> parse(output).leaks().isEmpty()));
+
+    private static Facts parse(String output) {
+        Sections sections = Sections.parse(output).finished();
+        return new Facts(
+                Integer.parseUnsignedInt(sections.text("tokens").orThrow()),
+                sections.text("found")
+                        .orThrow()
+                        .lines()
+                        .map(line -> {
+                            String[] parts = line.split("\t", -1);
+                            if (parts.length != 2) {
+                                throw new IllegalArgumentException("unrecognized line in the list of files");
+                            }
+                            return new Leak(parts[0], parts[1]);
+                        })
+                        .toList());
+    }
+
+    @Override
+    public Probe<Facts> probe(Policy policy) {
+        return PROBE;
+    }
+
+    @Override
+    public boolean failsOnCachedOutput() {
+        return false;
+    }
+
+    @Override
+    public Verdict evaluate(Facts facts, Policy policy) {
+        Faults faults = new Faults();
+        facts.leaks()
+                .forEach(leak -> faults.add(
+                        FaultId.of("secret", leak.token(), leak.path()),
+                        "the secret of %s is in %s".formatted(leak.token(), leak.path()),
+                        "replace the secret, and keep the new one in a file that only its client can read: holdfast token rotate "
+                                + Shell.quote(leak.token())));
+        return faults.failure("no secret of a live token in these files")
+                .orElseGet(() -> facts.tokens() == 0
+                        ? Verdict.notApplicable("there are no live API tokens")
+                        : Verdict.pass("no secret of %s was found", Plural.count(facts.tokens(), "live token")));
+    }
+}

@@ -1,0 +1,67 @@
+package holdfast.checks.host;
+
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.fact.Observation;
+import holdfast.fact.Query;
+import holdfast.fact.linux.AccountsFact;
+import holdfast.policy.Policy;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.text.Plural;
+import java.time.Duration;
+import java.util.List;
+
+/** Checks that root's password is not empty and not too old. */
+@CheckInfo(
+        id = "host.root-password",
+        since = 2,
+        title = "Root's password is not empty or too old",
+        problem = "Root's password is empty or too old",
+        severity = Severity.MEDIUM,
+        tags = {"accounts"},
+        proxmoxOnly = false,
+        references = {"shadow(5)", "policy host.root_password_days"})
+public final class RootPassword implements Check.OfNode<Reading<List<Observation>>> {
+
+    @Override
+    public Probe<Reading<List<Observation>>> probe(Policy policy) {
+        return new AccountsFact().observations(Query.of("users", "password", "password_age"), policy);
+    }
+
+    @Override
+    public Verdict evaluate(Reading<List<Observation>> users, Policy policy) {
+        return users.orThrow().stream()
+                .filter(user -> user.name().equals("user root"))
+                .findFirst()
+                .map(root -> evaluate(root, policy.host().rootPasswordDays()))
+                .orElseGet(() -> Verdict.unknown("/etc/passwd has no user root"));
+    }
+
+    private static Verdict evaluate(Observation root, int maxDays) {
+        String state = root.value("password").orThrow();
+        if (state.equals("empty")) {
+            return failure("root's password is empty", "empty")
+                    .severity(Severity.CRITICAL)
+                    .expected("a password");
+        }
+        if (state.equals("locked") || maxDays == 0) {
+            return Verdict.pass("root's password is %s", state);
+        }
+        long days = Duration.ofSeconds(Long.parseLong(root.value("password_age").orThrow()))
+                .toDays();
+        String age = "root's password is %s old".formatted(Plural.count(days, "day"));
+        return days > maxDays
+                ? failure(age, "too-old").expected("at most " + Plural.count(maxDays, "day"))
+                : Verdict.pass("%s", age);
+    }
+
+    private static Verdict.Fail failure(String message, String key) {
+        return Verdict.fail("%s", message)
+                .comparedOn(key)
+                .actual(message)
+                .advice("set a new password on the node: passwd root");
+    }
+}

@@ -1,0 +1,60 @@
+# Searches scripts, snippets, cron jobs, shell histories and logs for the secrets of live API tokens. Only a token's id and
+# a file's name are printed. Given: sections.pl, etc-pve.pl.
+# The search has a long time limit, which a hung /etc/pve must not use up.
+alarm 8;
+mounted();
+inputs("/etc/pve/priv/token.cfg", "/etc/pve/user.cfg");
+my $users = needed("/etc/pve/user.cfg");
+my $is_current = sub { !$_[0] || $_[0] > time };
+my %active = map { /^user:([^:]+):1:(\d*):/ && $is_current->($2) ? ($1 => 1) : () } split /\n/, $users;
+$active{'root@pam'} = 1 if $users !~ /^user:root\@pam:/m;
+my %live = map { /^token:(([^:]+)![^:!]+):(\d*):/ && $active{$2} && $is_current->($3) ? ($1 => 1) : () } split /\n/, $users;
+my %tokens = map { /^(\S+) (\S+)$/ && $live{$1} ? (lc $2 => $1) : () } split /\n/, needed("/etc/pve/priv/token.cfg");
+my %storages = storages(needed("/etc/pve/storage.cfg"));
+alarm 0;
+my $uuid = qr/[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/i;
+my ($entries_left, $bytes_left, $tail) = (200_000, 2**30, 16 * 2**20);
+
+# Other file systems are excluded by name before they are examined, so that a hung mount is never touched.
+my %foreign = map { (split / /)[2] =~ /^(?:ext[234]|xfs|btrfs|zfs|f2fs|tmpfs|overlay)$/ ? () : ((split / /)[1] =~ s/\\([0-7]{3})/chr oct $1/ger => 1) }
+    split /\n/, slurp("/proc/self/mounts") // "";
+my %found;
+
+sub search {
+    my ($path, $size, $only_scripts) = @_;
+    open(my $in, "<:raw", $path) or return;
+    read($in, my $text, 2);
+    if (!$only_scripts || $text eq "#!" || $path =~ m{(?:\.(?:sh|bash|py|pl|env)|history|/\.\w*(?:shrc|profile))\z}) {
+        seek($in, $size > $tail ? $size - $tail : 0, 0);
+        $bytes_left -= read($in, $text, $tail) // 0;
+        # The search starts at the second group, because Perl finds a fixed character quickly.
+        while ($text =~ /-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}/g) {
+            my $token = $tokens{ lc substr $text, pos($text) - 36, 36 } or next;
+            $found{ "$token\t" . ($path =~ s/$uuid/(hidden)/gr =~ tr/ -~/?/cr) } = 1;
+        }
+    }
+    return close($in);
+}
+
+sub walk {
+    my ($path, $depth, $only_scripts) = @_;
+    return if $foreign{$path} || $path eq "/etc/pve" || $path =~ m{/(?:\.git|\.cache|node_modules|site-packages)\z|^/var/log/journal\z|\.(?:gz|xz|zst)\z};
+    give_up("too many files to search for token secrets") if --$entries_left < 0 || $bytes_left < 0;
+    my $size = (lstat $path)[7] or return;
+    return search($path, $size, $only_scripts) if -f _;
+    return unless -d _ && $depth && opendir(my $directory, $path);
+    walk("$path/$_", $depth - 1, $only_scripts) for sort grep { !/^\.\.?\z/ } readdir $directory;
+    return;
+}
+
+if (%tokens) {
+    setpriority(0, 0, 19);
+    my $is_local = sub { my ($path) = @_; !grep { length > 1 && index("$path/", "$_/") == 0 } keys %foreign };
+    my @snippets = map { "$_/snippets" } "/var/lib/vz", map { $_->{path} // () } grep { $_->{type} =~ /^(?:dir|btrfs)$/ } values %storages;
+    walk($_, 2, 0) for grep { $is_local->($_) } "/var/log", "/var/spool/cron", "/etc/crontab", (map { "/etc/cron.$_" } qw(d hourly daily weekly monthly)), @snippets;
+    walk($_, 4, 1) for grep { $is_local->($_) } "/root", "/home", "/etc", "/opt", "/usr/local";
+}
+my @found = sort keys %found;
+section("tokens", scalar keys %tokens);
+section("found", join "\n", @found > 200 ? @found[0 .. 199] : @found);
+section("finished");

@@ -1,0 +1,29 @@
+package holdfast.checks.access;
+
+import static holdfast.testkit.CheckBench.bench;
+
+import holdfast.testkit.CheckBench;
+import org.junit.jupiter.api.Test;
+
+final class NamedAdministratorsTest {
+
+    private static CheckBench with(String users, String passwords) {
+        return bench(
+                new NamedAdministrators(),
+                AccessFixture.with("user:root@pam:1:0::::::\n" + users)
+                        .passwords(passwords)
+                        .source());
+    }
+
+    @Test
+    void onlyAnEnabledAdministratorWhoCanLogInCounts() {
+        String admin = "group:admins:alice@pve::\nacl:1:/:@admins:Administrator:\n";
+        with("user:alice@pve:1:0::::::\n" + admin, "alice\n").passes("alice@pve");
+        with("", "").fails("no administrator other than root@pam");
+        with("user:alice@pve:0:0::::::\n" + admin, "alice\n").fails("");
+        with("user:alice@pve:1:5::::::\n" + admin, "alice\n").fails("");
+        with("user:alice@pve:1:0::::::\n" + admin, "").fails("");
+        with("user:alice@pve:1:0::::::\nacl:1:/:alice@pve:PVEAuditor:\n", "alice\n")
+                .fails("");
+    }
+}
