@@ -7,7 +7,9 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +53,10 @@ final class PerlScriptsTest {
             "proxmox/peer-states.pl",
             "session/scripts.pl");
 
+    /** The first script tests Proxmox VE's own modules, and the second computes digests. */
+    private static final Pattern NEEDS_MODULES =
+            Pattern.compile("/(api-login|config-files)\\.pl:.*ProhibitEvilModules");
+
     @TempDir
     private Path directory;
 
@@ -82,7 +88,7 @@ final class PerlScriptsTest {
         String before = script.endsWith("sshd/keys.pl") ? read(script.resolveSibling("effective.pl")) : "";
         String rows = script.endsWith("rows.pl") || !read(script).contains("subject(") ? "" : read(ROWS);
         String text = read(COMMON) + read(FILES) + rows + before + "#line 1 \"" + script + "\"\n" + read(script);
-        return Files.writeString(directory.resolve("assembled"), text).toString();
+        return Files.writeString(directory.resolve(assembledName(script)), text).toString();
     }
 
     private record Result(int status, String output) {}
@@ -97,26 +103,29 @@ final class PerlScriptsTest {
         return run("perl", "-Mstrict", "-wc", assembled(script));
     }
 
-    /** The violations in the script itself. The shared code is exempt. */
-    private List<String> violations(Path script) throws IOException, InterruptedException {
-        Result result = run(
+    /** The violations in the scripts themselves. The shared code is exempt. */
+    private List<String> violations(Path... scripts) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
                 "perlcritic",
                 "--profile=../.perlcriticrc",
                 "--profile-strictness=fatal",
-                "--verbose=%f:%l: %m [%p]\\n",
-                assembled(script));
+                "--verbose=%f:%l: %m [%p]\\n"));
+        for (Path script : scripts) {
+            command.add(assembled(script));
+        }
+        Result result = run(command.toArray(String[]::new));
         // 2 means that there are violations; any other failure means that nothing was linted.
         assertThat(result.status()).as(result.output()).isIn(0, 2);
         return result.output()
                 .lines()
-                .filter(line -> line.startsWith(script + ":"))
+                .filter(line -> Stream.of(scripts).anyMatch(script -> line.startsWith(script + ":")))
                 .toList();
     }
 
     @ParameterizedTest
     @MethodSource("scripts")
     void perlHasNoWarning(Path script) throws IOException, InterruptedException {
-        assertThat(compile(script)).isEqualTo(new Result(0, directory.resolve("assembled") + " syntax OK\n"));
+        assertThat(compile(script)).isEqualTo(new Result(0, directory.resolve(assembledName(script)) + " syntax OK\n"));
     }
 
     @Test
@@ -134,11 +143,11 @@ final class PerlScriptsTest {
                 .map(PerlScriptsTest::name)
                 .as("remove deleted scripts from EXEMPT")
                 .containsAll(EXEMPT);
-        for (Path script : scripts()) {
-            if (!EXEMPT.contains(name(script))) {
-                assertThat(violations(script)).isEmpty();
-            }
-        }
+        assertThat(violations(scripts().stream()
+                        .filter(script -> !EXEMPT.contains(name(script)))
+                        .toArray(Path[]::new)))
+                .filteredOn(line -> !NEEDS_MODULES.matcher(line).find())
+                .isEmpty();
     }
 
     @Test
@@ -169,5 +178,9 @@ final class PerlScriptsTest {
                 .containsPattern("bad.pl:2: .*RequireCheckedOpen")
                 .containsPattern("bad.pl:3: .*ProhibitBacktickOperators")
                 .containsPattern("bad.pl:4: .*ProhibitStringyEval");
+    }
+
+    private static String assembledName(Path script) {
+        return script.toString().replaceAll("\\W", "_");
     }
 }

@@ -1,6 +1,5 @@
 # Logs in through a private instance of the API server that pvedaemon runs. Argument: a Linux account. Input: its password.
 # The account is a Proxmox VE user only in this process, so the configuration of the cluster does not change.
-## no critic (ProhibitEvilModules) - this is not a probe, and it tests these modules.
 require AnyEvent;
 require IO::Socket::IP;
 require PVE::API2;

@@ -11,16 +11,17 @@ sub options { my ($allowed, $text) = @_; return map { /^#/ ? () : /^(?:$allowed)
 sub firewall { my ($text) = @_; return lines($text =~ s/#.*//gr) }
 sub storage {
     my ($text) = @_;
-    my $places = qr/path|server|portal|target|export|share|volume|pool|namespace|datastore|vgname|thinpool|base|monhost|subdir|mountpoint|fs-name|data-pool/;
-    my $others = qr/content|content-dirs|nodes|shared|disable|username|domain|fingerprint|port|krbd|sparse|format|is_mountpoint|prune-backups|maxfiles|bwlimit/;
+    my $places = join "|", qw(path server portal target export share volume pool namespace datastore vgname thinpool base monhost subdir mountpoint fs-name data-pool);
+    my $others = join "|", qw(content content-dirs nodes shared disable username domain fingerprint port krbd sparse format is_mountpoint prune-backups maxfiles bwlimit);
     # Proxmox VE writes these lists in random order.
     $text =~ s{^(\s+(?:content|nodes)[ \t]+)(\S+)}{$1 . join ",", sort split /,/, $2}mge;
     return options(qr/[a-z][a-z0-9_-]*: [\w.-]+$|$places|$others/, $text);
 }
 sub interfaces {
     my ($text) = @_;
-    my $stanzas = qr/auto|allow-\S+|iface|source|source-directory/;
-    return options(qr/$stanzas|address|netmask|gateway|mtu|hwaddress|vrf|ip6?-forward|(?:bridge|bond|vlan|vxlan|dns)[_-]\S+|ovs_(?:type|bridge|ports|bonds|mtu|options)/, $text);
+    my $plain = join "|", qw(auto allow-\S+ iface source source-directory address netmask gateway mtu hwaddress vrf ip6?-forward);
+    my $switch = join "|", qw(type bridge ports bonds mtu options);
+    return options(qr/$plain|(?:bridge|bond|vlan|vxlan|dns)[_-]\S+|ovs_(?:$switch)/, $text);
 }
 sub users {
     my ($text) = @_;

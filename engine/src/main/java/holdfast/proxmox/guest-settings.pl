@@ -3,8 +3,10 @@
 mounted();
 my %mib = (K => 1 / 1024, M => 1, G => 1024, T => 1024**2, "" => 1 / 1024**2);
 # Raw LXC options that do not weaken a container (lxc.container.conf(5)).
-my $limits = qr/cgroup2?\.(?:cpu|cpuset|memory|io|blkio|pids|hugetlb)\.|prlimit\.|proc\.|sysctl\./;
-my $harmless = qr/^lxc\.(?:$limits|environment|init\.|signal\.|log\.|uts\.|start\.|tty\.|pty\.|console\.|arch$|autodev$|cap\.keep$)/;
+my $limits = join "|", qw(cpu cpuset memory io blkio pids hugetlb);
+my $groups = join "|", qw(prlimit proc sysctl init signal log uts start tty pty console), "cgroup2?\\.(?:$limits)";
+my $singles = join "|", qw(arch autodev cap\.keep);
+my $harmless = qr/^lxc\.(?:(?:$groups)\.|environment|(?:$singles)$)/;
 
 sub host_access {
     my ($key, $value) = @_;
@@ -36,7 +38,8 @@ sub summary {
         $fields{"host=$kind $key"} = 1 if $kind;
         $fields{ "$key=" . $value =~ tr{A-Za-z0-9=,;:./_-}{?}cr } = 1 if $key =~ /^net\d{1,3}$/;
         next if $key !~ /^(?:(?:ide|sata|scsi|virtio|efidisk|tpmstate|mp)\d+|rootfs)$/ || $value =~ /\bmedia=cdrom\b/;
-        $disk += $1 * $mib{$2} if $value =~ /(?:^|,)size=(\d+(?:\.\d+)?)([KMGT]?)/;
+        my ($size, $unit) = $value =~ /(?:^|,)size=(\d+(?:\.\d+)?)([KMGT]?)/ or next;
+        $disk += $size * $mib{$unit};
     }
     # A container without "cores" can use all of the node's; that is printed as 0.
     my $cores = $type eq "ct" ? $number->("cores", 0) : $number->("vcpus", $number->("sockets", 1) * $number->("cores", 1));

@@ -1,6 +1,6 @@
 # Prints the backup jobs, their retention settings and their last results on this node. Given: sections.pl, etc-pve.pl.
 mounted();
-my $wanted = qr/enabled|all|exclude|vmid|pool|node|storage|dumpdir|prune-backups|maxfiles|remove/;
+my $wanted = join "|", qw(enabled all exclude vmid pool node storage dumpdir prune-backups maxfiles remove);
 my $jobs = join "", grep { /^(?:[\w-]+:\s*\S+\s*|\s+(?:$wanted)(?:\s.*)?|\s*)$/ } split /^/, needed("/etc/pve/jobs.cfg");
 my $results = "";
 for my $id ($jobs =~ /^vzdump:\s*([\w.-]+)/mg) {
@@ -16,7 +16,8 @@ for (split /\n/, needed("/etc/pve/vzdump.cron")) {
     $arguments =~ tr/'"//d;
     my @ids = split ' ', $arguments =~ s/(?:^|\s)-.*//r;
     $jobs .= "\nvzdump: vzdump.cron/" . ++$number . "\n\tenabled " . ($disabled ? 0 : 1) . "\n" . (@ids ? "\tvmid " . join(",", @ids) . "\n" : "");
-    $jobs .= "\t$1 " . ($2 // 1) . "\n" while $arguments =~ /(?:^|\s)--?($wanted)(?:[ =]([^-\s]\S*))?(?=\s|$)/g;
+    my %options = $arguments =~ /(?:^|\s)--?($wanted)(?:[ =]([^-\s]\S*))?(?=\s|$)/g;
+    $jobs .= "\t$_ " . ($options{$_} // 1) . "\n" for sort keys %options;
 }
 section("jobs", $jobs);
 section("results", $results);

@@ -1,5 +1,5 @@
 # Prints Ceph's health and pools, and the state of this node's monitor. Given: sections.pl, etc-pve.pl.
-our $time_limit = 5;
+$time_limit = 5;
 # The library that the ceph command uses costs a ninth of two calls of that command.
 my $query = <<'END';
 import sys

@@ -2,7 +2,8 @@
 # stay on the node. Given: sections.pl.
 my ($inode, $offset) = ($ENV{before} // "") =~ /^(\d+) (\d+)$/;
 my $most = 16 * 2**20;
-my $watched = qr{access/(?:users|groups|roles|acl)|pools|storage|cluster/firewall|nodes/[\w.-]+/(?:firewall|network|qemu|lxc)};
+my $watched = join "|", "access/(?:users|groups|roles|acl)", "pools", "storage", "cluster/firewall", "nodes/[\\w.-]+/(?:firewall|network|qemu|lxc)";
+my $of_guest = qr{config|firewall|clone|snapshot/[^/]+/rollback};
 my (@calls, $position);
 my @logs = grep { -f } "/var/log/pveproxy/access.log.1", "/var/log/pveproxy/access.log";
 shift @logs if @logs > 1 && defined $inode && (stat $logs[1])[1] == $inode;
@@ -19,8 +20,10 @@ for my $log (@logs) {
     while ($text =~ m{\] "(?:PUT|POST|DELETE) /api2/}g) {
         my $from = rindex($text, "\n", pos $text) + 1;
         my $line = substr($text, $from, index($text, "\n", $from) - $from);
-        next if $line =~ m{/(?:qemu|lxc)/\d+/(?!config|firewall|clone|snapshot/[^/]+/rollback)};
-        push @calls, "$3\t$2\t$1\t$4\t/$5\n" if $line =~ m{^(?:::ffff:)?(\S+) - (\S+) \[([^\]]+)\] "(\w+) /api2/\w+/((?:$watched)[^\s?]{0,200})\S* \S+" 200 };
+        next if $line =~ m{/(?:qemu|lxc)/\d+/(?!$of_guest)};
+        my ($address, $user, $time, $request) = $line =~ /^(?:::ffff:)?(\S+) - (\S+) \[([^\]]+)\] "([^"]*)" 200 / or next;
+        my ($method, $path) = $request =~ m{^(\w+) /api2/\w+(/(?:$watched)[^\s?]{0,200})} or next;
+        push @calls, "$time\t$user\t$address\t$method\t$path\n";
     }
 }
 section("position", $position);

@@ -3,7 +3,7 @@
 mounted();
 sub options { my ($text) = @_; return $text =~ /^\s*\[options\][^\n]*\n(.*?)(?:^\s*\[|\z)/msi ? $1 : "" }
 sub enabled { my ($key, $text) = @_; my @values = options($text) =~ /^\s*$key:\s*(\d+)\s*(?:#.*)?$/mgi; return @values && $values[-1] > 0 }
-sub listing { my ($text, $status) = output(@_); give_up("@_: $text") if $status; return $text }
+sub listing { my @command = @_; my ($text, $status) = output(@command); give_up("@command: $text") if $status; return $text }
 
 my $configured = "";
 if (enabled("enable", needed("/etc/pve/firewall/cluster.fw"))) {

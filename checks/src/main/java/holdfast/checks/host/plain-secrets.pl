@@ -22,23 +22,26 @@ my %found;
 
 sub search {
     my ($path, $size, $only_scripts) = @_;
+    my $is_wanted = !$only_scripts || $path =~ m{(?:\.(?:sh|bash|py|pl|env)|history|/\.\w*(?:shrc|profile))\z};
     open(my $in, "<:raw", $path) or return;
     read($in, my $text, 2);
-    if (!$only_scripts || $text eq "#!" || $path =~ m{(?:\.(?:sh|bash|py|pl|env)|history|/\.\w*(?:shrc|profile))\z}) {
+    if ($is_wanted || $text eq "#!") {
         seek($in, $size > $tail ? $size - $tail : 0, 0);
         $bytes_left -= read($in, $text, $tail) // 0;
-        # The search starts at the second group, because Perl finds a fixed character quickly.
-        while ($text =~ /-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}/g) {
-            my $token = $tokens{ lc substr $text, pos($text) - 36, 36 } or next;
-            $found{ "$token\t" . ($path =~ s/$uuid/(hidden)/gr =~ tr/ -~/?/cr) } = 1;
-        }
     }
-    return close($in);
+    close($in);
+    # The search starts at the second group, because Perl finds a fixed character quickly.
+    while ($text =~ /-[[:xdigit:]]{4}(?:-[[:xdigit:]]{4}){2}-[[:xdigit:]]{12}/g) {
+        my $token = $tokens{ lc substr $text, pos($text) - 36, 36 } or next;
+        $found{ "$token\t" . ($path =~ s/$uuid/(hidden)/gr =~ tr/ -~/?/cr) } = 1;
+    }
+    return;
 }
 
 sub walk {
     my ($path, $depth, $only_scripts) = @_;
-    return if $foreign{$path} || $path eq "/etc/pve" || $path =~ m{/(?:\.git|\.cache|node_modules|site-packages)\z|^/var/log/journal\z|\.(?:gz|xz|zst)\z};
+    return if $foreign{$path} || $path eq "/etc/pve" || $path eq "/var/log/journal" || $path =~ /\.(?:gz|xz|zst)\z/;
+    return if $path =~ m{/(?:\.git|\.cache|node_modules|site-packages)\z};
     give_up("too many files to search for token secrets") if --$entries_left < 0 || $bytes_left < 0;
     my $size = (lstat $path)[7] or return;
     return search($path, $size, $only_scripts) if -f _;
