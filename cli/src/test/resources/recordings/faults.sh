@@ -12,6 +12,11 @@ systemctl stop pve-firewall chrony
 echo 'deb http://apt.example.invalid/debian stable main' >/etc/apt/sources.list.d/faults.list
 echo '# changed' >>/usr/bin/zless
 
+# A journal that is kept for a day, and notifications that go nowhere.
+mkdir -p /etc/systemd/journald.conf.d
+printf '[Journal]\nMaxRetentionSec=1day\n' >/etc/systemd/journald.conf.d/faults.conf
+case $(hostname) in *1) printf 'matcher: default-matcher\n\tdisable true\n' >/etc/pve/notifications.cfg ;; esac
+
 case $(hostname) in
     *1) # A token that has expired, and one that never does and has all of root's privileges.
         pveum user token add root@pam old --expire 1700000000 >/dev/null

@@ -77,7 +77,10 @@ import holdfast.checks.host.PlainSecrets;
 import holdfast.checks.host.PrivilegedUsers;
 import holdfast.checks.host.RootPassword;
 import holdfast.checks.logging.AuthFailures;
+import holdfast.checks.logging.Forwarding;
+import holdfast.checks.logging.Retention;
 import holdfast.checks.network.GuestSeparation;
+import holdfast.checks.notify.Delivery;
 import holdfast.checks.pveproxy.Listening;
 import holdfast.checks.pveproxy.Tls;
 import holdfast.checks.sshd.AdminLogin;
@@ -177,7 +180,10 @@ public final class Catalogue {
             new PrivilegedUsers(),
             new RootPassword(),
             new AuthFailures(),
+            new Forwarding(),
+            new Retention(),
             new GuestSeparation(),
+            new Delivery(),
             new Listening(),
             new Tls(),
             new AuthorizedKeys(),

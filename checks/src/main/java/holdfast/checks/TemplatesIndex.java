@@ -4,6 +4,10 @@ import holdfast.checks.backup.ClusterConfig;
 import holdfast.checks.backup.DailyBackup;
 import holdfast.checks.host.BruteForce;
 import holdfast.checks.host.Fail2ban;
+import holdfast.checks.logging.Forwarding;
+import holdfast.checks.logging.Journal;
+import holdfast.checks.logging.Retention;
+import holdfast.checks.logging.Rsyslog;
 import holdfast.checks.sshd.Crypto;
 import holdfast.checks.sshd.MaxAuthTries;
 import holdfast.checks.sshd.PasswordAuthentication;
@@ -39,6 +43,9 @@ public final class TemplatesIndex {
                     "host/fail2ban-defaults.conf", Fail2ban.DEFAULTS, new BruteForce().id(), Fail2ban.Defaults.class),
             new Snippet("host/fail2ban-filter.conf", Fail2ban.FILTER, new BruteForce().id(), Fail2ban.Filter.class),
             new Snippet("host/fail2ban-jail.conf", Fail2ban.JAIL, new BruteForce().id(), Fail2ban.Jail.class),
+            new Snippet("logging/collector-ca.pem", Rsyslog.CA, new Forwarding().id(), Rsyslog.Authorities.class),
+            new Snippet("logging/forward.conf", Rsyslog.DROP_IN, new Forwarding().id(), Rsyslog.DropIn.class),
+            new Snippet("logging/journald.conf", Journal.DROP_IN, new Retention().id(), Journal.DropIn.class),
             new Snippet("sshd/crypto.conf", Crypto.DROP_IN, new Crypto().id(), Crypto.DropIn.class),
             new Snippet(
                     "sshd/max-auth-tries.conf",

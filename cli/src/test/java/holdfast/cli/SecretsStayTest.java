@@ -44,6 +44,9 @@ final class SecretsStayTest {
             Map.entry("/etc/pve/priv/authkey.key", "-----BEGIN RSA PRIVATE KEY-----\n%s\n"),
             Map.entry("/etc/pve/priv/pve-root-ca.key", "-----BEGIN PRIVATE KEY-----\n%s\n"),
             Map.entry("/etc/pve/priv/notifications.cfg", "smtp: mail\n\tpassword %s\n"),
+            Map.entry(
+                    "/etc/pve/notifications.cfg",
+                    "webhook: chat\n\turl https://chat.example.invalid/%1$s\n\theader name=Key,value=%1$s\n\nmatcher: all\n\ttarget chat\n"),
             Map.entry("/etc/pve/priv/acme/default", "{\"key\":\"%s\"}\n"),
             Map.entry("/etc/pve/local/pve-ssl.key", "-----BEGIN PRIVATE KEY-----\n%s\n"),
             Map.entry("/etc/fstab", "curlftpfs#ftp://backup:%s@nas.example.invalid /mnt/ftp fuse nofail 0 0\n"),

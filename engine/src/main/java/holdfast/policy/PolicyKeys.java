@@ -559,7 +559,7 @@ public final class PolicyKeys {
                     "logging.verify_command",
                     new Type.One(Item.COMMAND),
                     p -> p.logging().verifyCommand().orElse(""),
-                    "A command on the controller that succeeds if the collector has received a marked line."),
+                    "A shell command on the controller that exits with 0 if the collector has received the line in $HOLDFAST_MARKER, and with 1 if not."),
             new Key(
                     "updates.channel",
                     new Type.One(Item.CHANNEL),

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -42,6 +43,13 @@ public sealed interface Probe<T> {
     default Stream<Logins<?>> logins() {
         return this instanceof Both<?, ?, T> both
                 ? Stream.concat(both.first().logins(), both.second().logins())
+                : Stream.empty();
+    }
+
+    /** Returns the parts that run on the controller. */
+    default Stream<Local<?>> locals() {
+        return this instanceof Both<?, ?, T> both
+                ? Stream.concat(both.first().locals(), both.second().locals())
                 : Stream.empty();
     }
 
@@ -212,6 +220,33 @@ public sealed interface Probe<T> {
             } catch (RuntimeException | StackOverflowError e) {
                 return List.of();
             }
+        }
+    }
+
+    /**
+     * The exit status of a command that a scan runs on the controller, after it has read the node.
+     *
+     * @param plan derives the command's environment variables from the facts; empty if it is not to run
+     */
+    record Local<F>(ProbeCommand command, Probe<F> facts, Function<F, Optional<Map<String, String>>> plan)
+            implements Probe<Reading<Integer>> {
+        @Override
+        public Reading<Reading<Integer>> read(Source source) {
+            return Reading.known(source.output(command).then(output -> Reading.known(output.exit())));
+        }
+
+        @Override
+        public Stream<ProbeCommand> commands() {
+            return facts.commands();
+        }
+
+        @Override
+        public Stream<Local<?>> locals() {
+            return Stream.of(this);
+        }
+
+        public Optional<Map<String, String>> variables(Source source) {
+            return facts.read(source) instanceof Reading.Known<F>(var known) ? plan.apply(known) : Optional.empty();
         }
     }
 

@@ -77,6 +77,11 @@ final class ProbePlan {
         return probes.values().stream().flatMap(Probe::logins).toList();
     }
 
+    /** The probes that run on the controller. */
+    List<Probe.Local<?>> locals() {
+        return probes.values().stream().flatMap(Probe::locals).toList();
+    }
+
     @SuppressWarnings("unchecked") // each probe is keyed by the check that created it
     <F> Probe<F> probe(Check<F> check) {
         return (Probe<F>) Objects.requireNonNull(probes.get(check));

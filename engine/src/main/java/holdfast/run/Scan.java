@@ -210,7 +210,8 @@ public final class Scan {
                     assignments,
                     assignment -> probePlans(assignment).commands(),
                     assignment -> probePlans(assignment).logins(),
-                    this::startEvaluation);
+                    reading -> startEvaluation(
+                            LocalCommands.run(probePlans(reading.assignment()).locals(), reading)));
             List<ScannedNode> scanned = all.stream().map(Evaluated::node).toList();
             List<Datacenter> datacenters = Datacenter.among(scanned);
             datacenters.forEach(this::assess);

@@ -3,6 +3,7 @@ package holdfast.template;
 import holdfast.text.AlgorithmSetting;
 import holdfast.text.CalendarEvent;
 import holdfast.text.Labelled;
+import holdfast.text.Pem;
 import holdfast.text.Printable;
 import holdfast.text.UnitArgument;
 import java.lang.reflect.InvocationTargetException;
@@ -67,6 +68,7 @@ final class TemplateValues {
             case Enum<?> constant
             when constant instanceof Labelled labelled -> word(template, model, component, labelled.label());
             case AlgorithmSetting setting -> setting(template, model, component, setting.text());
+            case Pem pem -> pem.text();
             case Printable printable -> word(template, model, component, printable.text());
             case CalendarEvent event -> event(template, model, component, event.text());
             case UnitArgument argument -> argument(template, model, component, argument.text());

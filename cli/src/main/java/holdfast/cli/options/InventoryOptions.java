@@ -63,6 +63,9 @@ public final class InventoryOptions {
     @Option(names = "--untrusted-inventory", hidden = true, description = "Do not let the inventory run programs")
     private boolean untrusted;
 
+    @Option(names = "--untrusted-policy", hidden = true, description = "Do not let the policy run programs")
+    private boolean untrustedPolicy;
+
     @Mixin
     public AnsibleOptions ansible = new AnsibleOptions();
 
@@ -82,6 +85,7 @@ public final class InventoryOptions {
     public void unlessGiven(InventoryOptions other) {
         recorded = true;
         untrusted = untrusted || (sources.isEmpty() && other.untrusted);
+        untrustedPolicy = untrustedPolicy || (policies.isEmpty() && other.untrustedPolicy);
         ansible.unlessGiven(other.ansible);
         policies = policies.isEmpty() ? other.policies : policies;
         extraVars = extraVars.isEmpty() ? other.extraVars : extraVars;
@@ -110,6 +114,9 @@ public final class InventoryOptions {
         }
         if (untrusted) {
             arguments.add("--untrusted-inventory");
+        }
+        if (untrustedPolicy) {
+            arguments.add("--untrusted-policy");
         }
         arguments.addAll(ansible.arguments());
         return arguments;
@@ -167,6 +174,15 @@ public final class InventoryOptions {
                     "no inventory specified; use -i FILE or -i pve1,pve2, or add \"inventory: FILE\" to ~/.config/holdfast/config.yml");
         }
         Inventory inventory = Inventory.load(sources, extraVars, policies, context);
+        untrustedPolicy =
+                untrustedPolicy || policy.filter(setting -> !setting.trusted()).isPresent();
+        if ((untrusted || untrustedPolicy)
+                && inventory.hosts().stream()
+                        .anyMatch(
+                                host -> host.policy().logging().verifyCommand().isPresent())) {
+            throw new UsageError(
+                    "logging.verify_command runs a program, which an untrusted holdfast.yml cannot do: specify the files with -i and --policy, or trust the directory in config.yml");
+        }
         return strict ? inventory.strict() : inventory;
     }
 

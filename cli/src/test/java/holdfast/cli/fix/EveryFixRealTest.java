@@ -42,6 +42,8 @@ final class EveryFixRealTest {
             "backup.cluster-config", method(BackupRealTest.class, "backupIsCompleteAndDoesNotDamagePmxcfs"),
             "firewall.enabled",
                     method(FirewallInUseRealTest.class, "activeServicesKeepWorkingAndUndoRestoresKernelSettings"),
+            "logging.forwarding", method(LoggingRealTest.class, "fixesAreVerifiedAndUndone"),
+            "logging.retention", method(LoggingRealTest.class, "fixesAreVerifiedAndUndone"),
             "host.brute-force", method(Fail2banRealTest.class, "fixKeepsExemptionsAndUndoRestoresTheNode"));
 
     @Immutable

@@ -185,6 +185,23 @@ final class UndoTest extends OwnState {
                                     .formatted(now - 700 + 5L * i, 900 + i, 40_000 + i))
                             .collect(Collectors.joining()));
         }),
+        LOGS_NOT_FORWARDED(
+                "logging.forwarding",
+                "logging: { collector: 'logs.example.com:6514' }",
+                (c, node) -> node.file("/usr/lib/x86_64-linux-gnu/rsyslog/lmnsd_ossl.so", "")
+                        .file("/var/spool/rsyslog/other", "")
+                        .file("/var/log/pveproxy/access.log", "")
+                        .file("/var/log/pve/tasks/index", "")
+                        .file("/state/rsyslog.pid", "77")
+                        .file("/proc/77/fd/0", "")
+                        .link("/proc/77/fd/5", "socket:[42]")
+                        .file(
+                                "/state/connections",
+                                "0 0 192.0.2.11:5 192.0.2.9:6514 ino:42\n\t bytes_acked:900 bytes_received:900\n")),
+        JOURNAL_DELETED_EARLY(
+                "logging.retention",
+                "",
+                (c, node) -> node.file("/etc/systemd/journald.conf", "[Journal]\nMaxRetentionSec=1day\n")),
         NO_CONFIGURATION_BACKUP(
                 "backup.cluster-config",
                 "backup: { to: 'root@backup.example.com:/srv/pve', keep: 3 }",

@@ -62,6 +62,24 @@ final class SettingsTest {
     }
 
     @Test
+    void untrustedPolicyCannotNameACommand() throws IOException, InterruptedException {
+        Path project = Files.createDirectories(directory.resolve("project"));
+        Files.writeString(project.resolve("policy.yml"), "logging: { verify_command: 'true' }\n");
+        Files.writeString(
+                project.resolve("hosts.yml"),
+                "all: { hosts: { pve1: { holdfast: { logging: { verify_command: 'true' } } } } }\n");
+
+        Files.writeString(project.resolve("holdfast.yml"), "policy: policy.yml\n");
+        assertThat(start("inventory", "list", "-i", "pve1,").output())
+                .contains("logging.verify_command runs a program");
+        assertThat(start("inventory", "list", "-i", "pve1,", "--policy", "policy.yml")
+                        .code())
+                .isZero();
+        Files.writeString(project.resolve("holdfast.yml"), "inventory: hosts.yml\n");
+        assertThat(start("inventory", "list").output()).contains("logging.verify_command runs a program");
+    }
+
+    @Test
     void clonedProjectRunsNothingUntilTrusted() throws IOException, InterruptedException {
         Path project = Files.createDirectories(directory.resolve("project"));
         Path ran = directory.resolve("ran");

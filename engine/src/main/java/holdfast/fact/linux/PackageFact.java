@@ -142,14 +142,7 @@ public final class PackageFact implements Fact<Rows> {
                     query.subject().contains("*")
                             ? Remedy.refused(
                                     "a glob does not say which package to install", "name the package in the check")
-                            : Remedy.steps(
-                                    installable(query.subject()),
-                                    run(
-                                            "install",
-                                            List.of(query.subject()),
-                                            "install_package",
-                                            "remove",
-                                            "undo_install")));
+                            : Remedy.steps(installation(query.subject()).toArray(Change[]::new)));
         }
         List<String> names = deviations.stream()
                 .flatMap(one -> one.found().stream())
@@ -195,6 +188,11 @@ public final class PackageFact implements Fact<Rows> {
         return NAME.matcher(one.name()).matches() && !one.name().contains("*")
                 ? Optional.empty()
                 : Optional.of("is not a valid package name");
+    }
+
+    /** Returns the changes that install a missing package. The undo removes it with the dependencies that it added. */
+    public static List<Change> installation(String name) {
+        return List.of(installable(name), run("install", List.of(name), "install_package", "remove", "undo_install"));
     }
 
     private static Change installable(String name) {

@@ -161,6 +161,9 @@ final class HealthyNode {
                         "/var/lib/holdfast-backup/last",
                         "made %s\nto root@backup.example.com:/srv/pve\nfile holdfast-%s.tar.gz\nsize 316506\nkeep 14\nrecipients \n"
                                 .formatted(started.minus(Duration.ofHours(5)), name));
+        node.file(
+                "/etc/pve/notifications.cfg",
+                "smtp: operators\n\tmailto ops@example.com\n\tserver mail.example.com\n\nmatcher: default-matcher\n\ttarget operators\n");
         node.file("/run/pve-cluster.pid", "900\n").openFile(900, 5, "config.db-wal");
         if (size == 1) {
             node.file("/etc/pve/.members", "{\n\"nodename\": \"" + name + "\",\n\"version\": 0\n}\n");

@@ -57,6 +57,7 @@ final class NodeDirectory {
             "pve-firewall",
             "pvecm",
             "rm",
+            "rsyslogd",
             "smartctl",
             "ss",
             "ssh",

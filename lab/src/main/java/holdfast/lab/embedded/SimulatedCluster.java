@@ -103,7 +103,9 @@ public final class SimulatedCluster implements AutoCloseable {
                             "/etc/pve/nodes/" + other.name() + "/ssh_known_hosts",
                             other.name() + " " + PublicKeyEntry.toString(other.hostKey()) + "\n"));
                 }
-                node.file("/etc/machine-id", newMachineId() + "\n");
+                String machine = newMachineId();
+                node.file("/etc/machine-id", machine + "\n")
+                        .file("/var/log/journal/%s/system.journal".formatted(machine), "");
                 node.file("/etc/ssh/ssh_host_ed25519_key.pub", PublicKeyEntry.toString(node.hostKey()) + " root\n");
             }
             nodes.addAll(members);

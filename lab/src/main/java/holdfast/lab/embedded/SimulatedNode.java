@@ -402,7 +402,7 @@ public final class SimulatedNode implements AutoCloseable {
     }
 
     /** Creates a relative link, as pmxcfs does. */
-    SimulatedNode link(String path, String target) {
+    public SimulatedNode link(String path, String target) {
         try {
             tree.link(path, target);
             return this;

@@ -155,17 +155,14 @@ controls:
     reason: Only off-site storages are checked.
     checks: [backup.encryption]
   "4.5":
-    status: not-covered
-    title: Notification of failed backups
-    reason: holdfast has no check for it.
+    status: partly-covered
+    reason: The notification settings of each backup job are not checked.
+    checks: [notify.delivery]
   "4.6":
     status: manual
     title: Restore tests
     reason: Test restores regularly, and record the results.
-  "5.1.1":
-    status: not-covered
-    title: Central logs
-    reason: holdfast has no check for it.
+  "5.1.1": [logging.forwarding]
   "5.1.2":
     status: not-covered
     title: Audit rules for /etc/pve

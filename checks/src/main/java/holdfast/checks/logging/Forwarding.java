@@ -1,0 +1,217 @@
+package holdfast.checks.logging;
+
+import static holdfast.check.Verdict.fail;
+import static holdfast.check.Verdict.notApplicable;
+import static holdfast.check.Verdict.pass;
+import static holdfast.check.Verdict.unknown;
+
+import holdfast.change.Remedy;
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.ExpectedLines;
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.ProbeCommand;
+import holdfast.probe.Reading;
+import holdfast.probe.ScriptFile;
+import holdfast.probe.Sections;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Checks that logs leave the node. It evaluates the effect, so a forwarder that the operator set up can pass. */
+@CheckInfo(
+        id = "logging.forwarding",
+        title = "Logs are forwarded to a collector",
+        problem = "Logs are not forwarded to a collector",
+        severity = Severity.MEDIUM,
+        since = 2,
+        tags = {"logging"},
+        references = {"rsyslog.conf(5)", "HomeSecExplorer Proxmox Hardening Guide 5.1.1"})
+public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
+
+    /**
+     * What is known about the forwarding.
+     *
+     * @param state empty if the policy does not require forwarding
+     * @param lookup the exit status of {@code logging.verify_command}; empty if the policy has none
+     */
+    record Facts(Optional<State> state, Optional<Reading<Integer>> lookup) {}
+
+    /**
+     * The forwarders and their connections.
+     *
+     * @param ca the certificates that holdfast's drop-in trusts; empty for those of the node
+     */
+    record State(Rows rows, String ca) {
+
+        /** The text comes from the node and reaches a command on the controller, so its form is checked. */
+        Optional<String> marker() {
+            return rows.all("marker").stream()
+                    .flatMap(List::stream)
+                    .filter(word -> word.matches("holdfast-marker-\\d{1,12}-\\d{1,12}"))
+                    .findFirst();
+        }
+    }
+
+    private static final String SCRIPT = ScriptFile.beside(Forwarding.class, "forwarding.pl");
+
+    private static final String LINES = "rsyslog [a-z-]+ [a-z-]+( [a-z-]+)?|linked|driver|drop-in (current|other)"
+            + "|module im(file|journal)|running \\S+\\.service|unread /\\S+|marker (sent|pending)( \\S+)?"
+            + "|connection \\S+:\\d+ (sending|idle|plain|stalled) \\S+\\.service( [a-z-]+)?";
+
+    /** Nothing is read, and no marked line is written, unless the policy requires forwarding. */
+    @Override
+    public Probe<Facts> probe(Policy policy) {
+        Optional<Collector> collector = Collector.of(policy);
+        Optional<String> command = policy.logging().verifyCommand();
+        if (collector.isEmpty() && command.isEmpty() && !policy.logging().requireForwarding()) {
+            return new Probe.Several<>(List.of(), source -> new Facts(Optional.empty(), Optional.empty()));
+        }
+        Probe<State> forwarder = forwarder(
+                collector.map(Collector::host).orElse(""),
+                collector.map(one -> Integer.toString(one.port())).orElse(""),
+                command.isPresent());
+        Probe<Reading<Integer>> lookup = command.isEmpty()
+                ? new Probe.Several<>(List.of(), source -> Reading.unknown("not set"))
+                : new Probe.Local<>(
+                        new ProbeCommand("logging.verify-command", command.get(), Duration.ofSeconds(30)),
+                        forwarder,
+                        state -> state.marker().map(marker -> Map.of("HOLDFAST_MARKER", marker)));
+        return Probe.both(
+                forwarder, lookup, (state, status) -> new Facts(Optional.of(state), command.map(set -> status)));
+    }
+
+    static Probe<State> forwarder(String host, String port, boolean alwaysMark) {
+        return ExpectedLines.of(
+                Probe.any(
+                        "logging.forwarder",
+                        Perl.command(SCRIPT, host, port, alwaysMark ? "1" : ""),
+                        Duration.ofSeconds(25),
+                        output -> output.ok()
+                                ? parse(output.stdout())
+                                : Reading.unknown("logging.forwarder: %s", output.errorMessage())),
+                "logging.forwarder",
+                Map.of("state", LINES));
+    }
+
+    static Reading<State> parse(String text) {
+        Sections sections = Sections.parse(text).finished();
+        return sections.text("state")
+                .then(state -> sections.text("ca").then(ca -> Reading.known(new State(Rows.parse(state), ca))));
+    }
+
+    @Override
+    public Verdict evaluate(Facts facts, Policy policy) {
+        Verdict onNode = evaluateFixed(facts, policy);
+        if (facts.lookup().isEmpty() || facts.state().isEmpty() || onNode instanceof Verdict.Unknown) {
+            return onNode;
+        }
+        // The command alone decides if the node cannot see the transport, as with UDP or an unknown agent.
+        State state = facts.state().get();
+        if (onNode instanceof Verdict.Fail
+                && (state.rows().has("drop-in") || state.rows().has("connection"))) {
+            return onNode;
+        }
+        String marker = state.marker().orElse("the marked line");
+        return switch (facts.lookup().get()) {
+            case Reading.Known<Integer>(var status)
+            when status == 0 ->
+                onNode instanceof Verdict.Pass passed
+                        ? passed.and(", which has received the marked line")
+                        : pass("the collector has received the marked line; only the journal was verified");
+            case Reading.Known<Integer>(var status)
+            when status == 1 ->
+                onNode instanceof Verdict.Fail
+                        ? onNode
+                        : fail("logging.verify_command did not find %s at the collector", marker)
+                                .comparedOn("not-received")
+                                .expected("the marked line is stored at the collector")
+                                .actual("not found")
+                                .advice(
+                                        "check the filters of the forwarder and the collector",
+                                        "make the next scan write a new line: rm /run/holdfast-log-marker");
+            case Reading.Known<Integer>(var status) ->
+                unknown("logging.verify_command exited with status %d; expected 0 (found) or 1 (not found)", status);
+            case Reading.Unknown<Integer>(var why) -> unknown("%s", why);
+        };
+    }
+
+    /** Evaluates only the node: a fix does not run the controller's command before it confirms. */
+    @Override
+    public Verdict evaluateFixed(Facts facts, Policy policy) {
+        if (facts.state().isEmpty()) {
+            return notApplicable("the policy names no log collector; set logging.collector to forward logs");
+        }
+        State state = facts.state().get();
+        Rows rows = state.rows();
+        if (!rows.has("rsyslog") || !rows.has("marker")) {
+            return unknown("the state of the log forwarder is incomplete");
+        }
+        String target = policy.logging().collector().orElse("another host");
+        if (!rows.has("running")) {
+            return fixable(fail("no log forwarder is running").comparedOn("no-forwarder"), state, policy);
+        }
+        if (rows.has("drop-in") && policy.logging().collector().isPresent() && !Rsyslog.matches(state, policy)) {
+            return fixable(
+                    fail("%s has another collector or other CAs than the policy", Rsyslog.DROP_IN)
+                            .comparedOn("other-collector"),
+                    state,
+                    policy);
+        }
+        List<List<String>> connections = rows.all("connection");
+        Optional<List<String>> sending =
+                connections.stream().filter(one -> one.get(1).equals("sending")).findFirst();
+        if (sending.isEmpty()) {
+            Verdict.Fail failed = notSending(connections, target)
+                    .comparedOn("not-sending")
+                    .expected("a connection that delivers the logs")
+                    .actual("none");
+            return rows.has("drop-in")
+                    ? failed.remedy(Remedy.refused(
+                            "forwarding is set up, but the collector is unreachable or its certificate is not trusted",
+                            "check the collector, and show rsyslog's errors: journalctl -u rsyslog -n 20"))
+                    : fixable(failed, state, policy);
+        }
+        if (!rows.values("marker").contains("sent")) {
+            return fixable(
+                    fail("the marked line has not been sent to %s", target).comparedOn("marker-not-sent"),
+                    state,
+                    policy);
+        }
+        List<String> unread = rows.values("unread");
+        if (!unread.isEmpty()) {
+            return fixable(
+                    fail("no log forwarder reads %s", String.join(" or ", unread))
+                            .comparedOn("unread", unread),
+                    state,
+                    policy);
+        }
+        String unit = sending.get().get(2);
+        return sending.get().contains("disabled")
+                ? fixable(fail("%s does not start at boot", unit).comparedOn("disabled", unit), state, policy)
+                : pass("%s sends the logs to %s", unit, sending.get().getFirst());
+    }
+
+    private static Verdict.Fail notSending(List<List<String>> connections, String target) {
+        if (connections.isEmpty()) {
+            return fail("no log forwarder has a TCP connection to %s", target);
+        }
+        String peer = connections.getFirst().getFirst();
+        return switch (connections.getFirst().get(1)) {
+            case "stalled" -> fail("%s does not acknowledge the forwarded logs", peer);
+            case "plain" -> fail("the connection to %s has no TLS session", peer);
+            default -> fail("nothing was sent to %s since the marked line was written", peer);
+        };
+    }
+
+    private static Verdict fixable(Verdict.Fail failed, State state, Policy policy) {
+        return failed.expected("the journal, the API access log and the task index are sent to a collector")
+                .actual(failed.because())
+                .remedy(Rsyslog.remedy(state.rows(), policy));
+    }
+}

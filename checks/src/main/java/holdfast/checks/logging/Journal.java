@@ -1,0 +1,170 @@
+package holdfast.checks.logging;
+
+import holdfast.change.Change;
+import holdfast.check.FaultId;
+import holdfast.check.FaultMessage;
+import holdfast.text.Plural;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** How long journald keeps its entries (journald.conf(5)). */
+public final class Journal {
+
+    public static final String DROP_IN = "/etc/systemd/journald.conf.d/zz-holdfast-retention.conf";
+
+    private static final long DAY = 86_400;
+    private static final long MEGABYTE = 1 << 20;
+    private static final long DEFAULT_CAP = 4096 * MEGABYTE;
+
+    private static final Pattern PART = Pattern.compile("(\\d{1,15}(?:\\.\\d+)?)([A-Za-z]*)");
+    private static final Map<String, Double> SECONDS = Map.of(
+            "|s|sec|seconds?", 1.0,
+            "m|min|minutes?", 60.0,
+            "h|hr|hours?", 3600.0,
+            "d|days?", 86_400.0,
+            "w|weeks?", 604_800.0,
+            "M|months?", 2_629_800.0,
+            "y|years?", 31_557_600.0);
+    private static final Map<String, Double> BYTES =
+            Map.of("B?", 1.0, "K", 0x1p10, "M", 0x1p20, "G", 0x1p30, "T", 0x1p40, "P", 0x1p50);
+
+    /**
+     * The model of the drop-in. It repeats the node's own limits where they suffice.
+     *
+     * @param limitsAge whether entries are deleted after {@code days}
+     * @param limitsSize whether {@code megabytes} replaces journald's default size limit
+     * @param files the maximum number of journal files
+     */
+    public record DropIn(boolean limitsAge, int days, boolean limitsSize, int megabytes, int files) {}
+
+    /** A journal whose first entries were deleted, and that reaches back less far than required. */
+    private record Usage(long seconds, long used, long files, long size, long available) {}
+
+    private final int days;
+    private final boolean onDisk;
+    private final long maxAge;
+    private final Optional<Long> maxUse;
+    private final Optional<Long> keepFree;
+    private final long maxFiles;
+    private final Optional<Usage> usage;
+
+    /**
+     * Reads the probe's rows.
+     *
+     * @param now the node's time, in seconds
+     * @throws IllegalArgumentException if a limit cannot be parsed
+     */
+    Journal(Rows rows, long now, int days) {
+        this.days = days;
+        onDisk = rows.value("stored").orElseThrow().equals("disk")
+                && !rows.value("Storage").orElse("auto").matches("volatile|none");
+        maxAge = rows.value("MaxRetentionSec")
+                .filter(text -> !text.equals("infinity"))
+                .map(text -> quantity(text, SECONDS))
+                .orElse(0L);
+        maxUse = rows.value("SystemMaxUse").map(text -> quantity(text, BYTES)).filter(bytes -> bytes > 0);
+        keepFree = rows.value("SystemKeepFree").map(text -> quantity(text, BYTES));
+        maxFiles = rows.number("SystemMaxFiles").orElse(100L);
+        usage = rows.all("short").stream().findFirst().map(row -> {
+            long[] n = row.stream().mapToLong(Long::parseLong).toArray();
+            return new Usage(Math.max(1, now - n[0]), n[1], n[2], n[3] * n[4], n[3] * n[5]);
+        });
+    }
+
+    private static long quantity(String text, Map<String, Double> units) {
+        double sum = 0;
+        Matcher part = PART.matcher(text);
+        for (int at = 0; at < text.length(); at = part.end()) {
+            String unit = part.region(at, text.length()).lookingAt() ? part.group(2) : "?";
+            double factor = units.entrySet().stream()
+                    .filter(entry -> unit.matches(entry.getKey()))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("journald has the unrecognized limit " + text))
+                    .getValue();
+            sum += Double.parseDouble(part.group(1)) * factor;
+        }
+        return (long) sum;
+    }
+
+    private long sizeLimit(Usage now) {
+        return maxUse.orElse(Math.min(now.size() / 10, DEFAULT_CAP));
+    }
+
+    /** The size that the journal can reach on its file system. */
+    private long room(Usage now) {
+        return now.used() + now.available() - keepFree.orElse(Math.min(now.size() / 20, DEFAULT_CAP));
+    }
+
+    /** journald deletes entire files, of an eighth of the limit and often at least 8 MB, so a full journal is smaller. */
+    private boolean isFull(Usage now) {
+        long limit = Math.min(sizeLimit(now), room(now));
+        return now.used() >= limit - Math.max(limit / 4, 16 * MEGABYTE);
+    }
+
+    private boolean hasTooManyFiles(Usage now) {
+        return maxFiles > 0 && now.files() >= maxFiles;
+    }
+
+    /** The size for the required days at the present rate, with a margin, in steps of 256 MB. */
+    private long needed(Usage now) {
+        double bytes = Math.max(1.5 * now.used() * days * DAY / now.seconds(), 2.0 * now.used());
+        return (long) (Math.ceil(bytes / (256 * MEGABYTE)) * 256 * MEGABYTE);
+    }
+
+    List<FaultMessage> faults() {
+        List<FaultMessage> faults = new ArrayList<>();
+        if (!onDisk) {
+            faults.add(new FaultMessage(FaultId.of("journal-volatile"), "the journal is not stored on disk"));
+        }
+        if (maxAge > 0 && maxAge < days * DAY) {
+            faults.add(new FaultMessage(
+                    FaultId.of("journal-age", maxAge),
+                    "MaxRetentionSec deletes journal entries after " + span(maxAge)));
+        }
+        usage.filter(now -> onDisk && (isFull(now) || hasTooManyFiles(now)))
+                .ifPresent(now -> faults.add(new FaultMessage(
+                        FaultId.of("journal-size"),
+                        "the journal has reached its size limit (%d MB in %s) and covers only %s"
+                                .formatted(
+                                        now.used() / MEGABYTE,
+                                        Plural.count(now.files(), "file"),
+                                        span(now.seconds())))));
+        return faults;
+    }
+
+    static String span(long seconds) {
+        if (seconds < 3600) {
+            return "less than an hour";
+        }
+        return seconds < DAY ? Plural.count(seconds / 3600, "hour") : Plural.count(seconds / DAY, "day");
+    }
+
+    /** Returns why a higher limit is unsafe: the journal must not take more than half of the free space. */
+    Optional<String> obstacle() {
+        return usage.filter(now -> isFull(now) && needed(now) > Math.min(room(now), now.used() + now.available() / 2))
+                .map(now -> "at its present rate the journal needs %d MB for %s, and only %d MB are free"
+                        .formatted(needed(now) / MEGABYTE, Plural.count(days, "day"), now.available() / MEGABYTE));
+    }
+
+    List<Change> changes() {
+        long bytes =
+                usage.filter(this::isFull).map(this::needed).or(() -> maxUse).orElse(0L);
+        long files = usage.filter(now -> isFull(now) || hasTooManyFiles(now))
+                .map(now -> Math.max(Math.max(maxFiles, 1000), Math.max(2 * now.files(), bytes / (32 * MEGABYTE))))
+                .orElse(maxFiles);
+        DropIn model = new DropIn(
+                maxAge > 0,
+                Math.clamp(Math.ceilDiv(maxAge, DAY), days, Integer.MAX_VALUE),
+                bytes > 0,
+                Math.clamp(Math.ceilDiv(bytes, MEGABYTE), 0, Integer.MAX_VALUE),
+                Math.clamp(files, 0, Integer.MAX_VALUE));
+        return List.of(
+                new Change.WriteFile(DROP_IN, "logging/journald.conf", model),
+                new Change.Reload(
+                        "systemctl restart systemd-journald.service && journalctl --flush", "restart journald"));
+    }
+}

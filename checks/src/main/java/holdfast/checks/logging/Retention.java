@@ -1,0 +1,154 @@
+package holdfast.checks.logging;
+
+import static holdfast.check.Verdict.fail;
+import static holdfast.check.Verdict.pass;
+
+import holdfast.change.Change;
+import holdfast.change.Remedy;
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
+import holdfast.check.FaultMessage;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.policy.Policy;
+import holdfast.probe.CacheMode;
+import holdfast.probe.ExpectedLines;
+import holdfast.probe.Perl;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.probe.ScriptFile;
+import holdfast.probe.Sections;
+import holdfast.text.Plural;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Checks that the journal and the API access log are kept on the node for long enough. */
+@CheckInfo(
+        id = "logging.retention",
+        title = "Logs are kept for the required number of days",
+        problem = "Logs are deleted too early",
+        severity = Severity.MEDIUM,
+        since = 2,
+        tags = {"logging"},
+        references = {"journald.conf(5)", "logrotate(8)"})
+public final class Retention implements Check.OfNode<Retention.Facts> {
+
+    /**
+     * The journal and the access log.
+     *
+     * @param rotation empty if the access log is never rotated
+     * @param tasks the start of the oldest task in the index
+     */
+    record Facts(
+            Journal journal, Optional<Rotation> rotation, Optional<FaultMessage> accessLog, Optional<Long> tasks) {}
+
+    private record Logs(Rows rows, long now) {}
+
+    private static final String SCRIPT = ScriptFile.beside(Retention.class, "retention.pl");
+
+    private static final String LINES = "Storage (auto|persistent|volatile|none)|stored (disk|memory)"
+            + "|(MaxRetentionSec|SystemMaxUse|SystemKeepFree|SystemMaxFiles) \\S+"
+            + "|short( \\d+){6}|rotated \\d+ \\d+|tasks \\d+";
+
+    private static final Probe<Optional<Rotation>> ROTATION = ExpectedLines.of(
+            Probe.recalling(
+                    Probe.command(
+                            "logging.logrotate",
+                            Perl.command(ScriptFile.beside(Retention.class, "logrotate.pl")),
+                            Duration.ofSeconds(15),
+                            output -> Rotation.of(Rows.parse(
+                                    text(Sections.parse(output.stdout()).finished(), "state")))),
+                    CacheMode.DAILY),
+            "logging.logrotate",
+            Map.of("state", "never|rotate -?\\d+ \\d+ \\d+ (size|time)"));
+
+    @Override
+    public Probe<Facts> probe(Policy policy) {
+        int days = policy.logging().days();
+        Probe<Logs> logs = Probe.command(
+                "logging.logs", Perl.command(SCRIPT, Integer.toString(days)), Duration.ofSeconds(10), output -> {
+                    Sections sections = Sections.withClocks(output).finished();
+                    return new Logs(Rows.parse(text(sections, "state")), Long.parseLong(text(sections, "now")));
+                });
+        return Probe.both(
+                ExpectedLines.of(logs, "logging.logs", Map.of("state", LINES)),
+                ROTATION,
+                (read, rotation) -> new Facts(
+                        new Journal(read.rows(), read.now(), days),
+                        rotation,
+                        rotation.flatMap(rule -> rule.fault(read.rows(), read.now(), days)),
+                        read.rows().number("tasks")));
+    }
+
+    /** The cached output is read again whenever logrotate's files change. */
+    @Override
+    public boolean failsOnCachedOutput() {
+        return false;
+    }
+
+    private static String text(Sections sections, String name) {
+        return switch (sections.text(name)) {
+            case Reading.Known<String>(var text) -> text;
+            case Reading.Unknown<String>(var why) -> throw new IllegalArgumentException(why);
+        };
+    }
+
+    @Override
+    public Verdict evaluate(Facts facts, Policy policy) {
+        int days = policy.logging().days();
+        List<FaultMessage> faults = new ArrayList<>(facts.journal().faults());
+        facts.accessLog().ifPresent(faults::add);
+        String tasks = facts.tasks()
+                .map(first ->
+                        "the task index starts on " + LocalDate.ofInstant(Instant.ofEpochSecond(first), ZoneOffset.UTC))
+                .orElse("the task index is empty");
+        if (faults.isEmpty()) {
+            return pass(
+                    "the journal and the API access log are kept for at least %s; %s",
+                    Plural.count(days, "day"), tasks);
+        }
+        return FaultId.addTo(
+                        fail("%s%s", faults.getFirst().text(), Plural.moreClauses(faults.size(), 1)),
+                        faults.stream().map(FaultMessage::id))
+                .expected("logs on disk for at least " + Plural.count(days, "day"))
+                .actual(faults.getFirst().text())
+                .evidence(faults.stream().map(FaultMessage::text).toList())
+                .alsoEvidence(List.of(tasks))
+                .remedy(remedy(facts, days));
+    }
+
+    private static Remedy remedy(Facts facts, int days) {
+        List<Change> changes = new ArrayList<>();
+        if (!facts.journal().faults().isEmpty()) {
+            Optional<String> obstacle = facts.journal().obstacle();
+            if (obstacle.isPresent()) {
+                return Remedy.refused(
+                        obstacle.get(),
+                        "free up space, reduce the logging of the busiest service, or lower logging.days");
+            }
+            changes.addAll(facts.journal().changes());
+        }
+        if (facts.accessLog().isPresent()) {
+            List<Change> edit = facts.rotation().orElseThrow().changes(days);
+            if (edit.isEmpty()) {
+                return Remedy.refused(
+                        "the access log is limited by size or age, not only by the number of days",
+                        "remove size, maxsize, hourly and maxage from %s and /etc/logrotate.conf"
+                                .formatted(Rotation.FILE));
+            }
+            changes.addAll(edit);
+        }
+        Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new))
+                .noting("after an undo, the former limits delete older entries again");
+        return facts.accessLog().isPresent()
+                ? steps.noting("dpkg prompts for %s when an upgrade changes that file", Rotation.FILE)
+                : steps;
+    }
+}

@@ -1,0 +1,151 @@
+package holdfast.checks.logging;
+
+import holdfast.change.Change;
+import holdfast.change.Remedy;
+import holdfast.change.ServiceUnit;
+import holdfast.change.UndoScript;
+import holdfast.fact.linux.PackageFact;
+import holdfast.policy.Policy;
+import holdfast.text.HostName;
+import holdfast.text.Names;
+import holdfast.text.Pem;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The fix that forwards logs with rsyslog. */
+public final class Rsyslog {
+
+    /** Read first, so that no other rule discards a line or receives the journal twice. */
+    public static final String DROP_IN = "/etc/rsyslog.d/00-holdfast-forward.conf";
+
+    public static final String CA = "/etc/rsyslog.d/holdfast-ca.pem";
+
+    private static final int QUEUE_MEGABYTES = 256;
+    private static final Duration LIMIT = Duration.ofSeconds(45);
+
+    /** The line is repeated because rsyslog starts to read the journal shortly after its own start. */
+    private static final String SEND_MARKER = """
+            marker=holdfast-marker-$(date +%s)-$$
+            echo "$marker" >/run/holdfast-log-marker || exit
+            for i in $(seq 20); do
+                if [ $((i % 4)) = 1 ]; then logger -t holdfast-marker "$marker" || exit; fi
+                sleep 1
+                if grep -qs "$marker" /var/spool/rsyslog/holdfast-sent; then exit 0; fi
+            done
+            echo "the marked line was not sent: check the collector, its certificate and logging.collector_ca"
+            journalctl -q -u rsyslog --since -30s -o cat | grep -i 'error\\|cannot\\|not authorized' | head -n 3
+            exit 1
+            """;
+
+    private static final String REMOVE_STATE = """
+            for file in /var/spool/rsyslog/imfile-state*; do
+                if grep -qs 'pveproxy..access.log\\|pve..tasks..index' "$file"; then rm -f "$file"; fi
+            done
+            rm -f /var/spool/rsyslog/holdfast-* /run/holdfast-log-marker
+            """;
+
+    /**
+     * The model of the drop-in.
+     *
+     * @param host the collector, which its certificate must name
+     * @param ownCa whether the policy names the CAs
+     * @param megabytes the size limit of the disk queue
+     */
+    public record DropIn(HostName host, int port, boolean ownCa, int megabytes) {}
+
+    /** The model of the CA file. */
+    public record Authorities(List<Pem> certificates) {
+        public Authorities {
+            certificates = List.copyOf(certificates);
+        }
+    }
+
+    private Rsyslog() {}
+
+    /** Whether the node's drop-in has the policy's collector and CAs. */
+    static boolean matches(Forwarding.State state, Policy policy) {
+        return state.rows().values("drop-in").contains("current")
+                && state.ca()
+                        .equals(certificates(policy).stream().map(Pem::text).collect(Collectors.joining("\n")));
+    }
+
+    private static List<Pem> certificates(Policy policy) {
+        return policy.logging().collectorCa().authorities().stream()
+                .map(Pem::new)
+                .toList();
+    }
+
+    static Remedy remedy(Rows rows, Policy policy) {
+        Optional<Collector> collector =
+                Collector.of(policy).filter(one -> Names.isHost(one.host()) && one.port() < 65_536);
+        if (collector.isEmpty()) {
+            return Remedy.refused(
+                    "the policy names no valid log collector",
+                    "set logging.collector to the host and port of a syslog server that accepts TLS");
+        }
+        if (rows.has("module")) {
+            return Remedy.refused(
+                    "rsyslog's configuration already loads %s, which can be loaded only once"
+                            .formatted(String.join(" and ", rows.values("module"))),
+                    "add the forwarding to that configuration; this shows an example: holdfast templates logging/forward.conf");
+        }
+        List<String> words = rows.all("rsyslog").getFirst();
+        ServiceUnit unit = new ServiceUnit(
+                "rsyslog.service",
+                words.get(0),
+                words.get(1),
+                words.size() > 2 ? words.get(2) : "",
+                rows.has("linked"));
+        List<Pem> certificates = certificates(policy);
+        List<Change> changes = new ArrayList<>();
+        if (!certificates.isEmpty()) {
+            changes.add(new Change.WriteFile(CA, "logging/collector-ca.pem", new Authorities(certificates)));
+        }
+        changes.add(new Change.WriteFile(
+                DROP_IN,
+                "logging/forward.conf",
+                new DropIn(
+                        new HostName(collector.get().host()),
+                        collector.get().port(),
+                        !certificates.isEmpty(),
+                        QUEUE_MEGABYTES)));
+        if (!rows.has("driver")) {
+            changes.addAll(PackageFact.installation("rsyslog-openssl"));
+        }
+        // Commands are undone in reverse order, so the state is removed after rsyslog has last written it.
+        changes.add(new Change.Run(
+                "rsyslogd -N1",
+                "validate rsyslog's configuration",
+                rows.has("drop-in") ? "" : new UndoScript("remove the queue of the forwarding", REMOVE_STATE).text(),
+                List.of(),
+                LIMIT));
+        changes.add(restart(unit));
+        changes.add(new Change.Run(SEND_MARKER, "verify that a marked line is sent over TLS", "", List.of(), LIMIT)
+                .manual("rm -f /run/holdfast-log-marker"));
+        Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new))
+                .noting(
+                        "while the collector is down, up to %d MB of lines wait in /var/spool/rsyslog; further lines are not forwarded",
+                        QUEUE_MEGABYTES);
+        return unit.isActive()
+                ? steps
+                : steps.noting(
+                        "rsyslog also writes local files such as /var/log/syslog, which an undo does not delete");
+    }
+
+    /** The undo also stops the socket that would start rsyslog again. */
+    private static Change restart(ServiceUnit unit) {
+        Change.Run run = unit.restart(LIMIT);
+        return unit.isActive()
+                ? run
+                : new Change.Run(
+                        run.command(),
+                        run.purpose(),
+                        "systemctl stop syslog.socket; " + run.undo(),
+                        List.of(),
+                        LIMIT,
+                        run.manual());
+    }
+}

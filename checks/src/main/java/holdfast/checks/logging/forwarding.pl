@@ -1,0 +1,91 @@
+# Reads whether a forwarder sends logs to another host. Arguments: the collector's host and port, or two empty words;
+# and whether to write the marked line even if no known forwarder runs.
+# Only states and peer addresses leave the node: a forwarder's configuration can contain credentials. Requires sections.pl.
+my ($host, $port, $always) = @ARGV;
+my $stamp = "/run/holdfast-log-marker";
+my $drop_in = "/etc/rsyslog.d/00-holdfast-forward.conf";
+my $ca = "/etc/rsyslog.d/holdfast-ca.pem";
+local $time_limit = 5;
+
+sub entries {
+    my ($directory) = @_;
+    opendir(my $all, $directory) or return;
+    return map { "$directory/$_" } grep { !/^[.]/ } readdir $all;
+}
+sub active_lines { my ($file) = @_; return needed($file) =~ s/^\s*#.*//mgr }
+
+my @names = qw(rsyslog syslog-ng systemd-journal-upload vector fluent-bit alloy promtail filebeat);
+my ($shown, $failed) = output("systemctl", "show", "-p", "Id,LoadState,ActiveState,UnitFileState,MainPID", map { "$_.service" } @names);
+give_up("systemctl show failed: $shown") if $failed;
+my @units = map { +{/^(\w+)=(.*)/mg} } split /\n\n/, $shown;
+my @running = grep { $_->{ActiveState} eq "active" && $_->{MainPID} } @units;
+
+sub open_files {
+    my %open;
+    for my $unit (@running) { $open{readlink($_) // ""} = $unit for entries("/proc/$unit->{MainPID}/fd") }
+    return %open;
+}
+
+my $config = active_lines($drop_in);
+my $named = $host ne "" && $config =~ /"\Q$host\E"/ && $config =~ /"$port"/;
+my %collector = $host eq "" || $named || !@running ? () : map { $_ => 1 } $host, (output("getent", "ahosts", $host))[0] =~ /^(\S+)/mg;
+
+my $written = (stat $stamp)[9] // 0;
+if ((@running || $always) && abs(time - $written) >= 86_400) {
+    $written = time;
+    my $line = "holdfast-marker-$written-$$";
+    open(my $out, ">", $stamp) or give_up("$stamp: $!");
+    print {$out} $line;
+    close($out) or give_up("$stamp: $!");
+    my ($error, $status) = output("logger", "-t", "holdfast-marker", $line);
+    give_up("logger failed: $error") if $status;
+    sleep 2 if $always;
+}
+my ($marker) = needed($stamp) =~ /^(holdfast-marker-\d+-\d+)/;
+
+# The kernel's counters show whether the peer acknowledges data, for any forwarder.
+my %acknowledged;
+sub connections {
+    my %open = open_files();
+    my ($sockets, $status) = output("ss", "-tineH", "state", "established", $port ? ("dport", "=", ":$port") : ());
+    give_up("ss failed: $sockets") if $status;
+    my @found;
+    for my $socket (split /\n(?=\S)/, $sockets) {
+        my (undef, $queued, undef, $peer) = split " ", $socket;
+        my %counter = $socket =~ /\b(\w+):(\d+)/g;
+        my $unit = $open{"socket:[$counter{ino}]"} or next;
+        my $address = $peer =~ s/:\d+$|[\[\]]//gr;
+        next if $host eq "" ? $address =~ /^(?:127[.]|::1$)/ : !$named && !$collector{$address};
+        my $bytes = $counter{bytes_acked} // 0;
+        my $state = "sending";
+        $state = "idle" if $bytes < 2 || time - ($counter{lastsnd} // 0) / 1000 < $written - 1;
+        $state = "plain" if $host ne "" && !$counter{bytes_received};
+        $state = "stalled" if $queued && $bytes == ($acknowledged{$counter{ino}} //= $bytes);
+        push @found, "connection $peer $state $unit->{Id} $unit->{UnitFileState}\n";
+    }
+    return @found;
+}
+
+my ($connections, $sent) = ("", 0);
+for my $attempt (0 .. (@running ? $always && $config eq "" ? 1 : 6 : -1)) {
+    sleep 1 if $attempt;
+    $connections = join "", connections();
+    $sent = defined $marker && ($config eq "" || needed("/var/spool/rsyslog/holdfast-sent") =~ /\Q$marker\E$/m);
+    last if $sent && $connections =~ / sending /;
+}
+
+my %open = open_files();
+my $others = join "", map { active_lines($_) } "/etc/rsyslog.conf", grep { /[.]conf$/ && $_ ne $drop_in } entries("/etc/rsyslog.d");
+my $driver = grep { -e "$_/rsyslog/lmnsd_ossl.so" } entries("/usr/lib");
+section("state", join "",
+    "rsyslog @{$units[0]}{qw(LoadState ActiveState UnitFileState)}\n",
+    -l "/etc/systemd/system/multi-user.target.wants/rsyslog.service" ? "linked\n" : (),
+    $driver ? "driver\n" : (),
+    $config eq "" ? () : $named ? "drop-in current\n" : "drop-in other\n",
+    (map { "module $_\n" } grep { $others =~ /(?:load\s*=\s*"|ModLoad\s+)$_\b/i } qw(imfile imjournal)),
+    (map { "running $_->{Id}\n" } @running),
+    (map { "unread $_\n" } grep { -s && !$open{$_} } "/var/log/pveproxy/access.log", "/var/log/pve/tasks/index"),
+    $connections,
+    join(" ", "marker", $sent ? "sent" : "pending", $marker // ()) . "\n");
+section("ca", $config =~ /\Q$ca\E/ ? join "\n", needed($ca) =~ /-BEGIN CERTIFICATE-+\n([^-]+)\n/g : "");
+section("finished");

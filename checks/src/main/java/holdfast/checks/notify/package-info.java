@@ -1,0 +1,4 @@
+@NullMarked
+package holdfast.checks.notify;
+
+import org.jspecify.annotations.NullMarked;

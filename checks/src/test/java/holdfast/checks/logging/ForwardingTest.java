@@ -1,0 +1,116 @@
+package holdfast.checks.logging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.policy.Policies;
+import holdfast.probe.Probe;
+import holdfast.testkit.CheckBench;
+import holdfast.testkit.FakeSource;
+import holdfast.testkit.ScriptNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ForwardingTest {
+
+    private static final String COLLECTOR = "logging: { collector: 'logs.example.com:6514' }";
+    private static final String REQUIRED = "logging: { require_forwarding: true }";
+
+    private static final String CONNECTION = "connection 192.0.2.9:6514 sending rsyslog.service enabled\n";
+
+    /** From Proxmox VE 9.2 after the fix. */
+    private static final String FIXED = "rsyslog loaded active enabled\nlinked\ndriver\ndrop-in current\n"
+            + "running rsyslog.service\n" + CONNECTION + "marker sent holdfast-marker-1798311150-29650\n";
+
+    private static CheckBench bench(String state, String policy) {
+        return bench(new FakeSource(), state, policy);
+    }
+
+    private static CheckBench lookedUp(String state, int status) {
+        return bench(
+                new FakeSource().fails("logging.verify-command", status, ""),
+                state,
+                "logging: { verify_command: find-it }");
+    }
+
+    private static CheckBench bench(FakeSource source, String state, String policy) {
+        return CheckBench.bench(
+                        new Forwarding(),
+                        source.outputs(
+                                "logging.forwarder",
+                                "#: state\n" + state + "\n#= 0\n#: ca\n\n#= 0\n#: finished\n\n#= 0\n"))
+                .under(policy);
+    }
+
+    @Test
+    void baselineSkipsWithoutReadingTheNode() {
+        assertThat(new Forwarding().probe(Policies.builtIn().base()).commands()).isEmpty();
+        CheckBench.bench(new Forwarding(), new FakeSource()).skips("set logging.collector");
+    }
+
+    @Test
+    void stockNodeGetsRsyslogOnlyWithACollector() {
+        String stock = "rsyslog not-found inactive \nmarker pending\n";
+        bench(stock, COLLECTOR).fails("no log forwarder is running").advising("apt-get install rsyslog-openssl");
+        bench(stock, REQUIRED).refusesToFix("no valid log collector");
+        bench(stock + "module imfile\n", COLLECTOR).refusesToFix("already loads imfile");
+    }
+
+    @Test
+    void everyPartIsRequired() {
+        bench(FIXED, COLLECTOR).passes("rsyslog.service sends the logs to 192.0.2.9:6514");
+        bench(FIXED.replace(CONNECTION, ""), COLLECTOR)
+                .fails("TCP connection to logs.example.com:6514")
+                .refusesToFix("unreachable");
+        bench(FIXED.replace("sending", "stalled"), COLLECTOR).fails("does not acknowledge");
+        bench(FIXED.replace("sending", "plain"), COLLECTOR).fails("no TLS session");
+        bench(FIXED.replace("marker sent", "marker pending"), COLLECTOR).fails("has not been sent");
+        bench(FIXED.replace("current", "other"), COLLECTOR).fails("another collector");
+        bench(FIXED.replace("enabled", "disabled"), COLLECTOR).fails("does not start at boot");
+        bench(FIXED + "unread /var/log/pveproxy/access.log\n", COLLECTOR).fails("access.log");
+        bench(FIXED + "something new\n", COLLECTOR).doesNotRecognize("something new");
+    }
+
+    @Test
+    void commandConfirmsTheNodeOrDecidesAlone() {
+        lookedUp(FIXED, 0).passes("which has received");
+        lookedUp(FIXED, 1).fails("did not find holdfast-marker-1798311150-29650");
+        lookedUp(FIXED, 255).isUnknown("status 255");
+        lookedUp(FIXED.replace(CONNECTION, ""), 0).fails("TCP connection");
+        lookedUp("rsyslog not-found inactive\nmarker pending holdfast-marker-1-2\n", 0)
+                .passes("only the journal");
+        assertThat(new Forwarding.State(Rows.parse("marker sent $(id)"), "").marker())
+                .isEmpty();
+    }
+
+    @Test
+    void ownForwarderPassesWithOneMarkedLineADay(@TempDir Path root) throws IOException {
+        ScriptNode node = new ScriptNode(root)
+                .moving("proc|var|usr")
+                .file("/run/other", "")
+                .file("/proc/7/fd/0", "")
+                .file("/etc/rsyslog.conf", "action(type=\"omhttp\" pwd=\"SECRET\")\n")
+                .program("logger", "echo \"$*\" >>@ROOT@/marked")
+                .program(
+                        "systemctl",
+                        "printf 'Id=%s\\nLoadState=loaded\\nActiveState=%s\\nUnitFileState=enabled\\nMainPID=%s\\n\\n'"
+                                + " rsyslog.service inactive 0 vector.service active 7")
+                .program(
+                        "ss",
+                        "printf '0 0 192.0.2.1:5 %s ino:%s sk:1\\n\\t ts bytes_acked:900 lastsnd:4\\n'"
+                                + " 127.0.0.1:514 41 192.0.2.8:22 40 '[2001:db8::9]:514' 42");
+        Files.createSymbolicLink(root.resolve("proc/7/fd/4"), Path.of("socket:[41]"));
+        Files.createSymbolicLink(root.resolve("proc/7/fd/5"), Path.of("socket:[42]"));
+        Probe<?> probe = Forwarding.forwarder("", "", false);
+
+        node.read(probe);
+        CheckBench.bench(new Forwarding(), node.read(probe))
+                .under(REQUIRED)
+                .passes("vector.service sends the logs to [2001:db8::9]:514");
+
+        assertThat(Files.readAllLines(root.resolve("marked"))).hasSize(1);
+        assertThat(Files.readString(root.resolve("out"))).doesNotContain("SECRET");
+    }
+}

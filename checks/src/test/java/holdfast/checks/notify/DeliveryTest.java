@@ -1,0 +1,122 @@
+package holdfast.checks.notify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.policy.Policies;
+import holdfast.testkit.CheckBench;
+import holdfast.testkit.ScriptNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class DeliveryTest {
+
+    private static final String CONFIG = "/etc/pve/notifications.cfg";
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path root;
+
+    @SuppressWarnings("NullAway.Init")
+    private ScriptNode node;
+
+    @BeforeEach
+    void install() throws IOException {
+        node = new ScriptNode(root)
+                .moving("var|proc")
+                .program("sendmail", "exit 1")
+                .program("postfix", "exit 1")
+                .file("/var/spool/postfix/pid/master.pid", "     77\n")
+                .file("/proc/77/comm", "master\n")
+                .file("/etc/pve/user.cfg", "user:root@pam:1:0:::SECRET@example.com:::\n");
+        Files.createSymbolicLink(root.resolve("etc/pve/local"), Path.of("nodes/pve1"));
+    }
+
+    private CheckBench bench() {
+        return CheckBench.bench(
+                new Delivery(),
+                node.read(new Delivery().probe(Policies.builtIn().base())));
+    }
+
+    /** The first records of a queue file of Postfix 3.7. */
+    private void queue(String path, long age) {
+        node.file(
+                "/var/spool/postfix/" + path,
+                "C_            412             192               1               0             412               0T\u0011%d 482915A\u0016create_time SECRET"
+                        .formatted(Instant.now().getEpochSecond() - age));
+    }
+
+    @Test
+    void builtInTargetNeedsAnAddressAndPostfix() {
+        bench().passes("errors are sent to mail-to-root");
+        node.file("/var/spool/postfix/pid/master.pid", "78\n");
+        bench().fails("needs Postfix, which is not running");
+        node.file("/etc/pve/user.cfg", "user:root@pam:1:0::::::\n");
+        bench().fails("mail-to-root has no recipient").offersNoFix();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "disable true|false",
+                "match-severity info,notice|false",
+                "match-severity warning,error|true",
+                "invert-match true|false",
+                "invert-match 1;match-severity info|true",
+                "mode any;match-severity info;match-field exact:type=vzdump|true"
+            })
+    void matcherMustRouteErrors(String rules, boolean routes) {
+        node.file(CONFIG, "matcher: default-matcher\n\ttarget mail-to-root\n\t" + rules.replace(";", "\n\t") + "\n");
+        if (routes) {
+            bench().passes();
+        } else {
+            bench().fails("no enabled matcher");
+        }
+    }
+
+    @Test
+    void anotherTargetReplacesADisabledOneAndItsSecretsStay() throws IOException {
+        String disabled = "sendmail: mail-to-root\n\tdisable true\n\tmailto-user root@pam\n\n";
+        node.file(CONFIG, disabled);
+        bench().fails("mail-to-root is disabled");
+        node.file(CONFIG, disabled + """
+                webhook: chat
+                \turl https://chat.example.com/SECRET
+                \theader name=Authorization,value=SECRET
+                \tcomment SECRET
+
+                matcher: all
+                \ttarget chat
+                """);
+        bench().passes("errors are sent to chat");
+        assertThat(Files.readString(root.resolve("out"))).doesNotContain("SECRET");
+    }
+
+    @Test
+    void invalidLineIsUnknown() throws IOException {
+        node.file(CONFIG, "SECRET\n");
+        bench().doesNotRecognize("line 1 of notifications.cfg is invalid");
+        assertThat(Files.readString(root.resolve("out"))).doesNotContain("SECRET");
+    }
+
+    @Test
+    void onlyOldMailIsStuck() {
+        queue("deferred/A/A1", 600);
+        bench().passes("no mail is stuck");
+        queue("deferred/B/B1", 4000);
+        bench().fails("1 message has been in the mail queue");
+    }
+
+    @Test
+    void unmountedClusterFileSystemIsUnknown() throws IOException {
+        Files.delete(root.resolve("etc/pve/local"));
+        bench().isUnknown("/etc/pve is not mounted");
+    }
+}
