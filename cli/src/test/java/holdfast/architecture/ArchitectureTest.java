@@ -59,6 +59,7 @@ final class ArchitectureTest {
                     "holdfast.check",
                     "holdfast.change",
                     "holdfast.fact",
+                    "holdfast.fact.linux",
                     "holdfast.memory",
                     "holdfast.netfilter",
                     "holdfast.probe",

@@ -1,5 +1,6 @@
 package holdfast.policy;
 
+import holdfast.text.Pem;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,6 +75,10 @@ public record CaFile(String path, List<X509Certificate> authorities) {
         } catch (CertificateException e) {
             throw new InvalidCaFileException(path + " contains an invalid certificate or other data");
         }
+    }
+
+    public List<Pem> asPem() {
+        return authorities.stream().map(Pem::new).toList();
     }
 
     /** Whether the certificate is, or was signed by, one of the root CAs that are valid at that time. */

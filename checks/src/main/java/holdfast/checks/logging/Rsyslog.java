@@ -73,9 +73,7 @@ public final class Rsyslog {
     }
 
     private static List<Pem> certificates(Policy policy) {
-        return policy.logging().collectorCa().authorities().stream()
-                .map(Pem::new)
-                .toList();
+        return policy.logging().collectorCa().asPem();
     }
 
     static Remedy remedy(Rows rows, Policy policy) {
