@@ -1,8 +1,17 @@
 <#-- For Proxmox VE 8 and older. Repositories that another file already lists are left out. -->
 # Written by holdfast for the check updates.possible.
+<#if enterprise>
 <#if pve>
-deb <#if enterprise>https://enterprise<#else>http://download</#if>.proxmox.com/debian/pve ${suite} pve-<#if enterprise>enterprise<#else>no-subscription</#if>
+deb https://enterprise.proxmox.com/debian/pve ${suite} pve-enterprise
 </#if>
 <#list ceph as name>
-deb <#if enterprise>https://enterprise<#else>http://download</#if>.proxmox.com/debian/${name} ${suite} <#if enterprise>enterprise<#else>no-subscription</#if>
+deb https://enterprise.proxmox.com/debian/${name} ${suite} enterprise
 </#list>
+<#else>
+<#if pve>
+deb http://download.proxmox.com/debian/pve ${suite} pve-no-subscription
+</#if>
+<#list ceph as name>
+deb http://download.proxmox.com/debian/${name} ${suite} no-subscription
+</#list>
+</#if>

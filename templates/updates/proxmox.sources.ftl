@@ -1,18 +1,37 @@
 <#-- For Proxmox VE 9 and later. Repositories that another file already lists are left out. -->
 # Written by holdfast for the check updates.possible.
+<#if enterprise>
 <#if pve>
 Types: deb
-URIs: <#if enterprise>https://enterprise<#else>http://download</#if>.proxmox.com/debian/pve
+URIs: https://enterprise.proxmox.com/debian/pve
 Suites: ${suite}
-Components: pve-<#if enterprise>enterprise<#else>no-subscription</#if>
+Components: pve-enterprise
 Signed-By: /usr/share/keyrings/proxmox-archive-keyring.gpg
 
 </#if>
 <#list ceph as name>
 Types: deb
-URIs: <#if enterprise>https://enterprise<#else>http://download</#if>.proxmox.com/debian/${name}
+URIs: https://enterprise.proxmox.com/debian/${name}
 Suites: ${suite}
-Components: <#if enterprise>enterprise<#else>no-subscription</#if>
+Components: enterprise
 Signed-By: /usr/share/keyrings/proxmox-archive-keyring.gpg
 
 </#list>
+<#else>
+<#if pve>
+Types: deb
+URIs: http://download.proxmox.com/debian/pve
+Suites: ${suite}
+Components: pve-no-subscription
+Signed-By: /usr/share/keyrings/proxmox-archive-keyring.gpg
+
+</#if>
+<#list ceph as name>
+Types: deb
+URIs: http://download.proxmox.com/debian/${name}
+Suites: ${suite}
+Components: no-subscription
+Signed-By: /usr/share/keyrings/proxmox-archive-keyring.gpg
+
+</#list>
+</#if>
