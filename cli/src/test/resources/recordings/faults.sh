@@ -21,6 +21,7 @@ case $(hostname) in
     *1) # A token that has expired, and one that never does and has all of root's privileges.
         pveum user token add root@pam old --expire 1700000000 >/dev/null
         pveum user token add root@pam forever --privsep 0 >/dev/null
+        echo 'migration: insecure' >>/etc/pve/datacenter.cfg
         ;;
     *3) systemctl stop corosync ;;
 esac

@@ -48,8 +48,7 @@ final class RecordTool {
     private static void recordLab(Release release, String healthy, String faulty, Path directory) throws IOException {
         try (RealCluster cluster = RealCluster.start(3, release)) {
             cluster.harden();
-            // Recordings are replayed with the default policy, which approves none of these accounts.
-            cluster.node("pve1").sh("pveum user delete " + HealthyAccess.ADMINISTRATOR);
+            // The policy of a replay does not approve these accounts.
             cluster.onEveryNode(node -> node.sh("userdel carl && userdel noisy"));
             Path inventory = Files.writeString(directory.resolve("lab.yml"), cluster.inventory("ops"));
             Path config = Files.writeString(
