@@ -27,7 +27,11 @@ final class PagesTest {
     @FieldSource("CHECKS")
     void pageMatchesCode(Check<?> check) throws IOException {
         String name = check.getClass().getName().replace('.', '/');
-        compare(DOCS.resolve(check.id() + ".md"), GENERATED.formatted((check instanceof CoreCheck ? "library/checks/core.yml" : name + ".java") + " and its page") + Pages.text(check));
+        compare(
+                DOCS.resolve(check.id() + ".md"),
+                GENERATED.formatted((check instanceof CoreCheck ? "library/checks/core.yml" : name + ".java")
+                                + " and its page")
+                        + Pages.text(check));
     }
 
     @Test

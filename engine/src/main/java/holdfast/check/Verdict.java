@@ -16,6 +16,9 @@ public sealed interface Verdict {
     /** Starts the message of a check that is skipped because it has too little history. */
     String COLLECTING = "collecting data";
 
+    /** Starts the message of a check that is skipped until a run is approved. */
+    String NO_APPROVAL = "no approved run";
+
     /** Introduces the exemption in the message of a pass or skip. Stored findings are recognized by it. */
     String EXEMPTED = "exempted by policy";
 

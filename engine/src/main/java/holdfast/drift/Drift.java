@@ -1,6 +1,7 @@
 package holdfast.drift;
 
 import holdfast.check.Severity;
+import holdfast.check.Verdict;
 import holdfast.proxmox.NodeFacts;
 import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
@@ -314,11 +315,17 @@ public record Drift(Baseline since, List<Difference> differences, List<String> r
                                     finding.exemption().isPresent() ? Difference.Kind.ACCEPTED : Difference.Kind.FIXED);
                         case UNKNOWN -> wasReadable ? Optional.of(Difference.Kind.TOLD) : Optional.empty();
                         case PASS, SKIP ->
-                            former.status() == finding.status()
+                            former.status() == finding.status() || isWaiting(former)
                                     ? Optional.empty()
                                     : Optional.of(Difference.Kind.CHANGED);
                     };
             };
+        }
+
+        /** A check that lacked data or an approval starts to pass without any change on the node. */
+        private static boolean isWaiting(Finding skipped) {
+            return skipped.message().startsWith(Verdict.COLLECTING)
+                    || skipped.message().startsWith(Verdict.NO_APPROVAL);
         }
 
         private Optional<Difference.Kind> changed(Finding former, Finding finding) {

@@ -14,7 +14,8 @@ PVE::SafeSyslog::initlog("holdfast");
 my $get_config = \&PVE::Cluster::get_config;
 local *PVE::Cluster::get_config = sub {
     my ($file) = @_;
-    return "user:$user:1:0::::::\n" if $file eq "user.cfg";
+    # Proxmox VE would add an enabled root@pam.
+    return "user:root\@pam:0:0::::::\nuser:$user:1:0::::::\n" if $file eq "user.cfg";
     my $text = $get_config->($file);
     # The account has no second factor, which the realm may require.
     return $file eq "domains.cfg" && defined $text ? $text =~ s/^[ \t]+tfa[ \t].*\n?//mgr : $text;

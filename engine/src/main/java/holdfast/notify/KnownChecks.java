@@ -2,6 +2,7 @@ package holdfast.notify;
 
 import holdfast.check.CheckRegistry;
 import holdfast.result.Finding;
+import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -34,11 +35,25 @@ public final class KnownChecks {
         if (Math.max(now, seen) > 1) {
             conditions.put(KEY, Integer.toString(Math.max(now, seen)));
         }
+        // A node that is unreachable at the upgrade keeps the earlier version until it has been read.
+        for (NodeResult node : run.nodes()) {
+            if (node.state() == NodeResult.State.OK) {
+                conditions.remove(key(node.name()));
+            } else if (seen < now) {
+                conditions.putIfAbsent(key(node.name()), Integer.toString(seen));
+            }
+        }
         return new Notification(
                 all.events().stream()
-                        .filter(event -> since(event.check()) <= seen)
+                        .filter(event -> since(event.check())
+                                <= Integer.parseInt(notified.getOrDefault(
+                                        key(event.subject().name()), Integer.toString(seen))))
                         .toList(),
                 conditions);
+    }
+
+    private static String key(String node) {
+        return KEY + " " + node;
     }
 
     private int version(Run run) {

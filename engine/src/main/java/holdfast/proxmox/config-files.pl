@@ -21,7 +21,7 @@ sub interfaces {
     my ($text) = @_;
     my $plain = join "|", qw(auto allow-\S+ iface source source-directory address netmask gateway mtu hwaddress vrf ip6?-forward);
     my $switch = join "|", qw(type bridge ports bonds mtu options);
-    return options(qr/$plain|(?:bridge|bond|vlan|vxlan|dns)[_-]\S+|ovs_(?:$switch)/, $text);
+    return options(qr/$plain|(?:bridge|bond|vlan|vxlan|dns)[_-]\S+|ovs_(?:$switch)/, $text =~ s/^\s*#.*//mgr =~ s/\\\n//gr);
 }
 sub users {
     my ($text) = @_;
@@ -36,8 +36,9 @@ sub users {
 }
 sub sudoers {
     my ($text) = @_;
-    my @lines = lines($text =~ s/\\\n//gr =~ s/(?:^|\s)#(?!\d|include).*//mgr);
-    return map { /^Defaults\b.*env_/ ? "Defaults " . hidden($_) : s{(/[^\s,]*) ((?:[^,\\]|\\.)+)}{"$1 " . hidden($2)}ger } @lines;
+    # "#" followed by a number is a user ID in a rule. The digest covers what this does not parse as sudo would.
+    my @lines = lines($text =~ s/(?:^|[ \t])#(?!\d+\s+\S+\s*=|include).*//mgr =~ s/\\\n//gr);
+    return ((map { /^Defaults\b.*env_/ ? "Defaults " . hidden($_) : s{(/[^\s,]*) ((?:[^,\\]|\\.)+)}{"$1 " . hidden($2)}ger } @lines), "entire file: " . hidden($text));
 }
 sub files {
     my ($reduce, @paths) = @_;

@@ -1,6 +1,8 @@
 package holdfast.store;
 
 import holdfast.memory.ConfigSnapshot;
+import holdfast.report.json.JsonParts;
+import holdfast.report.json.JsonReader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -23,7 +25,7 @@ public final class Configurations {
     }
 
     /**
-     * Returns a cluster's configuration as it was last seen when a run was stored; empty if there is no such run.
+     * Returns a cluster's configuration as it was last seen when a run was stored; empty if the run did not include it.
      *
      * @throws StoreException if the database cannot be read
      */
@@ -35,6 +37,14 @@ public final class Configurations {
                 return Optional.empty();
             }
             ChainEntry entry = found.getFirst();
+            try {
+                // A run that did not show the differences cannot approve them.
+                if (!JsonParts.run(entry.body()).checks().contains("config.drift")) {
+                    return Optional.empty();
+                }
+            } catch (JsonReader.InvalidReportException e) {
+                throw new StoreException("run %s is damaged: check the history with holdfast history verify", run);
+            }
             List<String> later = new ArrayList<>();
             Sql.query(
                     connection,

@@ -17,6 +17,7 @@ import holdfast.probe.Probe;
 import holdfast.result.Finding;
 import holdfast.result.Finding.Status;
 import holdfast.result.Run;
+import holdfast.run.Runs;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
@@ -50,7 +51,10 @@ final class KnownChecksTest {
     private Map<String, String> state = Map.of();
 
     private List<String> notified(Finding... findings) {
-        Run run = run(0, List.of(node("pve1", findings)));
+        return notified(run(0, List.of(node("pve1", findings))));
+    }
+
+    private List<String> notified(Run run) {
         Notification all = Notification.of(run, state, Optional.empty(), Optional::empty, EnumSet.allOf(Topic.class));
         Notification filtered =
                 new KnownChecks(CheckRegistry.of(List.of(new Later()))).filter(all, run, state, Optional.empty());
@@ -72,6 +76,16 @@ final class KnownChecksTest {
         assertThat(notified(broken, later(Status.FAIL, "too old"))).isEmpty();
         assertThat(notified(broken, later(Status.PASS, "fine"))).containsExactly("updates.possible ended");
         assertThat(notified(broken, later(Status.FAIL, "too old"))).containsExactly("updates.possible began");
+    }
+
+    @Test
+    void aNodeThatWasUnreachableAtTheUpgradeGetsTheSameTreatmentLater() {
+        Finding failing = later(Status.FAIL, "too old");
+        notified(run(0, List.of(node("pve1", OLD), node("pve2", OLD))));
+        assertThat(notified(run(1, List.of(node("pve1", OLD, failing), Runs.unreachable("pve2", "time.skew")))))
+                .containsExactly(" began");
+        assertThat(notified(run(2, List.of(node("pve1", OLD, failing), node("pve2", OLD, failing)))))
+                .containsExactly(" ended");
     }
 
     @Test

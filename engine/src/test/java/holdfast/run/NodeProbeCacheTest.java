@@ -60,7 +60,7 @@ class NodeProbeCacheTest {
     }
 
     @Test
-    void datedLinesKeepTheirFirstScanUntilTheyDisappear() {
+    void datedLinesKeepTheirFirstScanAlsoAfterAShortAbsence() {
         ProbeCommand dated = new ProbeCommand("apt", "list", LIMIT, new CacheMode.Daily(output -> true, true), "");
         Map<String, CachedProbeResult> kept = new HashMap<>();
         List<String> times = new ArrayList<>();
@@ -77,7 +77,7 @@ class NodeProbeCacheTest {
                     .section(CacheMode.Daily.FIRST_SEEN)
                     .ifPresent(section -> times.add(section.text().replace('\n', ' ')));
         }
-        assertThat(times).containsExactly("0 0", "0 0 1", "0 1", "0 4 1");
+        assertThat(times).containsExactly("0 0", "0 0 1", "0 1", "0 0 1");
     }
 
     @Test

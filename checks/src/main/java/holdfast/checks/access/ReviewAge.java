@@ -60,7 +60,8 @@ public final class ReviewAge implements Check.OfCluster<ReviewAge.Facts> {
                         .min(Comparator.naturalOrder()));
         if (due.isEmpty() && days == 0) {
             return Verdict.notApplicable(
-                    "not required: set access.review_days in the policy, or approve a run with --for");
+                    "%s has an end (approve --for), and the policy does not set access.review_days",
+                    Verdict.NO_APPROVAL);
         }
         String last = facts.review()
                 .map(review -> "%s approved a run on %s"

@@ -47,7 +47,7 @@ record BackupJobs(
                     "jobs",
                             "(?:vzdump|realm-sync): \\S+|(?:enabled|all)(?: [01])?|(?:exclude|vmid) [\\d,; ]+|(?:pool|node) \\S+|"
                                     + RETENTION,
-                    "results", "\\S+ (?:ok|failed|pending)",
+                    "results", "\\S+ (?:ok|failed|pending|stuck)",
                     "storages", "\\S+: \\S+|" + RETENTION,
                     "defaults", "node: defaults|" + RETENTION,
                     "pools", "pool: \\S+|vmid(?: [\\d,]+)?"));

@@ -87,7 +87,7 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
         return faults.failure("enabled jobs with retention that succeed and include every guest")
                 .or(() -> Member.unread(members))
                 .orElseGet(() -> Verdict.pass(
-                                "%s in %s, with no failed run%s",
+                                "%s in %s, and no job is known to have failed%s",
                                 Plural.count(first.guests().size() - exempted.size(), "guest"),
                                 Plural.count(jobs.size(), "enabled job"),
                                 onServer ? "; the retention on Proxmox Backup Server is not checked" : "")
@@ -106,6 +106,12 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
                 .filter(member -> BackupJobs.runsOn(job, member.node()))
                 .toList();
         for (Facts member : running) {
+            if ("stuck".equals(member.config().results().get(job.name()))) {
+                faults.add(
+                        FaultId.of("stuck", job.name(), member.node()),
+                        "job %s has been running on %s for more than two days".formatted(job.name(), member.node()),
+                        "find the task on that node: pvenode task list --typefilter vzdump --source active");
+            }
             if ("failed".equals(member.config().results().get(job.name()))) {
                 faults.add(
                         FaultId.of("failed", job.name(), member.node()),

@@ -5,7 +5,9 @@ my $jobs = join "", grep { /^(?:[\w-]+:\s*\S+\s*|\s+(?:$wanted)(?:\s.*)?|\s*)$/ 
 my $results = "";
 for my $id ($jobs =~ /^vzdump:\s*([\w.-]+)/mg) {
     my $state = needed("/var/lib/pve-manager/jobs/vzdump-$id.json") or next;
-    my $result = $state =~ /"state":"(?:created|starting|started)"/ ? "pending"
+    # A job is not started again while its task runs. The task's ID contains its start time.
+    my ($started) = $state =~ /"state":"started"/ ? $state =~ /"UPID:(?:[^:]*:){3}([0-9A-F]{8,9}):/ : ();
+    my $result = defined $started && time - hex $started > 2 * 86_400 ? "stuck" : $state =~ /"state":"(?:created|starting|started)"/ ? "pending"
         : $state !~ /"state":"stopped"/ ? "unrecognized" : $state =~ /"msg":"(?:OK|WARNINGS: \d+)"/ ? "ok" : "failed";
     $results .= "$id $result\n";
 }

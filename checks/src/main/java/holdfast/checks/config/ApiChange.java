@@ -17,8 +17,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A successful API call that can change the configuration, from a member's access log. */
-record ApiChange(Instant at, String user, String address, String method, String path) {
+/**
+ * An API call with status 200 that can change the configuration, from a member's access log.
+ *
+ * @param succeeded false if the result is unknown: for the web interface, errors have that status too
+ */
+record ApiChange(Instant at, String user, String address, String method, String path, boolean succeeded) {
 
     private static final int KEPT = 200;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("dd/MM/uuuu:HH:mm:ss Z", Locale.ROOT);
@@ -54,9 +58,14 @@ record ApiChange(Instant at, String user, String address, String method, String 
     private static Optional<ApiChange> parse(String line) {
         String[] parts = line.split("\t", -1);
         try {
-            return parts.length == 5
+            return parts.length == 6
                     ? Optional.of(new ApiChange(
-                            OffsetDateTime.parse(parts[0], TIME).toInstant(), parts[1], parts[2], parts[3], parts[4]))
+                            OffsetDateTime.parse(parts[0], TIME).toInstant(),
+                            parts[1],
+                            parts[2],
+                            parts[3],
+                            parts[4],
+                            parts[5].equals("json")))
                     : Optional.empty();
         } catch (DateTimeException e) {
             return Optional.empty();
@@ -81,6 +90,7 @@ record ApiChange(Instant at, String user, String address, String method, String 
     }
 
     String describe() {
-        return "%s by %s from %s: %s %s".formatted(at, user, address, method, path);
+        return "%s by %s from %s: %s %s%s"
+                .formatted(at, user, address, method, path, succeeded ? "" : " (result not logged)");
     }
 }

@@ -75,7 +75,8 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                 .filter(approved -> !approved.items().isEmpty())
                 .isEmpty()) {
             return Verdict.notApplicable(
-                    "no approved run has stored this configuration; to compare with this scan: holdfast approve last --why REASON");
+                    "%s has stored this configuration; to compare with this scan: holdfast approve last --why REASON",
+                    Verdict.NO_APPROVAL);
         }
         ConfigSnapshot.Approved approved = read.getFirst().approved().orElseThrow();
         // A member that the approved run could not read has nothing to be compared with.

@@ -22,8 +22,8 @@ for my $log (@logs) {
         my $line = substr($text, $from, index($text, "\n", $from) - $from);
         next if $line =~ m{/(?:qemu|lxc)/\d+/(?!$of_guest)};
         my ($address, $user, $time, $request) = $line =~ /^(?:::ffff:)?(\S+) - (\S+) \[([^\]]+)\] "([^"]*)" 200 / or next;
-        my ($method, $path) = $request =~ m{^(\w+) /api2/\w+(/(?:$watched)[^\s?]{0,200})} or next;
-        push @calls, "$time\t$user\t$address\t$method\t$path\n";
+        my ($method, $format, $path) = $request =~ m{^(\w+) /api2/(\w+)(/(?:$watched)[^\s?]{0,200})} or next;
+        push @calls, "$time\t$user\t$address\t$method\t$path\t$format\n";
     }
 }
 section("position", $position);

@@ -69,7 +69,7 @@ public final class Firewall implements Check.OfNode<GuestFilters> {
         }
         String filter = wanted == GuestFilters.Level.FIREWALL ? "a firewall" : "a firewall and an IP filter";
         Verdict otherwise = filtered == 0
-                ? Verdict.notApplicable("no guest on this node has a network device that needs a firewall")
+                ? Verdict.pass("no guest on this node has a network device that needs a firewall")
                 : Verdict.pass("%s with %s", Plural.count(filtered, "network device"), filter);
         return faults.failure(filter + " on every network device")
                 .orElse(otherwise.exempting("guests.without_firewall", exempted));

@@ -37,7 +37,8 @@ public final class Isolation implements Check.OfNode<List<GuestSettings>> {
         List<GuestSettings> guests =
                 all.stream().filter(guest -> !guest.template()).toList();
         if (guests.isEmpty()) {
-            return Verdict.notApplicable("the node has no guests");
+            // Not a skip, because a migration would then be drift.
+            return Verdict.pass("the node has no guests");
         }
         Faults faults = new Faults();
         List<String> exempted = new ArrayList<>();

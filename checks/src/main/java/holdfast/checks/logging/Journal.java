@@ -18,6 +18,7 @@ public final class Journal {
 
     private static final long DAY = 86_400;
     private static final long MEGABYTE = 1 << 20;
+    private static final long MAX_FIXED_SIZE = 32 * 1024 * MEGABYTE;
     private static final long DEFAULT_CAP = 4096 * MEGABYTE;
 
     private static final Pattern PART = Pattern.compile("(\\d{1,15}(?:\\.\\d+)?)([A-Za-z]*)");
@@ -143,11 +144,21 @@ public final class Journal {
         return seconds < DAY ? Plural.count(seconds / 3600, "hour") : Plural.count(seconds / DAY, "day");
     }
 
-    /** Returns why a higher limit is unsafe: the journal must not take more than half of the free space. */
+    /**
+     * Returns why a higher limit is unsafe. The journal must not take more than half of the free space. That space may be
+     * shared with guests, as on ZFS, so there is also a fixed limit.
+     */
     Optional<String> obstacle() {
-        return usage.filter(now -> isFull(now) && needed(now) > Math.min(room(now), now.used() + now.available() / 2))
-                .map(now -> "at its present rate the journal needs %d MB for %s, and only %d MB are free"
-                        .formatted(needed(now) / MEGABYTE, Plural.count(days, "day"), now.available() / MEGABYTE));
+        return usage.filter(now -> isFull(now)
+                        && needed(now)
+                                > Math.min(MAX_FIXED_SIZE, Math.min(room(now), now.used() + now.available() / 2)))
+                .map(now -> "at its present rate the journal needs %d MB for %s, and %s"
+                        .formatted(
+                                needed(now) / MEGABYTE,
+                                Plural.count(days, "day"),
+                                needed(now) > MAX_FIXED_SIZE
+                                        ? "a fix allows at most %d MB".formatted(MAX_FIXED_SIZE / MEGABYTE)
+                                        : "only %d MB are free".formatted(now.available() / MEGABYTE)));
     }
 
     List<Change> changes() {

@@ -38,7 +38,8 @@ public final class Replication implements Check.OfNode<List<ReplicationJob>> {
     @Override
     public Verdict evaluate(List<ReplicationJob> jobs, Policy policy) {
         if (jobs.isEmpty()) {
-            return Verdict.notApplicable("no guest on this node has an enabled replication job");
+            // Not a skip, because a migration would then be drift.
+            return Verdict.pass("no guest on this node has an enabled replication job");
         }
         Duration grace = jobs.stream().anyMatch(ReplicationJob::running) ? GRACE_WHILE_RUNNING : GRACE;
         Faults faults = new Faults();

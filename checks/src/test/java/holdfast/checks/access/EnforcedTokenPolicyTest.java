@@ -1,29 +1,35 @@
 package holdfast.checks.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.stream.Stream;
+
+import holdfast.access.TokenPolicy;
+import holdfast.check.Member;
 import holdfast.check.Verdict;
 import holdfast.policy.Policies;
-import holdfast.check.Member;
-import holdfast.access.TokenPolicy;
-import org.junit.jupiter.api.Test;
 import holdfast.probe.Reading;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 final class EnforcedTokenPolicyTest {
 
     private static final TokenPolicy STRICT = new TokenPolicy(true, 86_400, true, false);
 
     private static Verdict evaluate(Reading<TokenPolicy> enforced, Boolean... supported) {
-        return new EnforcedTokenPolicy().evaluate(
-                Stream.of(supported).map(one -> new Member<>("pve", Reading.known(new EnforcedTokenPolicy.Facts(one, enforced)))).toList(),
-                Policies.builtIn().base());
+        return new EnforcedTokenPolicy()
+                .evaluate(
+                        Stream.of(supported)
+                                .map(one -> new Member<>(
+                                        "pve", Reading.known(new EnforcedTokenPolicy.Facts(one, enforced))))
+                                .toList(),
+                        Policies.builtIn().base());
     }
 
     @Test
     void requiresALifetimeAndPrivilegeSeparationOnceEveryMemberSupportsThem() {
         assertThat(evaluate(Reading.known(STRICT), true, true)).isInstanceOf(Verdict.Pass.class);
         assertThat(evaluate(Reading.known(TokenPolicy.NONE), true).because())
-                .isEqualTo("a new token can be valid for more than 365 days; a new token can lack privilege separation");
+                .isEqualTo(
+                        "a new token can be valid for more than 365 days; a new token can lack privilege separation");
         assertThat(evaluate(Reading.known(TokenPolicy.NONE), true, false)).isInstanceOf(Verdict.NotApplicable.class);
         assertThat(evaluate(Reading.unknown("unreadable"), true)).isInstanceOf(Verdict.Unknown.class);
     }

@@ -49,6 +49,13 @@ final class JobsTest {
     }
 
     @Test
+    void aRunThatNeverEndsFails() {
+        node(Transcripts.read("guests-pve9/jobs.txt")
+                        .replaceFirst("(?s)#: results.*?#=", "#: results\nnightly stuck\n#="))
+                .fails("for more than two days");
+    }
+
+    @Test
     void theJobOverridesTheStorageWhichOverridesTheNode() {
         String keep = "\tprune-backups keep-last=3\n";
         String all = "\tprune-backups keep-all=1\n";

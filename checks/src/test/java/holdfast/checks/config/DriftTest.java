@@ -1,49 +1,60 @@
 package holdfast.checks.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import holdfast.proxmox.ConfigFiles;
-import java.util.stream.Stream;
+
+import holdfast.check.Member;
 import holdfast.check.Verdict;
 import holdfast.memory.ConfigSnapshot;
-import java.time.Instant;
 import holdfast.policy.Policies;
-import java.util.Map;
-import holdfast.check.Member;
-import java.util.Set;
-import org.junit.jupiter.api.Test;
+import holdfast.probe.Reading;
+import holdfast.proxmox.ConfigFiles;
+import holdfast.testkit.FakeSource;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
-import holdfast.probe.Reading;
-import holdfast.testkit.FakeSource;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 final class DriftTest {
 
-    private static final Map<String, String> APPROVED = Map.of("pve1:/", "", "pve2:/", "", "vm:100", "net0: bridge=vmbr0\n", "pve2:/etc/sudoers", "root ALL=ALL\n");
+    private static final Map<String, String> APPROVED =
+            Map.of("pve1:/", "", "pve2:/", "", "vm:100", "net0: bridge=vmbr0\n", "pve2:/etc/sudoers", "root ALL=ALL\n");
 
     private static ConfigFiles member(String node, Map<String, String> guests, String... all) {
         Map<String, String> own = new HashMap<>(guests);
         own.put(node + ":/", "");
-        return new ConfigFiles(node, true, Map.of(), own, guests.containsKey("vm:100") ? Set.of("100") : Set.of(), Set.of(all));
+        return new ConfigFiles(
+                node, true, Map.of(), own, guests.containsKey("vm:100") ? Set.of("100") : Set.of(), Set.of(all));
     }
 
     private static Verdict evaluate(List<ApiChange> calls, ConfigFiles... members) {
-        var approved = Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, APPROVED, List.of("fix second")));
-        return new Drift().evaluate(
-                Stream.of(members).map(files -> new Member<>(files.node(), Reading.known(new Drift.Facts(files, calls, approved)))).toList(),
-                Policies.builtIn().base());
+        var approved =
+                Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, APPROVED, List.of("fix second")));
+        return new Drift()
+                .evaluate(
+                        Stream.of(members)
+                                .map(files -> new Member<>(
+                                        files.node(), Reading.known(new Drift.Facts(files, calls, approved))))
+                                .toList(),
+                        Policies.builtIn().base());
     }
 
     @Test
     void whatWasNotReadIsNotRemovedButWhatNoLongerExistsIs() {
-        assertThat(evaluate(List.of(), member("pve1", Map.of(), "pve1", "pve2", "100"))).isInstanceOf(Verdict.Pass.class);
+        assertThat(evaluate(List.of(), member("pve1", Map.of(), "pve1", "pve2", "100")))
+                .isInstanceOf(Verdict.Pass.class);
         assertThat(evaluate(List.of(), member("pve1", Map.of(), "pve1")).because())
-                .isEqualTo("member pve2 removed (author unknown); pve2:/etc/sudoers removed (author unknown); network devices of vm:100 removed (author unknown)");
+                .isEqualTo(
+                        "member pve2 removed (author unknown); pve2:/etc/sudoers removed (author unknown); network devices of vm:100 removed (author unknown)");
     }
 
     @Test
     void aMemberThatTheApprovedRunDidNotReadIsUnknown() {
-        assertThat(evaluate(List.of(), member("pve3", Map.of("pve3:/etc/sudoers", "x\n"), "pve1", "pve2", "pve3", "100")))
+        assertThat(evaluate(
+                        List.of(), member("pve3", Map.of("pve3:/etc/sudoers", "x\n"), "pve1", "pve2", "pve3", "100")))
                 .isInstanceOf(Verdict.Unknown.class);
     }
 
@@ -51,13 +62,14 @@ final class DriftTest {
     void onlyCallsOnTheSameGuestAreNamed() {
         Instant later = FakeSource.NOW.plusSeconds(5);
         List<ApiChange> calls = List.of(
-                new ApiChange(later, "ann@pve", "192.0.2.1", "PUT", "/nodes/pve1/qemu/100/config"),
-                new ApiChange(later, "bob@pve", "192.0.2.1", "PUT", "/nodes/pve1/qemu/1000/config"));
+                new ApiChange(later, "ann@pve", "192.0.2.1", "PUT", "/nodes/pve1/qemu/100/config", false),
+                new ApiChange(later, "bob@pve", "192.0.2.1", "PUT", "/nodes/pve1/qemu/1000/config", true));
 
         assertThat(evaluate(calls, member("pve1", Map.of("vm:100", "net0: bridge=vmbr1\n"), "pve1", "pve2", "100")))
                 .isInstanceOfSatisfying(Verdict.Fail.class, fail -> {
                     assertThat(fail.because()).isEqualTo("network devices of vm:100 changed (API calls by ann@pve)");
                     assertThat(fail.evidence()).endsWith("-net0: bridge=vmbr0", "+net0: bridge=vmbr1");
+                    assertThat(fail.evidence()).anyMatch(line -> line.endsWith("(result not logged)"));
                     assertThat(fail.advice()).anyMatch(step -> step.contains("fix second"));
                 });
     }

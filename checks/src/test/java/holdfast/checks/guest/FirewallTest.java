@@ -49,7 +49,7 @@ final class FirewallTest {
         node(off).under("profile: enhanced").fails("has no firewall").advising("datacenter firewall");
         node(off)
                 .under("{profile: enhanced, guests: {without_firewall: [100, 101]}}")
-                .skips("exempted by policy");
+                .passes("exempted by policy");
     }
 
     @Test

@@ -56,6 +56,6 @@ final class IsolationTest {
                                         section("guests", "ct:9\t512\t1\t8\thost=privileged unprivileged\ttemplate\n")
                                                 + section("trunks", "")
                                                 + finished()))
-                .skips("no guests");
+                .passes("no guests");
     }
 }

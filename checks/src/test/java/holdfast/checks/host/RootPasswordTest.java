@@ -1,20 +1,25 @@
 package holdfast.checks.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import holdfast.fact.Observation;
+
+import holdfast.check.Severity;
 import holdfast.check.Verdict;
+import holdfast.fact.Observation;
 import holdfast.policy.Policies;
+import holdfast.probe.Reading;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import java.util.List;
-import holdfast.check.Severity;
-import holdfast.probe.Reading;
 
 final class RootPasswordTest {
 
     private static Verdict enhanced(String state, int days) {
-        Observation root = Observation.of("user root", Map.of("password", state, "password_age", Long.toString(days * 86_400L)));
-        return new RootPassword().evaluate(Reading.known(List.of(root)), Policies.builtIn("enhanced").base());
+        Observation root =
+                Observation.of("user root", Map.of("password", state, "password_age", Long.toString(days * 86_400L)));
+        return new RootPassword()
+                .evaluate(
+                        Reading.known(List.of(root)),
+                        Policies.builtIn("enhanced").base());
     }
 
     @Test
@@ -22,6 +27,8 @@ final class RootPasswordTest {
         assertThat(enhanced("set", 365)).isInstanceOf(Verdict.Pass.class);
         assertThat(enhanced("set", 366)).isInstanceOf(Verdict.Fail.class);
         assertThat(enhanced("locked", 999)).isInstanceOf(Verdict.Pass.class);
-        assertThat(enhanced("empty", 0)).isInstanceOfSatisfying(Verdict.Fail.class, fail -> assertThat(fail.severity()).contains(Severity.CRITICAL));
+        assertThat(enhanced("empty", 0))
+                .isInstanceOfSatisfying(
+                        Verdict.Fail.class, fail -> assertThat(fail.severity()).contains(Severity.CRITICAL));
     }
 }

@@ -59,6 +59,6 @@ final class ReplicationTest {
     void aRunningJobHasADayAndADisabledOneIsLeftOut() {
         after(20, "", ",\"pid\":77").passes();
         after(30, "", ",\"pid\":77").fails("overdue");
-        after(30, "\tdisable 1\n", "").skips("no guest");
+        after(30, "\tdisable 1\n", "").passes("no guest");
     }
 }

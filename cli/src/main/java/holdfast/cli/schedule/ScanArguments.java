@@ -136,6 +136,12 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                 settings.get(key).ifPresent(setting -> add(all, parsed, setting));
             }
         }
+        if (!parsed.hasMatchedOption(SettingKey.POLICY.option())
+                && settings.get(SettingKey.POLICY)
+                        .filter(setting -> !setting.trusted())
+                        .isPresent()) {
+            all.add(new Argument.Text("--untrusted-policy"));
+        }
         List<Path> given = parsed.matchedOptionValue(SettingKey.CHECKS_DIR.option(), List.<Path>of());
         for (Path directory : CheckSources.directories(settings, given)) {
             Argument word = file(FileUse.CHECKS, "", directory.toString());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
 import holdfast.cli.TemporaryDirectory;
-import holdfast.lab.access.HealthyAccess;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.Release;
 import java.io.IOException;

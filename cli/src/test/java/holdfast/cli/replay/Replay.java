@@ -1,9 +1,9 @@
 package holdfast.cli.replay;
 
-import holdfast.lab.access.HealthyAccess;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
 import holdfast.cli.replay.Recording.Output;
+import holdfast.lab.access.HealthyAccess;
 import holdfast.node.Command;
 import holdfast.node.Connection;
 import holdfast.node.Connector;
@@ -115,14 +115,18 @@ public final class Replay implements Connector {
     /** What the recorded clusters need to pass: their named administrator, and support for Proxmox VE 8. */
     private String policy() {
         return "{\"access\": {\"administrators\": [\"%s\"]}%s}"
-                .formatted(HealthyAccess.ADMINISTRATOR, name.startsWith("pve8") ? ", \"updates\": {\"supported_until\": \"2099-12-31\"}" : "");
+                .formatted(
+                        HealthyAccess.ADMINISTRATOR,
+                        name.startsWith("pve8") ? ", \"updates\": {\"supported_until\": \"2099-12-31\"}" : "");
     }
 
     /** Limits the inventory to these nodes. */
     public Replay only(String... nodes) {
         try {
             Files.writeString(
-                    inventory(), "[pve]\n%s\n[pve:vars]\nansible_become=true\nholdfast=%s\n".formatted(String.join("\n", nodes), policy()));
+                    inventory(),
+                    "[pve]\n%s\n[pve:vars]\nansible_become=true\nholdfast=%s\n"
+                            .formatted(String.join("\n", nodes), policy()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

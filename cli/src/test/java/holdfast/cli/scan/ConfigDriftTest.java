@@ -71,7 +71,9 @@ final class ConfigDriftTest {
         Invocation first = scan("config.drift");
         assertThat(first.with("skip")).hasSize(1);
         approve("last");
-        assertThat(drift().get("status").asString()).isEqualTo("pass");
+        Invocation unchanged = scan("config.drift", "--since", "approved", "--fail-on-drift");
+        assertThat(unchanged.with("pass")).hasSize(1);
+        assertThat(unchanged.code()).isZero();
 
         SimulatedNode node = cluster.node(2);
         String rules = node.read("/etc/pve/firewall/cluster.fw");
@@ -104,6 +106,16 @@ final class ConfigDriftTest {
     }
 
     @Test
+    void aCommentDoesNotHideTheNextSudoRule() {
+        SimulatedNode node = cluster.node(1).file("/etc/sudoers.d/ops", "# note\n");
+        scan("config.drift");
+        approve("last");
+        node.file("/etc/sudoers.d/ops", "# note \\\nevil ALL=(ALL) NOPASSWD: ALL\n");
+        assertThat(drift().get("evidence").valueStream().map(JsonNode::asString))
+                .contains("+evil ALL=(ALL) NOPASSWD: ALL");
+    }
+
+    @Test
     void anUnreachableMemberIsNotReportedAsRemoved() {
         scan("config.drift");
         approve("last");
@@ -116,8 +128,10 @@ final class ConfigDriftTest {
         SimulatedNode node = cluster.node(1);
         Map<String, String> files = Map.of(
                 "/etc/cron.d/sync", "* * * * * root curl -u me:%s https://example.invalid\n",
-                "/etc/sudoers.d/db", "ops ALL=(root) /bin/mysql -p%1$s # %1$s\nDefaults env_keep += \"KEY=%1$s\"\n",
-                "/etc/network/interfaces.d/wg", "iface wg0 inet manual\n\twpa-psk %1$s\n\tpost-up wg set %1$s\n%1$s\n",
+                "/etc/sudoers.d/db",
+                        "ops ALL=(root) /bin/mysql -p%1$s # %1$s\n#2024 %1$s\nDefaults env_keep += \"KEY=%1$s\"\n",
+                "/etc/network/interfaces.d/wg",
+                        "iface wg0 inet manual\n\twpa-psk %1$s\n\tpost-up wg set \\\naddress %1$s\n%1$s\n",
                 "/etc/pve/storage.cfg", "cifs: share\n\tpassword %1$s\n\tapi_key %1$s\n",
                 "/etc/pve/user.cfg", "user:old@pve:1:0:::::%1$s:\n%1$s\n",
                 "/etc/pve/local/lxc/102.conf", "#%1$s\nlxc.environment: KEY=%1$s\nlxc.hook.start: /bin/x %1$s\n",

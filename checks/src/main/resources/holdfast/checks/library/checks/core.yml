@@ -8,17 +8,19 @@
   applies_to: { proxmox: true }
   require:
     - file: /sys/devices/system/cpu/vulnerabilities/*
-      not_contains: Vulnerable
+      not_matches: "Vulnerable|VMX: vulnerable"
   recognized:
     - file: /sys/devices/system/cpu/vulnerabilities/*
       matches: "^(Not affected|(KVM: )?Mitigation: )"
   advice:
-    - "see what the kernel reports: grep -r Vulnerable /sys/devices/system/cpu/vulnerabilities"
+    - "see what the kernel reports: grep -ri vulnerable /sys/devices/system/cpu/vulnerabilities"
     - install intel-microcode or amd64-microcode or update the firmware, remove mitigations=off from the kernel command line, and reboot
   tests:
     - given: [{ file: /sys/devices/system/cpu/vulnerabilities/*, content: "Mitigation: PTI" }]
       then: pass
     - given: [{ file: /sys/devices/system/cpu/vulnerabilities/*, content: "Mitigation: Retpolines; BHI: Vulnerable" }]
+      then: fail
+    - given: [{ file: /sys/devices/system/cpu/vulnerabilities/*, content: "Mitigation: PTE Inversion; VMX: vulnerable" }]
       then: fail
     - given: [{ file: /sys/devices/system/cpu/vulnerabilities/*, content: "Unknown: No mitigations" }]
       then: unknown
