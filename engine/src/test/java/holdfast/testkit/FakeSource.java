@@ -1,6 +1,8 @@
 package holdfast.testkit;
 
 import holdfast.memory.ApiUsageHistory;
+import holdfast.memory.ConfigSnapshot;
+import holdfast.memory.Review;
 import holdfast.probe.ClockOffset;
 import holdfast.probe.LoginTest;
 import holdfast.probe.LoginUsed;
@@ -29,6 +31,8 @@ public final class FakeSource implements Source {
     private Instant now = NOW;
     private LoginUsed login = new LoginUsed("ops", true);
     private final Map<String, LoginTest.Result> loginResults = new TreeMap<>();
+    private Optional<Review> review = Optional.empty();
+    private Optional<ConfigSnapshot.Approved> approved = Optional.empty();
     private ApiUsageHistory memory = ApiUsageHistory.NONE;
     private @Nullable IdentityHashMap<Probe<?>, Parsed> cache;
     private final IdentityHashMap<Probe<?>, Reading<?>> combined = new IdentityHashMap<>();
@@ -80,6 +84,8 @@ public final class FakeSource implements Source {
         copy.login = login;
         copy.loginResults.putAll(loginResults);
         copy.memory = memory;
+        copy.review = review;
+        copy.approved = approved;
         copy.cache = cache;
         return copy;
     }
@@ -168,6 +174,22 @@ public final class FakeSource implements Source {
     }
 
     /** Sets the data retained from earlier scans. The default is none. */
+    public FakeSource approved(Review last, ConfigSnapshot.Approved config) {
+        review = Optional.of(last);
+        approved = Optional.of(config);
+        return this;
+    }
+
+    @Override
+    public Optional<Review> review() {
+        return review;
+    }
+
+    @Override
+    public Optional<ConfigSnapshot.Approved> approvedConfig() {
+        return approved;
+    }
+
     public FakeSource remembers(ApiUsageHistory known) {
         memory = known;
         return this;

@@ -47,6 +47,9 @@ public final class RootPassword implements Check.OfNode<Reading<List<Observation
                     .severity(Severity.CRITICAL)
                     .expected("a password");
         }
+        if (!state.matches("locked|set")) {
+            return Verdict.unknown("the state of root's password is not recognized");
+        }
         if (state.equals("locked") || maxDays == 0) {
             return Verdict.pass("root's password is %s", state);
         }

@@ -192,6 +192,9 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
                     policy);
         }
         String unit = sending.get().get(2);
+        if (!sending.get().getLast().matches("disabled|enabled|static|generated|indirect|alias")) {
+            return unknown("it is unknown whether %s starts at boot", unit);
+        }
         return sending.get().contains("disabled")
                 ? fixable(fail("%s does not start at boot", unit).comparedOn("disabled", unit), state, policy)
                 : pass("%s sends the logs to %s", unit, sending.get().getFirst());

@@ -193,7 +193,7 @@ public final class AccessFixture {
         return this;
     }
 
-    AccessFixture guests(int... numbers) {
+    public AccessFixture guests(int... numbers) {
         StringBuilder ids = new StringBuilder();
         for (int number : numbers) {
             ids.append(ids.isEmpty() ? "" : ",\n")

@@ -1,5 +1,6 @@
 package holdfast.checks.access;
 
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.access.TokenPolicy;
@@ -7,6 +8,9 @@ import holdfast.check.Member;
 import holdfast.check.Verdict;
 import holdfast.policy.Policies;
 import holdfast.probe.Reading;
+import holdfast.testkit.CheckBench;
+import holdfast.testkit.FakeSource;
+import holdfast.testkit.SectionOutput;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -32,5 +36,22 @@ final class EnforcedTokenPolicyTest {
                         "a new token can be valid for more than 365 days; a new token can lack privilege separation");
         assertThat(evaluate(Reading.known(TokenPolicy.NONE), true, false)).isInstanceOf(Verdict.NotApplicable.class);
         assertThat(evaluate(Reading.unknown("unreadable"), true)).isInstanceOf(Verdict.Unknown.class);
+    }
+
+    @Test
+    void readsTheVersionAndDatacenterCfg() {
+        FakeSource node = AccessFixture.with("")
+                .tokenPolicy("max-lifetime=86400,require-privilege-separation=1")
+                .source()
+                .outputs(
+                        "node.facts",
+                        section("hostname", "pve1")
+                                + section("os-release", "ID=debian")
+                                + section("kernel", "7.0")
+                                + section("packages", "pve-manager 9.3.1 installed")
+                                + SectionOutput.finished());
+        CheckBench.bench(new EnforcedTokenPolicy(), node)
+                .passesThoughUnread("expire within 365 days")
+                .detectsMutations();
     }
 }

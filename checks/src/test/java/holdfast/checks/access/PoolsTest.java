@@ -33,6 +33,7 @@ final class PoolsTest {
                 .notShowing("101");
         with("", 100)
                 .under("profile: enhanced")
-                .passes("every guest is in a pool, and no person has a direct permission");
+                .passes("every guest is in a pool, and no person has a direct permission")
+                .detectsMutations();
     }
 }

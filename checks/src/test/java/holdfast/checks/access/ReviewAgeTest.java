@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.check.Member;
 import holdfast.check.Verdict;
+import holdfast.memory.ConfigSnapshot;
 import holdfast.memory.Review;
 import holdfast.policy.Policies;
 import holdfast.probe.Reading;
+import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -44,5 +47,16 @@ final class ReviewAgeTest {
         assertThat(evaluate("baseline", approved(999, 0))).isInstanceOf(Verdict.NotApplicable.class);
         assertThat(evaluate("baseline", Optional.empty())).isInstanceOf(Verdict.NotApplicable.class);
         assertThat(evaluate("enhanced", Optional.empty())).isInstanceOf(Verdict.Fail.class);
+    }
+
+    @Test
+    void readsTheApprovalFromTheHistory() {
+        FakeSource node = new FakeSource()
+                .approved(
+                        approved(1, 30).orElseThrow(),
+                        new ConfigSnapshot.Approved("run", FakeSource.NOW, Map.of(), List.of()));
+        CheckBench.bench(new ReviewAge(), node)
+                .passesThoughUnread("ann approved a run on 2026-11-21")
+                .detectsMutations();
     }
 }

@@ -64,7 +64,9 @@ final class UnusedUsersTest {
 
     @Test
     void shortLogConfirmsUseButNotDisuse() {
-        bench(new UnusedUsers(), compliant().source()).passes("used or created within the last 90 days");
+        bench(new UnusedUsers(), compliant().source())
+                .passes("used or created within the last 90 days")
+                .detectsMutations();
         bench(new UnusedUsers(), compliant().log(log("alice@pve", "carol@pve")).source())
                 .skips("collecting data, day 10 of 90: no use of bob@pve");
     }

@@ -1,14 +1,19 @@
 package holdfast.checks.config;
 
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.check.Member;
 import holdfast.check.Verdict;
 import holdfast.memory.ConfigSnapshot;
+import holdfast.memory.Review;
 import holdfast.policy.Policies;
 import holdfast.probe.Reading;
 import holdfast.proxmox.ConfigFiles;
+import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.RecordedMember;
+import holdfast.testkit.Transcripts;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -72,5 +77,22 @@ final class DriftTest {
                     assertThat(fail.evidence()).anyMatch(line -> line.endsWith("(result not logged)"));
                     assertThat(fail.advice()).anyMatch(step -> step.contains("fix second"));
                 });
+    }
+
+    @Test
+    void anyChangeOfTheRecordedFilesIsDetected() {
+        FakeSource node = RecordedMember.of("quorate", "pve1")
+                .outputs("config.files", Transcripts.read("guests-pve9/config.txt"))
+                .outputs("guest.settings", Transcripts.read("guests-pve9/guests.txt"))
+                .outputs("config.calls", section("position", "1 0") + section("calls", ""));
+        ConfigSnapshot stored =
+                ConfigFiles.snapshot(List.of(ConfigFiles.PROBE.read(node).orThrow()));
+        node.approved(
+                new Review("ann", FakeSource.NOW, Optional.empty()),
+                new ConfigSnapshot.Approved("first", FakeSource.NOW, stored.items(), List.of()));
+
+        CheckBench.bench(new Drift(), node)
+                .passesThoughUnread("unchanged since run first")
+                .detectsMutations();
     }
 }

@@ -4,10 +4,7 @@ import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
 
-import holdfast.access.AccessFiles;
 import holdfast.checks.access.AccessFixture;
-import holdfast.probe.Output;
-import holdfast.probe.Reading;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import org.junit.jupiter.api.Test;
@@ -18,15 +15,9 @@ final class TenantSeparationTest {
             "access: {tenants: [{name: acme, members: ['@a'], pools: [acme]%s}, {name: umbra, members: ['@u'], paths: [/vms/101]}]}";
 
     private static FakeSource member(String guests, String trunks) {
-        String files = ((Reading.Known<Output>) AccessFixture.with("pool:acme::::\npool:acme/web::100::\n")
-                        .source()
-                        .output(AccessFiles.PROBE.commands().findFirst().orElseThrow()))
-                .value()
-                .stdout();
-        String list =
-                "{\"ids\": {\"100\": {\"node\": \"pve1\", \"type\": \"qemu\"}, \"101\": {\"node\": \"pve1\", \"type\": \"qemu\"}}}";
-        return new FakeSource()
-                .outputs("access.files", section("vmlist", list) + files)
+        return AccessFixture.with("pool:acme::::\npool:acme/web::100::\n")
+                .guests(100, 101)
+                .source()
                 .outputs("guest.settings", section("guests", guests) + section("trunks", trunks) + finished())
                 .outputs("guest.filters", section("configured", "100\n101\n") + section("links", "") + finished());
     }
@@ -43,7 +34,7 @@ final class TenantSeparationTest {
 
     @Test
     void differentBridgesVlansOrFirewallsSeparateTenants() {
-        with("bridge=vmbr0", "bridge=vmbr1", "").passes("2 guests");
+        with("bridge=vmbr0", "bridge=vmbr1", "").passes("2 guests").detectsMutations();
         with("bridge=vmbr0,tag=5", "bridge=vmbr0,tag=6", "vmbr0").passes();
         with("bridge=vmbr0", "bridge=vmbr0,tag=6", "").passes();
         with("bridge=vmbr0,firewall=1", "bridge=vmbr0,firewall=1", "").passes();

@@ -16,7 +16,10 @@ final class StateTest {
 
     @Test
     void armedHaPasses() {
-        with(FencingTest.files("healthy", 0)).passes("HA is armed").neverPassesUnread();
+        with(FencingTest.files("healthy", 0))
+                .passes("HA is armed")
+                .neverPassesUnread()
+                .detectsMutations();
     }
 
     @Test

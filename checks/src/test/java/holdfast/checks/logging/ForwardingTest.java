@@ -60,7 +60,9 @@ final class ForwardingTest {
 
     @Test
     void everyPartIsRequired() {
-        bench(FIXED, COLLECTOR).passes("rsyslog.service sends the logs to 192.0.2.9:6514");
+        bench(FIXED, COLLECTOR)
+                .passes("rsyslog.service sends the logs to 192.0.2.9:6514")
+                .detectsMutations();
         bench(FIXED.replace(CONNECTION, ""), COLLECTOR)
                 .fails("TCP connection to logs.example.com:6514")
                 .refusesToFix("unreachable");

@@ -31,15 +31,17 @@ final class ExemptionTest {
         };
         assertThat(cluster.run(scan).code()).isEqualTo(1);
 
-        Files.writeString(policy, "access: { without_second_factor: [root@pam] }\n");
+        Files.writeString(policy, "access: { without_second_factor: [anna.admin@pve, root@pam] }\n");
         Invocation exempted = cluster.run(scan);
         assertThat(exempted.code()).isZero();
         assertThat(exempted.out())
                 .contains(
-                        "access.second-factor on cluster recorded: exempted by policy (access.without_second_factor: root@pam)",
+                        "access.second-factor on cluster recorded: exempted by policy (access.without_second_factor: anna.admin@pve, root@pam)",
                         "1 accepted")
                 .doesNotContain("newly fixed");
-        assertThat(notices).content().contains("exempted by policy (access.without_second_factor: root@pam)");
+        assertThat(notices)
+                .content()
+                .contains("exempted by policy (access.without_second_factor: anna.admin@pve, root@pam)");
 
         for (String format : ReportFormat.labels()) {
             String report = cluster.program()
@@ -51,7 +53,7 @@ final class ExemptionTest {
                     .contains(
                             format.equals("prometheus")
                                     ? "holdfast_check_exempted{"
-                                    : "access.without_second_factor: root@pam");
+                                    : "access.without_second_factor: anna.admin@pve, root@pam");
             assertThat(format.equals("csv") || report.contains("baseline"))
                     .as("%s names the profile", format)
                     .isTrue();
