@@ -1,0 +1,40 @@
+package holdfast.cli.fix;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Program;
+import holdfast.lab.container.RealCluster;
+import holdfast.lab.container.RealNode;
+import holdfast.lab.container.Release;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** {@code ceph.health} with Debian's Ceph monitor. */
+@Tag("containers")
+@Tag("exhaustive")
+final class CephHealthRealTest {
+
+    @ParameterizedTest
+    @EnumSource(Release.class)
+    void reportsCephsOwnCodesAndAHungMonitorIsUnknown(Release release, @TempDir Path directory) {
+        try (RealCluster cluster = RealCluster.standalone(1, release)) {
+            RealNode node = cluster.node("pve1");
+            node.startCephMonitor();
+            node.sh("ceph osd set noout 2>&1");
+            node.await("the warning", "ceph health | grep -q noout");
+            List<String> scan = new ArrayList<>(new RealFix(cluster, directory)
+                    .arguments("ops", "{}", "--checks", "ceph.health", "--format", "json"));
+            scan.set(0, "scan");
+            Program program = Program.in(directory.resolve("state"));
+
+            assertThat(program.run(scan).out()).contains("OSDMAP_FLAGS: noout flag(s) set");
+            node.sh("kill -STOP $(pidof ceph-mon)");
+            assertThat(program.run(scan).with("unknown")).containsExactly("pve1 ceph.health");
+        }
+    }
+}
