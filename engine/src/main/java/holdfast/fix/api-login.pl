@@ -2,10 +2,14 @@
 # The account is a Proxmox VE user only in this process, so the configuration of the cluster does not change.
 require AnyEvent;
 require IO::Socket::IP;
-require PVE::API2;
+require PVE::API2::AccessControl;
 require PVE::APIServer::Formatter::Standard;
 require PVE::HTTPServer;
 require URI::Escape;
+
+# Loading the complete API would take three times as long.
+push @PVE::API2::ISA, "PVE::RESTHandler";
+PVE::API2->register_method({ subclass => "PVE::API2::AccessControl", path => "access" });
 
 my $user = "$ARGV[0]\@pam";
 chomp(my $password = readline STDIN);
