@@ -11,6 +11,7 @@ import holdfast.journal.JournalEnd;
 import holdfast.journal.JournalException;
 import holdfast.memory.ApiUsageHistory;
 import holdfast.memory.CachedProbeResult;
+import holdfast.memory.ConfigSnapshot;
 import holdfast.report.json.JsonReport;
 import holdfast.result.ClusterResult;
 import holdfast.result.NodeResult;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -196,6 +198,50 @@ abstract class StoreContract {
             assertThat(store.list(RunFilter.ALL)).hasSize(1);
             add(store, SampleRuns.fleet(2, 2, 3));
             assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
+        }
+    }
+
+    @Test
+    void eachRunKeepsTheConfigurationThatItSawAlsoAfterPruning() throws StoreException {
+        List<Map<String, String>> days =
+                List.of(Map.of("/a", "1", "/b", "1"), Map.of("/a", "2"), Map.of("/a", "3", "/c", "1"));
+        try (Store store = open()) {
+            for (int day = 1; day <= days.size(); day++) {
+                store.configurations()
+                        .add(Map.of("one", new ConfigSnapshot(new TreeMap<>(days.get(day - 1)), Set.of())));
+                Run run = SampleRuns.empty(day, "scan", "fleet");
+                add(
+                        store,
+                        new Run(
+                                run.id(),
+                                run.command(),
+                                run.startedAt(),
+                                run.finishedAt(),
+                                run.context(),
+                                List.of("config.drift"),
+                                List.of(),
+                                List.of()));
+            }
+            add(store, SampleRuns.empty(4, "scan", "without the check"));
+            store.approve(SampleRuns.id(1), "ann", "as agreed", NOW);
+            assertThat(store.pruner().prune(new Retention.Last(1), "ann", NOW)).containsExactly(SampleRuns.id(2));
+
+            assertThat(store.configurations()
+                            .at(SampleRuns.id(1), "one")
+                            .orElseThrow()
+                            .items())
+                    .isEqualTo(days.get(0));
+            assertThat(store.configurations()
+                            .at(SampleRuns.id(3), "one")
+                            .orElseThrow()
+                            .items())
+                    .isEqualTo(days.get(2));
+            assertThat(store.configurations()
+                            .at(SampleRuns.id(3), "other")
+                            .orElseThrow()
+                            .items())
+                    .isEmpty();
+            assertThat(store.configurations().at(SampleRuns.id(4), "one")).isEmpty();
         }
     }
 
@@ -839,6 +885,7 @@ abstract class StoreContract {
             statement.executeUpdate("DROP TABLE answer");
             statement.executeUpdate("DROP TABLE part");
             statement.executeUpdate("DROP TABLE visit");
+            statement.executeUpdate("DROP TABLE configuration");
             statement.executeUpdate("DELETE FROM holdfast_schema WHERE version > 1");
         }
         try (Store store = open()) {
@@ -862,6 +909,7 @@ abstract class StoreContract {
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("DROP TABLE part");
             statement.executeUpdate("DROP TABLE visit");
+            statement.executeUpdate("DROP TABLE configuration");
             statement.executeUpdate("DELETE FROM holdfast_schema WHERE version > 3");
         }
         try (Store store = open()) {
@@ -879,6 +927,7 @@ abstract class StoreContract {
         try (Connection connection = directConnection();
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("DROP TABLE visit");
+            statement.executeUpdate("DROP TABLE configuration");
             statement.executeUpdate("DELETE FROM holdfast_schema WHERE version > 4");
             statement.executeUpdate("INSERT INTO answer VALUES ('pve1', 'dear', 'q', 7, 'text')");
         }
