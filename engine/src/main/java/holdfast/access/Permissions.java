@@ -84,10 +84,10 @@ public final class Permissions {
                 return "/ (implicit for root@pam)";
             }
             Grant first = grants.get(0);
-            return "%s (user.cfg line %s%s%s)"
+            return "%s (%s%s%s)"
                     .formatted(
                             first.path(),
-                            first.line(),
+                            first.line() == 0 ? "proposed" : "user.cfg line " + first.line(),
                             first.subject().kind() == Principal.Kind.GROUP ? ", via " + first.subject() : "",
                             pool.map(name -> ", via pool " + name).orElse(""));
         }

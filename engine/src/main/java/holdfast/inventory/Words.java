@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Splits a line into words as Python's shlex does, which Ansible uses: quotes, backslashes, {@code #} comments. */
-final class Words {
+public final class Words {
 
     /**
      * A word and its position.
@@ -30,7 +30,7 @@ final class Words {
      *
      * @throws IllegalArgumentException with a message for the user
      */
-    static List<String> arguments(String text) {
+    public static List<String> arguments(String text) {
         return split(text, false).stream().map(Word::text).toList();
     }
 

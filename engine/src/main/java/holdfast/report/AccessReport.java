@@ -1,11 +1,13 @@
 package holdfast.report;
 
+import holdfast.access.AccessImpact;
 import holdfast.access.AccessList;
 import holdfast.access.AccessMatrix;
 import holdfast.access.ClusterAccess;
 import holdfast.policy.PolicyKeys;
 import holdfast.poll.AccessPoll;
 import holdfast.poll.AccessRun;
+import holdfast.poll.WhatIf;
 import holdfast.probe.Reading;
 import holdfast.text.Clean;
 import holdfast.yaml.YamlWriter;
@@ -37,7 +39,11 @@ public final class AccessReport {
     private AccessReport() {}
 
     /** Renders the results of one permission query, pretty-printed with a trailing newline. */
-    public static String can(AccessRun run, AccessRun.AccessQuery query, List<AccessRun.AccessResult> results) {
+    public static String can(
+            AccessRun run,
+            AccessRun.AccessQuery query,
+            List<AccessRun.AccessResult> results,
+            List<AccessImpact> impacts) {
         ObjectNode root = root(run, "can");
         ObjectNode queryJson = root.putObject("question");
         queryJson.put("subject", Clean.line(query.subject().toString(), 300));
@@ -51,6 +57,22 @@ public final class AccessReport {
             json.put("because", Clean.line(result.because(), 1000));
             strings(json.putArray("reasons"), result.reasons());
         });
+        for (int i = 0; i < impacts.size(); i++) {
+            ImpactReport.put((ObjectNode) clusters.get(i), impacts.get(i));
+        }
+        return rendered(root);
+    }
+
+    /** Renders who would gain and lose what as JSON. */
+    public static String whatIf(WhatIf changed) {
+        ObjectNode root = root(changed.run(), "diff-if");
+        ArrayNode clusters = root.putArray("clusters");
+        for (int i = 0; i < changed.impacts().size(); i++) {
+            AccessPoll.OfCluster cluster = changed.run().polled().clusters().get(i);
+            ImpactReport.put(
+                    cluster(clusters, cluster, AccessRun.notes(cluster)),
+                    changed.impacts().get(i));
+        }
         return rendered(root);
     }
 

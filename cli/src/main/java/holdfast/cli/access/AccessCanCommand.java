@@ -1,18 +1,24 @@
 package holdfast.cli.access;
 
 import holdfast.access.Principal;
+import holdfast.access.ProposedCommand;
+import holdfast.access.UserConfig;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.FormatOption;
 import holdfast.inventory.Host;
+import holdfast.inventory.Words;
 import holdfast.poll.AccessRun;
+import holdfast.poll.WhatIf;
 import holdfast.report.AccessReport;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Checks whether a user or token has a privilege on a path, and explains why. */
@@ -36,7 +42,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  holdfast access can alice@pve VM.PowerMgmt /vms/100 -i fleet.yml -l prod",
-            "  holdfast access can 'ci@pve!deploy' Datastore.AllocateSpace /storage/local -i fleet.yml"
+            "  holdfast access can 'ci@pve!deploy' Datastore.AllocateSpace /storage/local -i fleet.yml",
+            "  holdfast access can bob@pve VM.Audit /vms/100 -i fleet.yml --if 'acl delete /vms --groups ops --roles PVEVMUser'"
         })
 public final class AccessCanCommand implements Callable<Integer> {
 
@@ -58,6 +65,13 @@ public final class AccessCanCommand implements Callable<Integer> {
             converter = AclPath.class)
     private String path = "";
 
+    @Option(
+            names = "--if",
+            paramLabel = "COMMAND",
+            description =
+                    "Evaluate as if this pveum command had run, and show who would gain and lose what; changes nothing (repeatable)")
+    private List<String> assumed = new ArrayList<>();
+
     @Mixin
     private FormatOption format = new FormatOption();
 
@@ -74,14 +88,22 @@ public final class AccessCanCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Terminal screen = options.screen.on(terminal);
         AccessRun.AccessQuery query = new AccessRun.AccessQuery(subject(), privilege, path);
+        List<ProposedCommand> commands =
+                assumed.stream().map(AccessCanCommand::parse).toList();
         List<Host> hosts = options.hosts();
-        AccessRun run = options.query(hosts);
+        WhatIf changed = commands.isEmpty()
+                ? new WhatIf(options.query(hosts), List.of())
+                : WhatIf.of(
+                        options.query(hosts),
+                        known -> apply(commands, known.files().config()));
+        AccessRun run = changed.run();
         List<AccessRun.AccessResult> results = run.can(query);
         AccessRun.Decision decision = run.decision(results);
         if (format.json()) {
-            screen.out().print(AccessReport.can(run, query, results));
+            screen.out().print(AccessReport.can(run, query, results, changed.impacts()));
         } else {
             new AccessView(screen).results(run, results);
+            new AccessView(screen).impacts(changed, false);
         }
         // A script that reads the output must not mistake an empty file for success.
         if (screen.out().checkError()) {
@@ -93,6 +115,22 @@ public final class AccessCanCommand implements Callable<Integer> {
             case DENIED -> 1;
             case CANNOT_TELL -> 3;
         };
+    }
+
+    private static ProposedCommand parse(String command) {
+        try {
+            return new ProposedCommand(Words.arguments(command));
+        } catch (IllegalArgumentException e) {
+            throw new UsageError("--if '%s': %s".formatted(command, e.getMessage()));
+        }
+    }
+
+    private static UserConfig apply(List<ProposedCommand> commands, UserConfig present) {
+        UserConfig config = present;
+        for (ProposedCommand command : commands) {
+            config = command.applyTo(config);
+        }
+        return config;
     }
 
     private Principal subject() {

@@ -1,5 +1,7 @@
 package holdfast.cli.access;
 
+import holdfast.access.AccessImpact;
+import holdfast.access.ConfigEdit;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
@@ -8,13 +10,20 @@ import holdfast.cli.console.Version;
 import holdfast.cli.options.Choice;
 import holdfast.cli.options.ResultOptions;
 import holdfast.inventory.Host;
+import holdfast.policy.Policies;
+import holdfast.policy.Policy;
 import holdfast.poll.AccessRun;
+import holdfast.poll.WhatIf;
+import holdfast.problem.Problems;
 import holdfast.report.AccessReport;
+import holdfast.report.ImpactReport;
 import holdfast.text.Clean;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,7 +50,8 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  holdfast access export -i fleet.yml -o access.yml    # save the current state",
             "  holdfast access diff -i fleet.yml --policy access.yml",
-            "  holdfast access diff -i fleet.yml --policy policy.yml --policy access.yml --format csv"
+            "  holdfast access diff -i fleet.yml --policy policy.yml --policy access.yml --format csv",
+            "  holdfast access diff -i fleet.yml --if proposed.yml"
         })
 final class AccessDiffCommand implements Callable<Integer> {
 
@@ -62,6 +72,12 @@ final class AccessDiffCommand implements Callable<Integer> {
             completionCandidates = Formats.class)
     private String format = "";
 
+    @Option(
+            names = "--if",
+            paramLabel = "FILE",
+            description = "Show who would gain and lose what if each cluster matched the access list in this file")
+    private @Nullable Path assumed;
+
     @Mixin
     private ResultOptions result = new ResultOptions();
 
@@ -79,6 +95,9 @@ final class AccessDiffCommand implements Callable<Integer> {
         Terminal screen = options.screen.on(terminal);
         String outputFormat = result.format(format, new Formats());
         Optional<OutputFile> file = result.file();
+        if (assumed != null) {
+            return whatIf(assumed, screen, outputFormat, file);
+        }
         List<Host> hosts = options.hosts();
         if (hosts.stream().allMatch(host -> host.policy().access().lists().isEmpty())) {
             throw new UsageError("the policy has no access list; " + EXPORT_HINT);
@@ -110,5 +129,40 @@ final class AccessDiffCommand implements Callable<Integer> {
             return 3;
         }
         return found.stream().allMatch(one -> one.differences().isEmpty()) ? 0 : 1;
+    }
+
+    private int whatIf(Path list, Terminal screen, String outputFormat, Optional<OutputFile> file)
+            throws InterruptedException {
+        Problems problems = new Problems();
+        Policy.Access wanted = Policies.read(List.of(list), problems).base().access();
+        problems.throwIfAny();
+        if (wanted.lists().isEmpty()) {
+            throw new UsageError(
+                    "--if: %s has no access list; create one with 'holdfast access export -o FILE'".formatted(list));
+        }
+        WhatIf changed = WhatIf.of(
+                options.query(options.hosts()),
+                known -> ConfigEdit.matching(
+                        wanted.list(known.names())
+                                .orElseThrow(() ->
+                                        new IllegalArgumentException(list + " has no access list for this cluster")),
+                        known.files().config()));
+        String text = switch (outputFormat) {
+            case "json" -> AccessReport.whatIf(changed);
+            case "csv" -> ImpactReport.csv(changed);
+            default ->
+                ResultOptions.render(screen, file, shown -> {
+                    new AccessView(shown).unplaced(changed.run());
+                    new AccessView(shown).impacts(changed, true);
+                });
+        };
+        boolean written = result.put(screen, file, text);
+        if (outputFormat.equals("csv") || file.isPresent()) {
+            new AccessView(screen).printProblems(changed.run());
+        }
+        if (!written || !changed.run().complete()) {
+            return 3;
+        }
+        return changed.impacts().stream().allMatch(AccessImpact::isEmpty) ? 0 : 1;
     }
 }

@@ -7,6 +7,7 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.poll.AccessPoll;
 import holdfast.poll.AccessRun;
+import holdfast.poll.WhatIf;
 import holdfast.probe.Reading;
 import holdfast.text.Clean;
 import java.io.PrintStream;
@@ -96,6 +97,20 @@ public final class AccessView {
                 side("cluster: ", difference.actual());
             }
             notes(cluster.notes());
+        }
+    }
+
+    /** Prints who would gain and lose what in each cluster. */
+    void impacts(WhatIf changed, boolean withNotes) {
+        for (int i = 0; i < changed.impacts().size(); i++) {
+            AccessPoll.OfCluster cluster = changed.run().polled().clusters().get(i);
+            if (cluster.access() instanceof Reading.Known<ClusterAccess>) {
+                head(cluster);
+                new ImpactView(terminal).print(changed.impacts().get(i));
+            } else if (withNotes) {
+                head(cluster);
+            }
+            notes(withNotes ? AccessRun.notes(cluster) : List.of());
         }
     }
 

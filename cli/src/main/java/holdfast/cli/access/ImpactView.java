@@ -1,0 +1,69 @@
+package holdfast.cli.access;
+
+import holdfast.access.AccessImpact;
+import holdfast.access.Principal;
+import holdfast.access.Privileges;
+import holdfast.cli.console.Terminal;
+import holdfast.cli.console.Text;
+import holdfast.text.Clean;
+import holdfast.text.Plural;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Shows who gains and who loses what. */
+public final class ImpactView {
+
+    private static final int MAX_NAMES = 20;
+
+    private final Terminal terminal;
+
+    public ImpactView(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    /** Prints the affected accounts, indented by two spaces, and their changes. */
+    public void print(AccessImpact impact) {
+        if (impact.isEmpty()) {
+            wrapped("  ", "no user or token gains or loses a privilege");
+        }
+        String gains = "    " + terminal.paint("gains", "32") + "  ";
+        String loses = "    " + terminal.paint("loses", "31") + "  ";
+        for (AccessImpact.Affected some : impact.affected()) {
+            AccessImpact.Effect effect = some.effect();
+            wrapped(
+                    "  ",
+                    Plural.list(
+                            some.subjects().stream().map(Principal::toString).toList(), MAX_NAMES));
+            if (effect.activeBefore() != effect.activeAfter()) {
+                wrapped(effect.activeAfter() ? gains : loses, "API access");
+            }
+            effect.gains().forEach(scope -> wrapped(gains, describe(scope)));
+            effect.losses().forEach(scope -> wrapped(loses, describe(scope)));
+        }
+    }
+
+    private static String describe(AccessImpact.Scope scope) {
+        return "on %s%s%s: %s"
+                .formatted(
+                        scope.path(),
+                        scope.below() ? "" : " only",
+                        scope.except().isEmpty() ? "" : " (except %s)".formatted(Plural.list(scope.except(), 5)),
+                        privileges(scope.privileges()));
+    }
+
+    /** Names a built-in role instead of its privileges, if there are many. */
+    private static String privileges(Set<String> privileges) {
+        List<String> roles = Stream.of(Privileges.PVE_9, Privileges.PVE_8)
+                .flatMap(release -> release.builtInRoles().entrySet().stream())
+                .filter(role -> privileges.size() > 4 && role.getValue().equals(privileges))
+                .map(Map.Entry::getKey)
+                .toList();
+        return roles.isEmpty() ? String.join(", ", privileges) : "the privileges of " + roles.getFirst();
+    }
+
+    private void wrapped(String head, String text) {
+        Text.wrap(head, Clean.line(text, 4000), terminal.columns()).forEach(terminal.out()::println);
+    }
+}
