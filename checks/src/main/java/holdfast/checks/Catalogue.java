@@ -8,6 +8,7 @@ import holdfast.checks.access.Consistency;
 import holdfast.checks.access.DestructiveReach;
 import holdfast.checks.access.DroppedLines;
 import holdfast.checks.access.EnforcedTokenPolicy;
+import holdfast.checks.access.ExpiredGrants;
 import holdfast.checks.access.ExpiredTokens;
 import holdfast.checks.access.ExpiredUsers;
 import holdfast.checks.access.ExpiringTokens;
@@ -108,6 +109,7 @@ public final class Catalogue {
             new Consistency(),
             new DestructiveReach(),
             new DroppedLines(),
+            new ExpiredGrants(),
             new ExpiredTokens(),
             new ExpiredUsers(),
             new ExpiringTokens(),

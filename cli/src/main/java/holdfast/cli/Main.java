@@ -1,6 +1,5 @@
 package holdfast.cli;
 
-import holdfast.cli.access.AccessCommand;
 import holdfast.cli.backup.BackupCommand;
 import holdfast.cli.checks.ChecksCommand;
 import holdfast.cli.console.Commands;

@@ -24,7 +24,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Exports a cluster's current state as an access list, with which {@link AccessDiff} finds no differences.
+ * Exports a cluster's current state as an access list, with which {@link AccessDiff} finds no differences except
+ * temporary grants.
  *
  * <p>The list omits the following, so they are never differences: names, email addresses and comments, except a token's
  * {@link TokenNote}; pool members; realms, passwords and second factors; the time of day of an expiry; anything that
@@ -41,10 +42,12 @@ public final class AccessExport {
      * Exports the current state.
      *
      * @param cluster the cluster that the list applies to
-     * @param config the cluster's user.cfg
+     * @param present the cluster's user.cfg
      * @param guests the cluster's guests; empty if they are unknown
      */
-    public static AccessList of(Optional<String> cluster, UserConfig config, List<Guest> guests) {
+    public static AccessList of(Optional<String> cluster, UserConfig present, List<Guest> guests) {
+        // An approved grant would be recreated by a fix after it has ended.
+        UserConfig config = TemporaryRole.without(present);
         Map<String, SortedSet<String>> scopes = new HashMap<>();
         for (Grant grant : config.grants()) {
             if (grant.subject().kind() == Principal.Kind.TOKEN) {

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +27,8 @@ public record AccessImpact(List<Affected> affected) {
 
     /** Stands for any path below another that has no entry of its own. */
     private static final String ANY = "*";
+
+    private static final Pattern LEAF = Pattern.compile("/(vms|storage|nodes)/[^/]+");
 
     public AccessImpact {
         affected = List.copyOf(affected);
@@ -117,6 +120,9 @@ public record AccessImpact(List<Affected> affected) {
             parent.ifPresent(scope -> scope.except().add(path));
             if (!here.equals(below)) {
                 scopes.add(new Scope(path, false, here, List.of()));
+            }
+            if (!here.equals(below) && LEAF.matcher(path).matches()) {
+                continue;
             }
             Scope scope = new Scope(here.equals(below) ? path : any, true, below, new ArrayList<>());
             inheritable.put(path, scope);

@@ -60,8 +60,14 @@ final class Applier {
      * @param holder the lock holder, written as {@code key=value} lines
      * @param confirm how long the node waits for confirmation before it rolls back
      * @param ignoreQuorum the clusters for which the operator disabled the quorum check
+     * @param restartsNothing whether quorum alone is enough
      */
-    record RunSettings(String run, Map<String, String> holder, Duration confirm, List<String> ignoreQuorum) {
+    record RunSettings(
+            String run,
+            Map<String, String> holder,
+            Duration confirm,
+            List<String> ignoreQuorum,
+            boolean restartsNothing) {
         RunSettings {
             holder = Map.copyOf(holder);
             ignoreQuorum = List.copyOf(ignoreQuorum);
@@ -197,8 +203,10 @@ final class Applier {
 
     private void checkQuorum(Attempt attempt, RootSession session) throws NodeException, StepFailedException {
         attempt.step("ask for quorum");
-        Source source = session.read(QuorumGuard.commands(attempt.plan.quorumImpact()));
-        Optional<String> blocked = QuorumGuard.blocked(source, attempt.plan.quorumImpact());
+        QuorumGuard.QuorumImpact impact =
+                settings.restartsNothing() ? QuorumGuard.QuorumImpact.NOTHING : attempt.plan.quorumImpact();
+        Source source = session.read(QuorumGuard.commands(impact));
+        Optional<String> blocked = QuorumGuard.blocked(source, impact);
         if (blocked.isEmpty()) {
             return;
         }
@@ -210,7 +218,8 @@ final class Applier {
         throw new StepFailedException(
                 true,
                 Clean.line(blocked.get(), 400)
-                        + cluster.map(name -> "; to override: --ignore-quorum " + Shell.quote(Clean.line(name, 100)))
+                        + cluster.filter(name -> !settings.restartsNothing())
+                                .map(name -> "; to override: --ignore-quorum " + Shell.quote(Clean.line(name, 100)))
                                 .orElse(""));
     }
 

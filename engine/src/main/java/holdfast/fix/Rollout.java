@@ -54,6 +54,7 @@ public final class Rollout {
      * @param confirm how long a node waits for confirmation before it rolls back
      * @param ignoreQuorum the clusters for which the operator disabled the quorum check
      * @param clustersFirst whether cluster-wide changes precede node changes, as in an undo
+     * @param restartsNothing whether the changes cannot take a member down, so that quorum alone is enough
      */
     public record Settings(
             String run,
@@ -64,7 +65,8 @@ public final class Rollout {
             int forks,
             Duration confirm,
             List<String> ignoreQuorum,
-            boolean clustersFirst) {
+            boolean clustersFirst,
+            boolean restartsNothing) {
         public Settings {
             ignoreQuorum = List.copyOf(ignoreQuorum);
         }
@@ -92,7 +94,8 @@ public final class Rollout {
                         settings.run(),
                         Map.of("operator", settings.operator(), "controller", settings.controller()),
                         settings.confirm(),
-                        settings.ignoreQuorum()),
+                        settings.ignoreQuorum(),
+                        settings.restartsNothing()),
                 journal,
                 watcher);
     }

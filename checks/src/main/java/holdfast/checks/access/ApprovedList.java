@@ -13,6 +13,7 @@ import holdfast.access.AccessList;
 import holdfast.access.AccessList.AclEntry;
 import holdfast.access.AclPaths;
 import holdfast.access.Principal;
+import holdfast.access.TemporaryRole;
 import holdfast.access.UserConfig;
 import holdfast.access.UserConfig.Grant;
 import holdfast.access.UserConfig.Token;
@@ -96,7 +97,13 @@ public final class ApprovedList implements AccessCheck {
         for (Difference difference : differences) {
             if (difference.what() != AccessDiff.ObjectType.ACL) {
                 Optional<Token> unseparated = config.token(difference.id()).filter(token -> !token.separated());
-                if (difference.what() == AccessDiff.ObjectType.ROLE && difference.kind() != AccessDiff.Kind.MORE) {
+                if (difference.what() == AccessDiff.ObjectType.ROLE && TemporaryRole.isOne(difference.id())) {
+                    blockers.add(
+                            "role %s belongs to a temporary grant, which the fix neither ends nor recreates"
+                                    .formatted(difference.id()),
+                            "wait until the grant has ended, and keep its role out of the access list");
+                } else if (difference.what() == AccessDiff.ObjectType.ROLE
+                        && difference.kind() != AccessDiff.Kind.MORE) {
                     role(config, list, difference.id(), simulation, blockers);
                 } else if (difference.what() == AccessDiff.ObjectType.TOKEN
                         && difference.kind() == AccessDiff.Kind.OTHERWISE

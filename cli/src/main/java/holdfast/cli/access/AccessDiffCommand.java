@@ -53,7 +53,7 @@ import picocli.CommandLine.Option;
             "  holdfast access diff -i fleet.yml --policy policy.yml --policy access.yml --format csv",
             "  holdfast access diff -i fleet.yml --if proposed.yml"
         })
-final class AccessDiffCommand implements Callable<Integer> {
+public final class AccessDiffCommand implements Callable<Integer> {
 
     static final class Formats extends Choice.OfWords {
         Formats() {

@@ -49,7 +49,7 @@ import picocli.CommandLine.Option;
             "  holdfast access diff -i fleet.yml --policy access.yml    # shows changes since the export",
             "  holdfast access export -i fleet.yml -l prod --format json | jq '.access.lists[0].tokens'"
         })
-final class AccessExportCommand implements Callable<Integer> {
+public final class AccessExportCommand implements Callable<Integer> {
 
     static final class Formats extends Choice.OfWords {
         Formats() {

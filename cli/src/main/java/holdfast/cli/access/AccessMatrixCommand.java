@@ -47,7 +47,7 @@ import picocli.CommandLine.Option;
             "  holdfast access matrix -i fleet.yml --privilege Permissions.Modify    # who can grant permissions?",
             "  holdfast access matrix -i fleet.yml --effective -o access.html"
         })
-final class AccessMatrixCommand implements Callable<Integer> {
+public final class AccessMatrixCommand implements Callable<Integer> {
 
     static final class Formats extends Choice.OfWords {
         Formats() {

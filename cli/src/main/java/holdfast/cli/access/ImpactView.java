@@ -7,9 +7,11 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Shows who gains and who loses what. */
@@ -39,15 +41,27 @@ public final class ImpactView {
             if (effect.activeBefore() != effect.activeAfter()) {
                 wrapped(effect.activeAfter() ? gains : loses, "API access");
             }
-            effect.gains().forEach(scope -> wrapped(gains, describe(scope)));
-            effect.losses().forEach(scope -> wrapped(loses, describe(scope)));
+            print(gains, effect.gains());
+            print(loses, effect.losses());
         }
     }
 
-    private static String describe(AccessImpact.Scope scope) {
+    /** The members of a large pool would otherwise have a line each. */
+    private void print(String head, List<AccessImpact.Scope> scopes) {
+        scopes.stream()
+                .collect(Collectors.groupingBy(
+                        scope -> List.of(scope.below(), scope.except(), scope.privileges()),
+                        LinkedHashMap::new,
+                        Collectors.toList()))
+                .values()
+                .forEach(same -> wrapped(head, describe(same)));
+    }
+
+    private static String describe(List<AccessImpact.Scope> same) {
+        AccessImpact.Scope scope = same.getFirst();
         return "on %s%s%s: %s"
                 .formatted(
-                        scope.path(),
+                        Plural.list(same.stream().map(AccessImpact.Scope::path).toList(), MAX_NAMES),
                         scope.below() ? "" : " only",
                         scope.except().isEmpty() ? "" : " (except %s)".formatted(Plural.list(scope.except(), 5)),
                         privileges(scope.privileges()));

@@ -189,7 +189,9 @@ final class ChangeOperation implements AutoCloseable {
                         options.forks.changes(),
                         fixing.confirm(),
                         quorumOverrides,
-                        command.equals("undo")),
+                        // Disabling the user must not wait for the changes to all nodes.
+                        command.equals("undo") || command.equals("access offboard"),
+                        fixing.restartsNothing),
                 this::record,
                 notices.progress(),
                 inventory);
@@ -270,15 +272,7 @@ final class ChangeOperation implements AutoCloseable {
      */
     int finish(Result done, Run run, Severity threshold, Archive archive, List<RunOptions.ReportFile> files) {
         int code = exitCode(done, run, threshold);
-        try {
-            record(new Entry.Ended(notices.environment().now(), code));
-            Journal open = journal;
-            if (open != null) {
-                open.close();
-            }
-        } catch (JournalException e) {
-            notices.accept(e.why());
-        }
+        closeJournal(code);
         archive.save(run, Optional.of(id));
         if (options.printed().isPresent()) {
             ReportFormat format = options.printed().get();
@@ -292,6 +286,25 @@ final class ChangeOperation implements AutoCloseable {
         }
         RunOptions.write(files, format -> report(archive, run, format));
         return archive.broken() ? Math.max(code, 3) : code;
+    }
+
+    /** Closes the journal and stores a run that has no findings. */
+    int finishWithoutReport(Run run, int code, Archive archive) {
+        closeJournal(code);
+        archive.saveOperation(run, id);
+        return interrupted != null && interrupted.ended() ? 130 : archive.broken() ? Math.max(code, 3) : code;
+    }
+
+    private void closeJournal(int code) {
+        try {
+            record(new Entry.Ended(notices.environment().now(), code));
+            Journal open = journal;
+            if (open != null) {
+                open.close();
+            }
+        } catch (JournalException e) {
+            notices.accept(e.why());
+        }
     }
 
     private void console(Result done, Run run) {

@@ -60,6 +60,9 @@ final class FixOptions {
                     "Change members of CLUSTER even if it has no quorum or would lose it without one node; prompts for the name if omitted (repeatable)")
     List<String> ignoreQuorum = new ArrayList<>();
 
+    /** Whether the run changes only who has access, so that it needs quorum but puts no vote at risk. */
+    boolean restartsNothing;
+
     /** Validates the options before any node is contacted. */
     void validate() {
         if (confirmTimeout < 15 || confirmTimeout > 3600) {

@@ -108,6 +108,7 @@ public final class UndoCommand implements Callable<Integer> {
         fixing.validate();
         List<RunOptions.ReportFile> files = options.files();
         RecordedRun recorded = recorded();
+        fixing.restartsNothing = recorded.started().command().startsWith("access ");
         RecordedOptions recordedOptions = RecordedOptions.of(recorded.started());
         recordedOptions.applyTo(ssh);
         recordedOptions.applyTo(inventory);

@@ -23,7 +23,7 @@ class AccessWhatIfTest {
         Invocation run = AccessNodes.access(cluster, "can", "bob@pve", "VM.Console", "/vms/100", "--if", DELETE);
         assertThat(run.code()).as(run.err()).isEqualTo(1);
         assertThat(run.out())
-                .contains("DENIED", "loses  on /vms/100 only: the privileges of PVEVMUser")
+                .contains("DENIED", "loses  on /vms/100, /vms/101 only:")
                 .doesNotContain("carol");
         Invocation json = AccessNodes.access(
                 cluster, "can", "bob@pve", "VM.Console", "/vms/100", "--if", DELETE, "--format", "json");

@@ -255,7 +255,16 @@ final class RealFix {
                 return new Rollout(
                                 sessions(connector),
                                 new Rollout.Settings(
-                                        id, "tester", "desk", Serial.ALL, Share.NONE, 4, window, List.of(), false),
+                                        id,
+                                        "tester",
+                                        "desk",
+                                        Serial.ALL,
+                                        Share.NONE,
+                                        4,
+                                        window,
+                                        List.of(),
+                                        false,
+                                        false),
                                 journal::add,
                                 new HookWatcher(),
                                 InventoryLogins.READ_ONLY)

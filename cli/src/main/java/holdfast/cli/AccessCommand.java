@@ -1,13 +1,20 @@
-package holdfast.cli.access;
+package holdfast.cli;
 
+import holdfast.cli.access.AccessCanCommand;
+import holdfast.cli.access.AccessDiffCommand;
+import holdfast.cli.access.AccessExportCommand;
+import holdfast.cli.access.AccessFailuresCommand;
+import holdfast.cli.access.AccessMatrixCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
+import holdfast.cli.fix.AccessGrantCommand;
+import holdfast.cli.fix.AccessOffboardCommand;
 import picocli.CommandLine.Command;
 
 /** The parent of the {@code access} subcommands. */
 @Command(
         name = "access",
-        description = "Inspect a cluster's users, groups, tokens, roles and ACLs (read-only).",
+        description = "Inspect users, groups, tokens, roles and ACLs. Only grant and offboard change anything.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         subcommands = {
@@ -15,7 +22,9 @@ import picocli.CommandLine.Command;
             AccessCanCommand.class,
             AccessExportCommand.class,
             AccessDiffCommand.class,
-            AccessFailuresCommand.class
+            AccessFailuresCommand.class,
+            AccessGrantCommand.class,
+            AccessOffboardCommand.class
         },
         footer = {
             "",
@@ -24,12 +33,14 @@ import picocli.CommandLine.Command;
             "  holdfast access can 'ci@pve!deploy' VM.PowerMgmt /vms/100 -i fleet.yml",
             "  holdfast access export -i fleet.yml -o access.yml && $EDITOR access.yml",
             "  holdfast access diff -i fleet.yml --policy access.yml",
-            "  holdfast access failures --since 2h -i fleet.yml"
+            "  holdfast access failures --since 2h -i fleet.yml",
+            "  holdfast access grant alice@pve PVEVMAdmin /vms/100 --for 2h --why INC-1234 -i fleet.yml",
+            "  holdfast access offboard alice@pve -i fleet.yml --check"
         })
 public final class AccessCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new UsageError("access requires a subcommand: matrix, can, export, diff or failures");
+        throw new UsageError("access requires a subcommand: matrix, can, export, diff, failures, grant or offboard");
     }
 }

@@ -1,0 +1,67 @@
+package holdfast.checks.access;
+
+import static holdfast.check.Verdict.pass;
+import static holdfast.checks.access.Access.failFor;
+import static holdfast.checks.access.Access.line;
+
+import holdfast.access.TemporaryRole;
+import holdfast.access.UserConfig;
+import holdfast.access.UserConfig.Grant;
+import holdfast.check.CheckInfo;
+import holdfast.check.Member;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.checks.access.Access.Violation;
+import holdfast.policy.Policy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the roles of {@code access grant} that the timers on the members did not delete. */
+@CheckInfo(
+        id = "access.expired-grants",
+        title = "Temporary grants end on time",
+        problem = "A temporary grant is still active after its end time",
+        severity = Severity.HIGH,
+        tags = {"accounts", "acl"},
+        references = {"Proxmox VE Administration Guide, User Management, Permission Management"},
+        since = 2)
+public final class ExpiredGrants implements AccessCheck {
+
+    /** Allows for the clock difference that a grant accepts, and for the time that pveum takes. */
+    private static final long GRACE_SECONDS = 60;
+
+    @Override
+    public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
+        return Access.evaluate(members, ExpiredGrants::evaluate);
+    }
+
+    private static Verdict evaluate(Access access) {
+        UserConfig config = access.config();
+        List<Violation> violations = new ArrayList<>();
+        for (UserConfig.Role role : config.roles().values()) {
+            TemporaryRole.parse(role.name())
+                    .filter(grant -> grant.end().getEpochSecond() + GRACE_SECONDS < access.now())
+                    .ifPresent(grant -> violations.add(violationOf(grant, role.line(), config)));
+        }
+        return violations.isEmpty()
+                ? pass("no temporary grant is past its end time")
+                : failFor("temporary grants that did not end", violations).expected("no grant past its end time");
+    }
+
+    private static Violation violationOf(TemporaryRole grant, int line, UserConfig config) {
+        List<String> holders = config.grants().stream()
+                .filter(entry -> entry.role().equals(grant.name()))
+                .map((Grant entry) -> "%s on %s".formatted(entry.subject(), entry.path()))
+                .toList();
+        return new Violation(
+                Fault.of("expired-grant", grant.name()),
+                grant.name(),
+                line(
+                        line,
+                        "the grant to %s should have ended at %s"
+                                .formatted(holders.isEmpty() ? "no user" : Access.names(holders), grant.end())),
+                List.of(grant.endCommand()),
+                Optional.empty());
+    }
+}

@@ -1,0 +1,91 @@
+package holdfast.cli.fix;
+
+import holdfast.cli.access.ImpactView;
+import holdfast.cli.console.Terminal;
+import holdfast.cli.console.Text;
+import holdfast.lifecycle.AccessPlan;
+import holdfast.lifecycle.Verification;
+import holdfast.probe.Reading;
+import holdfast.text.Clean;
+import holdfast.text.Plural;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Console output of the commands that change access. */
+final class AccessChangeView {
+
+    private static final int MAX_NAMES = 12;
+
+    private final Terminal terminal;
+
+    AccessChangeView(Terminal terminal) {
+        this.terminal = terminal;
+    }
+
+    void preview(AccessPlan plan) {
+        for (AccessPlan.Preview cluster : plan.previews()) {
+            terminal.out().println("cluster " + terminal.bold(cluster.cluster()));
+            cluster.notes().forEach(note -> line("  " + terminal.paint("! ", Terminal.WARNING_COLOR), note));
+            cluster.impact().ifPresent(new ImpactView(terminal)::print);
+            terminal.out().println();
+        }
+        Map<String, List<String>> byReason = new LinkedHashMap<>();
+        plan.skipped()
+                .forEach((node, why) -> byReason.computeIfAbsent(why, unused -> new ArrayList<>())
+                        .add(node));
+        byReason.forEach((why, nodes) -> line("skipped:     ", Plural.list(nodes, MAX_NAMES) + ": " + why));
+    }
+
+    void refusals(AccessPlan plan) {
+        plan.refusals().stream()
+                .distinct()
+                .forEach(why -> terminal.err().println("holdfast: refused: " + Clean.line(why, 1000)));
+        terminal.out().println("nothing was changed");
+    }
+
+    void outcomes(String run, ChangeOperation.Result done) {
+        if (!done.outcomes().isEmpty()) {
+            new FixView(terminal, terminal.out(), List.of(), false).show(run, done.outcomes());
+        } else {
+            terminal.out().println("nothing was changed");
+        }
+    }
+
+    /** Prints each result once, with its nodes, and returns the exit code. */
+    int verifications(List<Verification.Result> results) {
+        Map<List<String>, List<String>> nodes = new LinkedHashMap<>();
+        int code = 0;
+        for (Verification.Result result : results) {
+            List<String> key = List.of("verified:    ", result.claim(), "");
+            if (result.problem() instanceof Reading.Unknown<Optional<String>>(var why)) {
+                key = List.of(terminal.paint("UNKNOWN:     ", "1;33"), result.claim(), ": " + why);
+                code = Math.max(code, 3);
+            } else if (result.problem() instanceof Reading.Known<Optional<String>>(var problem)
+                    && problem.isPresent()) {
+                key = List.of(terminal.paint("FAILED:      ", "1;31"), result.claim(), ": " + problem.get());
+                code = 5;
+            }
+            nodes.computeIfAbsent(key, unused -> new ArrayList<>()).add(result.node());
+        }
+        nodes.forEach((key, names) ->
+                line(key.get(0), "%s (%s)%s".formatted(key.get(1), Plural.list(names, MAX_NAMES), key.get(2))));
+        return code;
+    }
+
+    void remaining(AccessPlan plan) {
+        plan.manual().stream().distinct().forEach(step -> line("to do:       ", step));
+        if (!plan.skipped().isEmpty()) {
+            line(
+                    "to do:       ",
+                    "run this command again when these nodes are selected, reachable and quorate: "
+                            + Plural.list(plan.skipped().keySet(), MAX_NAMES));
+        }
+    }
+
+    private void line(String head, String text) {
+        Text.wrap(head, Clean.line(text, 1000), terminal.columns()).forEach(terminal.out()::println);
+    }
+}

@@ -1,0 +1,120 @@
+package holdfast.cli.fix;
+
+import holdfast.access.Principal;
+import holdfast.access.UserConfig;
+import holdfast.cli.console.ExitCode;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.console.Version;
+import holdfast.lifecycle.LinuxRemoval;
+import holdfast.lifecycle.Offboarding;
+import holdfast.problem.Problems;
+import holdfast.text.PublicKeyLine;
+import holdfast.yaml.TextFile;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Removes a person's access from all clusters. */
+@Command(
+        name = "offboard",
+        description = {
+            "Remove a user's access from all selected clusters (changes them).",
+            "Disables the user, revokes its tokens, and removes its group memberships and ACL entries. Expires the Linux account of a pam user."
+        },
+        mixinStandardHelpOptions = true,
+        versionProvider = Version.class,
+        sortOptions = false,
+        exitCodeListHeading = ExitCode.HEADING,
+        exitCodeList = {
+            "0:the user has no access on any selected node",
+            "1:refused or declined, or a manual step remains",
+            "2:usage, inventory or policy error; no node was contacted",
+            "3:a node is unreachable, has no quorum or could not be verified; run the command again",
+            "4:a change was rolled back",
+            "5:verification failed or outcome not confirmed; manual intervention required",
+            "130:interrupted"
+        },
+        footer = {
+            "",
+            "An undo restores everything except the tokens. No user, Linux account or home directory is deleted.",
+            "",
+            "Examples:",
+            "  holdfast access offboard alice@pve -i fleet.yml --check",
+            "  holdfast access offboard alice@pve --linux-user alice --ssh-key alice.pub -i fleet.yml"
+        })
+public final class AccessOffboardCommand implements Callable<Integer> {
+
+    @Parameters(index = "0", paramLabel = "USER", description = "User, such as alice@pve")
+    private String id = "";
+
+    @Option(
+            names = "--ssh-key",
+            paramLabel = "FILE",
+            description = "Remove the public keys in this file from all accounts on all nodes (repeatable)")
+    private List<Path> keyFiles = new ArrayList<>();
+
+    @Option(names = "--linux-user", paramLabel = "NAME", description = "Also expire this Linux account (repeatable)")
+    private List<String> linuxUsers = new ArrayList<>();
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private AccessChangeOptions options;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Principal user = AccessChangeOptions.user(id);
+        Set<String> accounts = new LinkedHashSet<>(linuxUsers);
+        if (user.realm().equals("pam")) {
+            accounts.add(id.substring(0, id.lastIndexOf('@')));
+        }
+        if (accounts.contains("root")) {
+            throw new UsageError(
+                    "%s and the account root are needed for emergencies; change the password, and remove keys with --ssh-key"
+                            .formatted(UserConfig.ROOT));
+        }
+        for (String name : accounts) {
+            // getent would read a number as a UID.
+            if (!name.matches("(?!\\d+$)[\\p{L}\\p{N}_][\\p{L}\\p{N}_.@+-]{0,63}")) {
+                throw new UsageError("'%s' is not a valid name for a Linux account".formatted(name));
+            }
+        }
+        LinuxRemoval linux = new LinuxRemoval(
+                List.copyOf(accounts),
+                keyFiles.stream().flatMap(file -> keys(file).stream()).toList());
+        // A failure in one cluster must not leave the access in the others.
+        return options.run(
+                spec, "access offboard", new Offboarding(user, linux, options.access.forks.changes()), "100%");
+    }
+
+    /** The error never quotes the file, which may be a private key. */
+    private static List<PublicKeyLine> keys(Path file) {
+        Problems problems = new Problems();
+        String text = TextFile.read(file, problems).orElse("");
+        problems.throwIfAny();
+        List<Optional<PublicKeyLine>> keys = text.lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .map(PublicKeyLine::parse)
+                .toList();
+        if (keys.isEmpty() || keys.contains(Optional.<PublicKeyLine>empty())) {
+            throw new UsageError(
+                    "--ssh-key: %s must contain only public keys without options, one per line, as in a .pub file"
+                            .formatted(file));
+        }
+        return keys.stream().flatMap(Optional::stream).toList();
+    }
+}

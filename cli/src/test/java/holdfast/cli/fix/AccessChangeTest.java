@@ -1,0 +1,162 @@
+package holdfast.cli.fix;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.Program;
+import holdfast.cli.token.TokenNodes;
+import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.lab.embedded.SimulatedNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code access grant} and {@code access offboard}. A simulated node answers every session with status 200, which the verification must detect (exit code 5). */
+class AccessChangeTest {
+
+    private static final String USER_CFG = "/etc/pve/user.cfg";
+    private static final String GRANT = "access grant olga.operator@pve PVEVMAdmin /vms --for 2h --why INC-1 --yes";
+    private static final String KEY =
+            "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB";
+
+    @TempDir
+    Path files;
+
+    private static SimulatedCluster start(int size) throws IOException {
+        TokenNodes.assumePerl();
+        return TokenNodes.start(size);
+    }
+
+    private static String run(SimulatedCluster cluster, int code, String line) {
+        return run(Program.of(cluster), cluster, code, line);
+    }
+
+    private static String run(Program program, SimulatedCluster cluster, int code, String line) {
+        List<String> words = new ArrayList<>(List.of(line.split(" ")));
+        words.addAll(TokenNodes.with(cluster));
+        Invocation result = program.run(words);
+        assertThat(result.code()).as(result.out() + result.err()).isEqualTo(code);
+        return (result.out() + result.err()).replaceAll("\\s+", " ");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            grant a@pve PVEAuditor / --for 1m --why x    | between 2m and 30d
+            grant a@pve PVEAuditor / --for 1h --why=     | --why must be one line
+            grant a@pve!t PVEAuditor / --for 1h --why x  | not a valid user
+            grant a@pve Rôle / --for 1h --why x          | not a valid role
+            offboard a,b@pve                             | not a valid user
+            offboard root@pam                            | needed for emergencies
+            offboard a@pve --linux-user 0                | not a valid name
+            offboard a@pve --ssh-key /etc/passwd         | must contain only public keys
+            """)
+    void invalidArgumentsAreRejectedBeforeConnecting(String line, String message) {
+        Invocation result = Invocation.of(("access " + line + " --yes -i nowhere.invalid,").split(" "));
+        assertThat(result.code()).isEqualTo(2);
+        assertThat(result.err()).contains(message).doesNotContain("root:x");
+    }
+
+    @Test
+    @Tag("integration")
+    void offboardingRefusesToLockOut() throws IOException {
+        try (SimulatedCluster cluster = start(1)) {
+            String users = "user:root@pam:0:0::::::\nuser:a@pve:1:0::::::\nacl:1:/:a@pve:Administrator:\n";
+            cluster.share(USER_CFG, users);
+            Path policy = Files.writeString(files.resolve("policy.yml"), "sshd: { break_glass: [rescue] }\n");
+            assertThat(run(
+                            cluster,
+                            1,
+                            "access offboard a@pve --linux-user ops --linux-user rescue --yes --policy " + policy))
+                    .contains(
+                            "last administrator", "holdfast is using the account ops", "rescue is a break-glass user");
+            assertThat(cluster.nodes().getFirst().read(USER_CFG)).isEqualTo(users);
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void grantInstallsATimerOnEveryMemberAndUndoRemovesIt() throws IOException {
+        try (SimulatedCluster cluster = start(2)) {
+            SimulatedNode second = cluster.nodes().getLast();
+            assertThat(run(cluster, 5, GRANT))
+                    .contains("FAILED: status 403", "gains on /vms", "the grant ends at", "to undo:");
+            assertThat(second.read(USER_CFG)).containsPattern("acl:1:/vms:olga.operator@pve:holdfast-until-.*-INC-1-");
+            assertThat(cluster.nodes())
+                    .allSatisfy(node -> assertThat(node.snapshot().keySet())
+                            .anyMatch(path -> path.contains("system/holdfast-grant-")));
+            run(cluster, 0, "undo last --yes");
+            assertThat(second.read(USER_CFG)).doesNotContain("holdfast-until").contains("@operators:PVEVMUser");
+            assertThat(second.snapshot().keySet()).noneMatch(path -> path.contains("holdfast-grants"));
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void grantIsRefusedUnlessItWillEndOnTime() throws IOException {
+        try (SimulatedCluster cluster = start(3)) {
+            String before = cluster.nodes().getFirst().read(USER_CFG);
+            Program usual = Program.of(cluster);
+            Program late =
+                    new Program(usual.state(), usual.connector(), Clock.offset(usual.clock(), Duration.ofMinutes(5)));
+            assertThat(run(late, cluster, 1, GRANT)).contains("behind this machine's");
+            assertThat(run(cluster, 1, GRANT + " -l pve1")).contains("pve2 is online and needs the timer");
+            assertThat(run(cluster, 1, GRANT.replace("olga", "ølga"))).contains("has no user ølga.operator@pve");
+            cluster.stopCorosync(cluster.nodes().get(1), cluster.nodes().get(2));
+            assertThat(run(cluster, 3, GRANT)).contains("is not writable");
+            assertThat(run(cluster, 3, "access offboard olga.operator@pve --yes"))
+                    .contains("run this command again");
+            assertThat(cluster.nodes().getFirst().read(USER_CFG)).isEqualTo(before);
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void offboardingCanBeRepeatedAndUndoneExceptForTokens() throws IOException {
+        try (SimulatedCluster cluster = start(1)) {
+            SimulatedNode node = cluster.nodes().getFirst();
+            cluster.share(USER_CFG, node.read(USER_CFG).replace("group:operators:", "group:operators:monitoring@pve,"));
+            cluster.share("/etc/pve/notifications.cfg", "sendmail: mail\n\tmailto-user monitoring@pve\n");
+            node.file("/etc/passwd", node.read("/etc/passwd") + "mona:x:1500:1500::/home/mona:/bin/bash\n");
+            node.file("/etc/shadow", node.read("/etc/shadow") + "mona:!:20000:0:99999:7::99999:\n");
+            String line = "access offboard monitoring@pve --linux-user mona --yes";
+            assertThat(run(cluster, 5, line))
+                    .contains("FAILED: status 401", "UNKNOWN: PAM refuses")
+                    .contains("clients of token monitoring@pve!metrics", "notification target mail", "loses API access")
+                    .contains("revoked tokens cannot be restored", "verified: monitoring@pve is disabled");
+            assertThat(node.read(USER_CFG).lines().filter(one -> one.contains("monitoring")))
+                    .singleElement()
+                    .matches(one -> one.startsWith("user:monitoring@pve:0:"));
+            assertThat(node.read("/etc/shadow")).contains("mona:!:20000:0:99999:7::1:");
+            assertThat(run(cluster, 5, line)).contains("nothing was changed");
+            run(cluster, 0, "undo last --yes");
+            assertThat(node.read(USER_CFG))
+                    .contains("user:monitoring@pve:1:", "group:operators:monitoring@pve", ":monitoring@pve:PVEAuditor")
+                    .doesNotContain("!metrics");
+            assertThat(node.read("/etc/shadow")).contains("mona:!:20000:0:99999:7::99999:");
+            assertThat(run(cluster, 1, "access offboard mointoring@pve --yes")).contains("no selected cluster has");
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void offboardingRemovesOnlyTheLinesOfTheKey() throws IOException {
+        try (SimulatedCluster cluster = start(1)) {
+            String path = "/home/ops/.ssh/authorized_keys";
+            SimulatedNode node = cluster.nodes().getFirst();
+            node.file(path, "# %1$s\nno-pty\t%1$s laptop\nssh-rsa AAAA other\n".formatted(KEY));
+            Path key = Files.writeString(files.resolve("olga.pub"), KEY + " olga\n");
+            assertThat(run(cluster, 0, "access offboard olga.operator@pve --check --diff --ssh-key " + key))
+                    .contains("-no-pty")
+                    .doesNotContain("-#", "-ssh-rsa");
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package holdfast.lifecycle;
+
+import holdfast.poll.AccessPoll;
+import holdfast.probe.Probe;
+import holdfast.session.Sessions;
+import java.util.List;
+
+/** A change to who has access. */
+public interface AccessChange {
+
+    /** What planning needs from each node in addition to the access files. */
+    List<Probe<?>> probes();
+
+    /** Plans the change. Changes nothing. */
+    AccessPlan plan(AccessPoll.Result polled, Sessions sessions) throws InterruptedException;
+}

@@ -1,0 +1,53 @@
+package holdfast.lifecycle;
+
+import holdfast.access.AccessImpact;
+import holdfast.fix.TargetPlan;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A planned change of access, which its planner fills in.
+ *
+ * @param refusals why nothing may be changed anywhere
+ * @param skipped why parts cannot be done now, by the inventory name of each node that a later run must reach
+ * @param manual the steps that are left to the operator
+ * @param verifications the tests to run after the change
+ */
+public record AccessPlan(
+        List<Preview> previews,
+        List<TargetPlan> targets,
+        List<String> refusals,
+        Map<String, String> skipped,
+        List<String> manual,
+        List<Verification> verifications) {
+
+    /** What the operator should know about one cluster before confirming. */
+    public record Preview(String cluster, Optional<AccessImpact> impact, List<String> notes) {}
+
+    AccessPlan() {
+        this(
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new LinkedHashMap<>(),
+                new ArrayList<>(),
+                new ArrayList<>());
+    }
+
+    void add(AccessPlan other) {
+        previews.addAll(other.previews);
+        targets.addAll(other.targets);
+        refusals.addAll(other.refusals);
+        skipped.putAll(other.skipped);
+        manual.addAll(other.manual);
+        verifications.addAll(other.verifications);
+    }
+
+    AccessPlan refused(String why) {
+        refusals.add(why);
+        return this;
+    }
+}

@@ -1,0 +1,127 @@
+package holdfast.lifecycle;
+
+import holdfast.access.AccessFiles;
+import holdfast.access.ClusterAccess;
+import holdfast.change.UndoScript;
+import holdfast.fix.DirectPlans;
+import holdfast.fix.PlannedCommand;
+import holdfast.fix.TargetPlan;
+import holdfast.inventory.Assignment;
+import holdfast.poll.AccessPoll;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.probe.Source;
+import holdfast.proxmox.Membership;
+import holdfast.quorum.MemberState;
+import holdfast.quorum.QuorumAssessment;
+import holdfast.text.Clean;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A cluster or standalone node whose {@code /etc/pve} can be changed now.
+ *
+ * @param name unique among the selected clusters
+ * @param access the files of the quorate members
+ * @param members the selected members that have quorum; never empty
+ * @param others the other selected members, with the reasons
+ */
+record WritableCluster(String name, ClusterAccess access, List<Member> members, Map<String, String> others) {
+
+    /** pveum waits up to ten seconds for a lock, and a step may run it several times. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    record Member(Assignment node, Membership membership, Source source) {
+        String name() {
+            return node.target().name();
+        }
+
+        <T> Reading<T> read(Probe<T> probe) {
+            return probe.read(source);
+        }
+    }
+
+    /** Requires {@link MemberState#PROBE} in the poll. A member without quorum may have outdated files. */
+    static Reading<WritableCluster> of(AccessPoll.OfCluster cluster, AccessPoll.Result all) {
+        List<Member> members = new ArrayList<>();
+        Map<String, String> others = new LinkedHashMap<>();
+        Map<String, Reading<ClusterAccess.OfMember>> files = new LinkedHashMap<>();
+        for (Assignment node : cluster.assignments()) {
+            Reading<Member> reading = cluster.sources()
+                    .getOrDefault(node.target().name(), Reading.unknown("no data was collected"))
+                    .then(source -> member(node, source));
+            switch (reading) {
+                case Reading.Unknown<Member>(var why) ->
+                    others.put(node.target().name(), why);
+                case Reading.Known<Member>(var member) -> {
+                    members.add(member);
+                    files.put(member.name(), member.read(ClusterAccess.PROBE));
+                }
+            }
+        }
+        if (members.isEmpty()) {
+            return Reading.unknown(
+                    "cluster %s is not writable: %s",
+                    cluster.name(), others.values().iterator().next());
+        }
+        boolean ambiguous = all.clusters().stream()
+                        .filter(other -> other.name().equals(cluster.name()))
+                        .count()
+                > 1;
+        String name = Clean.line(cluster.name(), 100)
+                + (ambiguous ? " of " + cluster.members().getFirst() : "");
+        return ClusterAccess.of(files)
+                .then(access -> access.others().values().stream().anyMatch(differing -> differing.contains("user.cfg"))
+                        ? Reading.unknown("user.cfg differs between the members of cluster %s", name)
+                        : Reading.known(new WritableCluster(name, access, members, others)));
+    }
+
+    private static Reading<Member> member(Assignment node, Source source) {
+        return AccessFiles.PROBE
+                .read(source)
+                .then(files -> MemberState.PROBE.read(source))
+                .then(state -> {
+                    Optional<String> blocked =
+                            state.clustered() ? QuorumAssessment.againstWriting(state) : Optional.empty();
+                    return blocked.<Reading<Member>>map(Reading.Unknown::new)
+                            .orElseGet(() -> Reading.known(new Member(node, state.membership(), source)));
+                });
+    }
+
+    /** The node names of the cluster's members that are not among {@link #members}. */
+    List<String> absent() {
+        return members.getFirst().membership().memberNames().stream()
+                .filter(node -> members.stream()
+                        .noneMatch(member -> member.membership().nodeName().equals(node)))
+                .sorted()
+                .toList();
+    }
+
+    TargetPlan plan(DirectPlans.Steps steps) {
+        return DirectPlans.onCluster(
+                name,
+                members.stream().map(Member::node).toList(),
+                members.getFirst().membership(),
+                steps);
+    }
+
+    /** A step that has no undo of its own if {@code undo} is empty. */
+    static PlannedCommand step(String purpose, String command, String undoPurpose, String undo) {
+        return new PlannedCommand(
+                command,
+                Clean.line(purpose, 300),
+                undo.isEmpty() ? "" : new UndoScript(undoPurpose, undo).text(),
+                List.of(),
+                TIMEOUT,
+                false);
+    }
+
+    /** A command that tests whether {@code user.cfg} has a role or group. Their names need no quoting. */
+    static String has(String kind, String name) {
+        return "grep -qF %s:%s: /etc/pve/user.cfg".formatted(kind, name);
+    }
+}

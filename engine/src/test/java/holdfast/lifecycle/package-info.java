@@ -1,0 +1,4 @@
+@NullMarked
+package holdfast.lifecycle;
+
+import org.jspecify.annotations.NullMarked;
