@@ -4,6 +4,7 @@ import holdfast.cli.access.AccessCanCommand;
 import holdfast.cli.access.AccessDiffCommand;
 import holdfast.cli.access.AccessExportCommand;
 import holdfast.cli.access.AccessFailuresCommand;
+import holdfast.cli.access.AccessLogCommand;
 import holdfast.cli.access.AccessMatrixCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Command;
             AccessCanCommand.class,
             AccessExportCommand.class,
             AccessDiffCommand.class,
+            AccessLogCommand.class,
             AccessFailuresCommand.class,
             AccessGrantCommand.class,
             AccessOffboardCommand.class
@@ -33,6 +35,7 @@ import picocli.CommandLine.Command;
             "  holdfast access can 'ci@pve!deploy' VM.PowerMgmt /vms/100 -i fleet.yml",
             "  holdfast access export -i fleet.yml -o access.yml && $EDITOR access.yml",
             "  holdfast access diff -i fleet.yml --policy access.yml",
+            "  holdfast access log --since 7d --path /vms/100 -i fleet.yml",
             "  holdfast access failures --since 2h -i fleet.yml",
             "  holdfast access grant alice@pve PVEVMAdmin /vms/100 --for 2h --why INC-1234 -i fleet.yml",
             "  holdfast access offboard alice@pve -i fleet.yml --check"
@@ -41,6 +44,7 @@ public final class AccessCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new UsageError("access requires a subcommand: matrix, can, export, diff, failures, grant or offboard");
+        throw new UsageError(
+                "access requires a subcommand: matrix, can, export, diff, log, failures, grant or offboard");
     }
 }

@@ -7,7 +7,8 @@ import picocli.CommandLine.Command;
 /** The parent of the {@code token} subcommands. */
 @Command(
         name = "token",
-        description = "List, create, verify, rotate, revoke, trace and diagnose API tokens, or run a revocation drill.",
+        description =
+                "List, create, verify, rotate, revoke, trace, narrow and diagnose API tokens, or run a revocation drill.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         subcommands = {
@@ -17,6 +18,7 @@ import picocli.CommandLine.Command;
             TokenRotateCommand.class,
             TokenRevokeCommand.class,
             TokenTraceCommand.class,
+            TokenNarrowCommand.class,
             TokenDiagnoseCommand.class,
             TokenDrillCommand.class
         },
@@ -32,6 +34,6 @@ public final class TokenCommand implements Runnable {
     @Override
     public void run() {
         throw new UsageError(
-                "token requires a subcommand: list, create, verify, rotate, revoke, trace, diagnose or drill");
+                "token requires a subcommand: list, create, verify, rotate, revoke, trace, narrow, diagnose or drill");
     }
 }

@@ -8,11 +8,13 @@ import holdfast.cli.console.Version;
 import holdfast.cli.options.FormatOption;
 import holdfast.poll.AccessPoll;
 import holdfast.report.TokenReport;
+import holdfast.token.SeenFrom;
 import holdfast.token.TokenRow;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,9 +42,13 @@ import picocli.CommandLine.Mixin;
             "",
             "Examples:",
             "  holdfast token list -i fleet.yml",
+            "  holdfast token list --seen-from 192.0.2.7 -i fleet.yml",
             "  holdfast token list -i fleet.yml --format json"
         })
 final class TokenListCommand implements Callable<Integer> {
+
+    @Mixin
+    private SeenFromOption seenFrom = new SeenFromOption();
 
     @Mixin
     private FormatOption format = new FormatOption();
@@ -64,16 +70,18 @@ final class TokenListCommand implements Callable<Integer> {
             AccessPoll.Result polled = context.query(List.of(AccessLog.PROBE));
             Instant now = environment.now();
             Map<AccessPoll.OfCluster, List<TokenRow>> rows = new LinkedHashMap<>();
+            boolean complete = polled.unplaced().isEmpty();
             for (AccessPoll.OfCluster cluster : polled.clusters()) {
                 if (cluster.access()
                         instanceof holdfast.probe.Reading.Known<holdfast.access.ClusterAccess>(var access)) {
-                    rows.put(
-                            cluster,
-                            TokenRow.of(
-                                    access,
-                                    cluster.log(),
-                                    cluster.policy().access().list(access.names()),
-                                    now.getEpochSecond()));
+                    List<TokenRow> all = TokenRow.of(
+                            access,
+                            cluster.log(),
+                            cluster.policy().access().list(access.names()),
+                            now.getEpochSecond());
+                    Optional<SeenFrom> seen = seenFrom.search(context, cluster);
+                    complete &= seen.stream().allMatch(found -> found.gaps().isEmpty());
+                    rows.put(cluster, seen.map(found -> found.among(all)).orElse(all));
                 }
             }
             if (format.json()) {
@@ -81,10 +89,7 @@ final class TokenListCommand implements Callable<Integer> {
             } else {
                 new TokenView(context.screen()).list(polled, rows, now);
             }
-            return !polled.unplaced().isEmpty()
-                            || rows.size() < polled.clusters().size()
-                    ? 3
-                    : 0;
+            return !complete || rows.size() < polled.clusters().size() ? 3 : 0;
         });
     }
 }

@@ -20,11 +20,14 @@ import holdfast.inventory.Inventory;
 import holdfast.journal.Entry;
 import holdfast.journal.Journal;
 import holdfast.journal.JournalException;
+import holdfast.memory.ApiUsageHistory;
 import holdfast.poll.AccessPoll;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.result.Run;
 import holdfast.session.Sessions;
+import holdfast.store.Store;
+import holdfast.store.StoreException;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
 import holdfast.token.TokenException;
@@ -161,6 +164,24 @@ final class TokenOptions {
             return 3;
         }
         return code;
+    }
+
+    /** Returns the API usage that earlier scans stored for a cluster. Creates no database. */
+    Reading<ApiUsageHistory> history(AccessPoll.OfCluster cluster) {
+        if (store.none() || !(store.named() || store.address().exists())) {
+            return Reading.known(ApiUsageHistory.NONE);
+        }
+        if (!store.address().exists()) {
+            return Reading.unknown("%s does not exist", store.address().text());
+        }
+        if (cluster.id().isEmpty()) {
+            return Reading.unknown("the cluster's CA certificate could not be read");
+        }
+        try (Store open = store.open()) {
+            return Reading.known(open.uses().memory(cluster.id().get() + " " + cluster.name()));
+        } catch (StoreException e) {
+            return Reading.unknown("%s", e.why());
+        }
     }
 
     /** An operation on one cluster. */

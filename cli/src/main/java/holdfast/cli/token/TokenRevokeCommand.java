@@ -1,8 +1,12 @@
 package holdfast.cli.token;
 
+import holdfast.access.AccessImpact;
 import holdfast.access.AccessLog;
 import holdfast.access.ClusterAccess;
+import holdfast.access.ConfigEdit;
 import holdfast.access.Principal;
+import holdfast.access.UserConfig;
+import holdfast.cli.access.ImpactView;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
@@ -11,7 +15,9 @@ import holdfast.cli.console.Version;
 import holdfast.cli.options.DurationConverter;
 import holdfast.poll.AccessPoll;
 import holdfast.probe.Reading;
+import holdfast.text.Clean;
 import holdfast.token.RejectedRequests;
+import holdfast.token.SeenFrom;
 import holdfast.token.TokenOperator;
 import holdfast.token.TokenRevoker;
 import holdfast.token.TokenRow;
@@ -20,9 +26,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -55,13 +65,26 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  holdfast token revoke 'ci@pve!deploy' -i fleet.yml -l prod",
-            "  holdfast token revoke 'ci@pve!deploy' -i fleet.yml -l prod --yes --watch 10m"
+            "  holdfast token revoke 'ci@pve!deploy' -i fleet.yml -l prod --yes --watch 10m",
+            "  holdfast token revoke --seen-from 192.0.2.7 -i fleet.yml -l prod"
         })
 final class TokenRevokeCommand implements Callable<Integer> {
 
-    @Parameters(index = "0", paramLabel = "USER@REALM!NAME", description = "Token to revoke", converter = TokenId.class)
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private Principal token;
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "USER@REALM!NAME",
+            description = "Token to revoke",
+            converter = TokenId.class)
+    private @Nullable Principal token;
+
+    @Mixin
+    private SeenFromOption seenFrom = new SeenFromOption();
+
+    @Option(
+            names = {"-C", "--check"},
+            description = "Show what would be revoked, and change nothing")
+    private boolean check;
 
     @Option(
             names = "--watch",
@@ -93,40 +116,95 @@ final class TokenRevokeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (seenFrom.isGiven() == (token != null)) {
+            throw new UsageError("token revoke requires either a token such as 'ci@pve!deploy' or --seen-from ADDRESS");
+        }
         return options.run(terminal, context -> {
             AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of(AccessLog.PROBE)));
             ClusterAccess access = context.known(cluster);
-            TokenRow row = TokenRow.of(
-                            access,
-                            cluster.log(),
-                            cluster.policy().access().list(access.names()),
-                            environment.now().getEpochSecond())
-                    .stream()
-                    .filter(one -> one.token().id().equals(token.id()))
-                    .findFirst()
-                    .orElseThrow(() -> new UsageError(
-                            "%s has no token %s; nothing was changed".formatted(cluster.name(), token.id())));
-            TokenView view = new TokenView(context.screen());
-            view.row(row, environment.now());
-            if (!TokenOptions.confirmed(
-                    context.screen(),
-                    yes,
-                    "Revoke %s on %s%s?"
-                            .formatted(
-                                    token.id(),
-                                    cluster.name(),
-                                    row.inUse() ? " (the policy marks it as in use)" : ""))) {
-                context.screen().out().println("nothing was changed");
-                return 1;
+            List<TokenRow> all = TokenRow.of(
+                    access,
+                    cluster.log(),
+                    cluster.policy().access().list(access.names()),
+                    environment.now().getEpochSecond());
+            Optional<SeenFrom> seen = seenFrom.search(context, cluster);
+            List<TokenRow> rows = seen.map(found -> found.among(all)).orElseGet(() -> List.of(named(all, cluster)));
+            int searched = seen.stream().allMatch(found -> found.gaps().isEmpty()) ? 0 : 3;
+            if (rows.isEmpty()) {
+                context.screen().out().println("no existing token was used from there; nothing was changed");
+                return searched;
             }
-            return options.operate(context, spec, "token revoke", cluster, (operator, of, known) -> {
-                TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(token, "token.revoke");
+            show(context.screen(), rows, access.files().config());
+            if (check || !TokenOptions.confirmed(context.screen(), yes, prompt(rows, cluster))) {
+                context.screen().out().println("nothing was changed");
+                return check ? searched : 1;
+            }
+            return Math.max(searched, revoke(context, cluster, rows));
+        });
+    }
+
+    private TokenRow named(List<TokenRow> all, AccessPoll.OfCluster cluster) {
+        String id = Objects.requireNonNull(token).id();
+        return all.stream()
+                .filter(row -> row.token().id().equals(id))
+                .findFirst()
+                .orElseThrow(
+                        () -> new UsageError("%s has no token %s; nothing was changed".formatted(cluster.name(), id)));
+    }
+
+    private void show(Terminal screen, List<TokenRow> rows, UserConfig config) {
+        ConfigEdit edit = new ConfigEdit(config);
+        for (TokenRow row : rows) {
+            new TokenView(screen).row(row, environment.now());
+            edit.remove(Principal.token(row.token().id()));
+        }
+        screen.out().println("Effect (a revoked token cannot be restored):");
+        new ImpactView(screen)
+                .print(AccessImpact.between(
+                        config, edit.result(), environment.now().getEpochSecond()));
+    }
+
+    private static String prompt(List<TokenRow> rows, AccessPoll.OfCluster cluster) {
+        long inUse = rows.stream().filter(TokenRow::inUse).count();
+        return Clean.line("Revoke %s on %s%s?"
+                .formatted(
+                        rows.size() == 1 ? rows.getFirst().token().id() : rows.size() + " tokens",
+                        cluster.name(),
+                        inUse == 0
+                                ? ""
+                                : " (the policy marks %s as in use)".formatted(rows.size() == 1 ? "it" : inUse)));
+    }
+
+    /** Revokes each token in its own run, so that a failure does not leave the others valid. */
+    private int revoke(TokenOptions.ClusterContext context, AccessPoll.OfCluster cluster, List<TokenRow> rows)
+            throws InterruptedException {
+        TokenView view = new TokenView(context.screen());
+        SortedSet<String> addresses = new TreeSet<>();
+        rows.forEach(row -> addresses.addAll(row.addresses()));
+        List<String> remaining = new ArrayList<>();
+        int worst = 0;
+        for (TokenRow row : rows) {
+            int code = options.operate(context, spec, "token revoke", cluster, (operator, of, known) -> {
+                TokenRevoker.Revoked revoked = new TokenRevoker(operator)
+                        .revoke(Principal.token(row.token().id()), "token.revoke");
                 view.revoked(revoked);
-                boolean tried = watchLog(operator, view, revoked, row.addresses(), watch);
+                boolean tried = row.equals(rows.getLast()) && watchLog(operator, view, revoked, addresses, watch);
                 boolean all = view.unselected(cluster) && revoked.unverified().isEmpty();
                 return !all ? 3 : tried ? 1 : 0;
             });
-        });
+            if (code >= 4) {
+                remaining.add(row.token().id());
+            }
+            worst = Math.max(worst, code);
+        }
+        if (remaining.isEmpty() || remaining.size() == rows.size()) {
+            return worst;
+        }
+        context.screen()
+                .err()
+                .println(Clean.line(
+                        "holdfast: not revoked: %s; run the command again".formatted(String.join(", ", remaining))));
+        return 5;
     }
 
     /** Whether a request was rejected from an address that had used the token. */

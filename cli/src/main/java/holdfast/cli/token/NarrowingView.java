@@ -1,0 +1,131 @@
+package holdfast.cli.token;
+
+import holdfast.access.AccessImpact;
+import holdfast.access.Principal;
+import holdfast.access.UserConfig.Grant;
+import holdfast.access.UserConfig.Token;
+import holdfast.cli.access.AccessView;
+import holdfast.cli.console.Terminal;
+import holdfast.text.Clean;
+import holdfast.text.Plural;
+import holdfast.text.Shell;
+import holdfast.token.CallNeeds;
+import holdfast.token.CallsMade;
+import holdfast.token.Narrowing;
+import holdfast.yaml.YamlWriter;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/** Console output of {@code token narrow}. */
+final class NarrowingView {
+
+    private final Terminal screen;
+    private final AccessView lines;
+
+    NarrowingView(Terminal screen) {
+        this.screen = screen;
+        this.lines = new AccessView(screen);
+    }
+
+    /** Prints what the proposal rests on. */
+    void calls(Principal token, Instant since, CallsMade calls, Collection<String> notes, List<CallNeeds> needs) {
+        long total = calls.counts().values().stream().mapToLong(Long::longValue).sum();
+        wrapped(
+                "",
+                "%s: %s (%d distinct) since %s, on %s: %s"
+                        .formatted(
+                                token.id(),
+                                Plural.count(total, "call"),
+                                needs.size(),
+                                since.truncatedTo(ChronoUnit.SECONDS),
+                                Plural.count(calls.days().size(), "day"),
+                                Plural.list(
+                                        calls.days().stream()
+                                                .map(LocalDate::toString)
+                                                .toList(),
+                                        31)));
+        notes.forEach(note -> wrapped("  ", note));
+        if (calls.rejected() > 0) {
+            wrapped("  ", "not counted: " + Plural.count(calls.rejected(), "rejected call"));
+        }
+        for (boolean determined : List.of(true, false)) {
+            List<CallNeeds> some = needs.stream()
+                    .filter(call -> call.kept().isEmpty() == determined)
+                    .toList();
+            if (!some.isEmpty()) {
+                heading(determined ? "Determined calls" : "Undetermined calls");
+            }
+            for (CallNeeds call : some) {
+                print("%7d  %s".formatted(calls.counts().get(call.call()), call.call()));
+                wrapped(" ".repeat(11), describe(call));
+            }
+        }
+    }
+
+    private static String describe(CallNeeds call) {
+        List<String> parts = new ArrayList<>();
+        call.privileges()
+                .forEach((path, privileges) ->
+                        parts.add("needs %s on %s".formatted(String.join(", ", privileges), path)));
+        if (!call.kept().isEmpty()) {
+            parts.add("keeps the current privileges on %s: %s"
+                    .formatted(String.join(", ", call.kept()), String.join("; ", call.reasons())));
+        }
+        return parts.isEmpty() ? "needs no privilege" : String.join("; ", parts);
+    }
+
+    void proposal(Token token, Narrowing narrowing, AccessImpact impact) {
+        if (impact.isEmpty()) {
+            heading("Nothing can be removed: these calls need or keep all of the token's privileges.");
+            return;
+        }
+        heading("Proposal (nothing was changed)");
+        if (!token.separated()) {
+            print("  - all permissions of " + token.user());
+            print("  + privilege separation");
+        }
+        narrowing
+                .newRoles()
+                .forEach((name, privileges) ->
+                        wrapped("  + ", "role %s: %s".formatted(name, String.join(", ", privileges))));
+        narrowing.removed().forEach(grant -> print("  - " + grant.description()));
+        narrowing.added().forEach(grant -> print("  + " + grant.description()));
+        heading("For the access list, in place of the token's ACL entries"
+                + (token.separated() ? "" : " (also enable its privilege separation there)"));
+        if (!narrowing.newRoles().isEmpty()) {
+            print("  roles:");
+        }
+        narrowing
+                .newRoles()
+                .forEach((name, privileges) -> print("    - { name: %s, privileges: %s }"
+                        .formatted(YamlWriter.line(name), YamlWriter.line(List.copyOf(privileges)))));
+        print(narrowing.entries().isEmpty() ? "  acl: []" : "  acl:");
+        for (Grant grant : narrowing.entries()) {
+            print("    - { path: %s, subject: %s, role: %s%s }"
+                    .formatted(
+                            YamlWriter.line(grant.path()),
+                            YamlWriter.line(token.id()),
+                            YamlWriter.line(grant.role()),
+                            grant.propagate() ? "" : ", propagate: false"));
+        }
+        heading("To apply it, run on a member");
+        narrowing.commands().forEach(command -> print("  " + Shell.visible(command)));
+    }
+
+    private void heading(String text) {
+        screen.out().println();
+        screen.out().println(screen.paint(text, "1"));
+    }
+
+    private void print(String text) {
+        screen.out().println(Clean.line(text, 4000));
+    }
+
+    private void wrapped(String head, String text) {
+        lines.wrapped(head, Clean.line(text, 4000));
+    }
+}

@@ -1,0 +1,172 @@
+package holdfast.token;
+
+import holdfast.access.AccessImpact;
+import holdfast.access.ConfigEdit;
+import holdfast.access.Permissions;
+import holdfast.access.Principal;
+import holdfast.access.Privileges;
+import holdfast.access.Pveum;
+import holdfast.access.UserConfig;
+import holdfast.access.UserConfig.Grant;
+import holdfast.access.UserConfig.Role;
+import holdfast.access.UserConfig.Token;
+import holdfast.text.Shell;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Proposes the ACL entries that give a token what its calls need, and nothing that it does not have now. */
+public final class Narrowing {
+
+    private final UserConfig before;
+    private final Token token;
+    private final Principal subject;
+    private final Permissions current;
+    private final SortedMap<String, Set<String>> newRoles = new TreeMap<>();
+    private final Map<Set<String>, String> roleNames = new HashMap<>();
+    private final List<Grant> proposed = new ArrayList<>();
+
+    public Narrowing(UserConfig before, Token token, List<CallNeeds> calls) {
+        this.before = before;
+        this.token = token;
+        this.subject = Principal.token(token.id());
+        this.current = new Permissions(before);
+        before.roles().values().stream()
+                .sorted(Comparator.comparing(role -> !role.builtIn()))
+                .forEach((Role role) -> roleNames.putIfAbsent(role.privileges(), role.name()));
+        roleNames.put(Set.of(), Privileges.NO_ACCESS);
+        Map<String, Set<String>> needed = new HashMap<>();
+        Set<String> kept = new TreeSet<>();
+        for (CallNeeds call : calls) {
+            call.privileges()
+                    .forEach((path, privileges) -> needed.computeIfAbsent(path, unused -> new TreeSet<>())
+                            .addAll(privileges));
+            kept.addAll(call.kept());
+        }
+        SortedSet<String> paths = new TreeSet<>(current.listedPaths());
+        paths.addAll(needed.keySet());
+        paths.addAll(kept);
+        // What each path passes on. Parents sort before their children.
+        Map<String, Set<String>> passed = new HashMap<>();
+        for (String path : paths) {
+            Set<String> here = held(path);
+            Set<String> inherited = inherited(passed, path);
+            if (kept.stream().anyMatch(parent -> CallNeeds.isBelow(path, parent))) {
+                Set<String> below = held(path.equals("/") ? "/*" : path + "/*");
+                if (!below.equals(inherited)) {
+                    propose(path, below, true);
+                    passed.put(path, below);
+                    inherited = below;
+                }
+            } else {
+                here.retainAll(needed.getOrDefault(path, Set.of()));
+            }
+            if (!here.equals(inherited)) {
+                propose(path, here, false);
+            }
+        }
+    }
+
+    private Set<String> held(String path) {
+        return new TreeSet<>(current.at(subject, path).privileges().keySet());
+    }
+
+    private static Set<String> inherited(Map<String, Set<String>> passed, String path) {
+        for (int slash = path.lastIndexOf('/'); slash > 0; slash = path.lastIndexOf('/', slash - 1)) {
+            Set<String> privileges = passed.get(path.substring(0, slash));
+            if (privileges != null) {
+                return privileges;
+            }
+        }
+        return passed.getOrDefault("/", Set.of());
+    }
+
+    private void propose(String path, Set<String> privileges, boolean propagate) {
+        proposed.add(new Grant(path, subject, roleNames.computeIfAbsent(privileges, this::newRole), propagate, 0));
+    }
+
+    private String newRole(Set<String> privileges) {
+        for (int number = 1; ; number++) {
+            String name = "Token-%s-%d".formatted(token.name(), number);
+            if (before.role(name).isEmpty() && newRoles.putIfAbsent(name, privileges) == null) {
+                return name;
+            }
+        }
+    }
+
+    /** The roles to create, with their privileges. */
+    public SortedMap<String, Set<String>> newRoles() {
+        return newRoles;
+    }
+
+    /** All entries that the token would have. */
+    public List<Grant> entries() {
+        return List.copyOf(proposed);
+    }
+
+    public List<Grant> added() {
+        return without(proposed, present());
+    }
+
+    public List<Grant> removed() {
+        return without(present(), proposed);
+    }
+
+    private List<Grant> present() {
+        return before.grants().stream()
+                .filter(grant -> grant.subject().equals(subject))
+                .map(grant -> new Grant(grant.path(), subject, grant.role(), grant.propagate(), 0))
+                .toList();
+    }
+
+    private static List<Grant> without(List<Grant> some, List<Grant> others) {
+        return some.stream().filter(grant -> !others.contains(grant)).toList();
+    }
+
+    /** The configuration with the proposal applied. */
+    UserConfig after() {
+        ConfigEdit edit = new ConfigEdit(before).token(subject, true, token.expires());
+        newRoles.forEach(edit::role);
+        removed().forEach(grant -> edit.withdraw(grant.path(), subject, grant.role()));
+        added().forEach(grant -> edit.grant(grant.path(), subject, grant.role(), grant.propagate()));
+        return edit.result();
+    }
+
+    /**
+     * Returns what the token would lose.
+     *
+     * @param now seconds since 1970
+     */
+    public AccessImpact impact(long now) {
+        return AccessImpact.between(before, after(), now);
+    }
+
+    /** The commands that apply the proposal. They add before they remove. */
+    public List<String> commands() {
+        Principal id = before.nativeForm(subject);
+        List<String> commands = new ArrayList<>();
+        newRoles.forEach((name, privileges) -> commands.add(
+                "pveum role add %s --privs %s".formatted(Shell.word(name), Shell.word(String.join(",", privileges)))));
+        added().forEach(grant -> commands.add(Pveum.modifyAcl(grant.path(), id, grant.role(), grant.propagate())));
+        removed().stream()
+                // Adding an entry again only changes its propagation.
+                .filter(old -> proposed.stream()
+                        .noneMatch(grant ->
+                                grant.path().equals(old.path()) && grant.role().equals(old.role())))
+                .forEach(grant -> commands.add(Pveum.deleteAcl(grant.path(), id, grant.role())));
+        return token.separated()
+                ? commands
+                : Stream.concat(
+                                commands.stream(),
+                                Stream.of(Pveum.modifyToken(id.owner(), id.tokenName(), "--privsep 1")))
+                        .toList();
+    }
+}
