@@ -78,7 +78,7 @@ public final class AccessExport {
 
     /**
      * Exports the current state, and carries over what only the previous list records about the remaining tokens:
-     * owner, purpose, dates, in-use flag, source networks and intended scope.
+     * owner, purpose, dates, in-use flag, source networks, rotation limit and intended scope.
      */
     public static AccessList of(Optional<String> cluster, UserConfig config, List<Guest> guests, AccessList previous) {
         AccessList now = of(cluster, config, guests);
@@ -98,8 +98,10 @@ public final class AccessExport {
                                         token.expires(),
                                         token.separated(),
                                         before.inUse(),
-                                        before.from()))
-                                .orElse(token))
+                                        before.from(),
+                                        RotationSchedule.listedDays(previous, token.id())))
+                                .orElseGet(
+                                        () -> token.withRotateDays(RotationSchedule.listedDays(previous, token.id()))))
                         .toList(),
                 now.roles(),
                 now.acl());

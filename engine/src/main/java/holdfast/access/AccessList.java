@@ -48,6 +48,7 @@ public record AccessList(
      * @param separated whether it has privilege separation
      * @param inUse whether a client depends on it, so that a fix removes it only on explicit request
      * @param from its allowed source networks; empty if unspecified
+     * @param rotateDays the maximum age of its secret; empty for the policy's limit
      */
     public record TokenEntry(
             String id,
@@ -59,13 +60,14 @@ public record AccessList(
             Optional<LocalDate> expires,
             boolean separated,
             boolean inUse,
-            List<Cidr> from) {
+            List<Cidr> from,
+            Optional<Integer> rotateDays) {
         public TokenEntry {
             scope = List.copyOf(scope);
             from = List.copyOf(from);
         }
 
-        /** Creates an entry without source networks. */
+        /** Creates an entry without source networks and without its own rotation limit. */
         public TokenEntry(
                 String id,
                 Optional<String> owner,
@@ -76,7 +78,11 @@ public record AccessList(
                 Optional<LocalDate> expires,
                 boolean separated,
                 boolean inUse) {
-            this(id, owner, purpose, scope, created, rotated, expires, separated, inUse, List.of());
+            this(id, owner, purpose, scope, created, rotated, expires, separated, inUse, List.of(), Optional.empty());
+        }
+
+        TokenEntry withRotateDays(Optional<Integer> days) {
+            return new TokenEntry(id, owner, purpose, scope, created, rotated, expires, separated, inUse, from, days);
         }
     }
 

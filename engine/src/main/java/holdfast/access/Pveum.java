@@ -86,11 +86,11 @@ public final class Pveum {
     }
 
     /**
-     * A command that tests whether {@code user.cfg} has the token. The file's names are in Latin-1, or in UTF-8 if any
+     * A command that tests whether {@code user.cfg} has the token or user. The file's names are in Latin-1, or in UTF-8 if any
      * character is outside Latin-1.
      */
-    public static String exists(Principal token) {
-        String line = "token:" + token.id() + ":";
+    public static String exists(Principal subject) {
+        String line = subject.kind().label() + ":" + subject.id() + ":";
         String latin1 = Shell.quoteLatin1(line);
         return "grep -qF %s /etc/pve/user.cfg"
                 .formatted(

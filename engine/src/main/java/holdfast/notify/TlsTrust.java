@@ -65,7 +65,7 @@ public final class TlsTrust {
     }
 
     /** Returns Java's default context. */
-    static SSLContext defaultContext() {
+    public static SSLContext defaultContext() {
         try {
             return SSLContext.getDefault();
         } catch (NoSuchAlgorithmException e) {

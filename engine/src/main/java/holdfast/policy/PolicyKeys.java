@@ -363,8 +363,12 @@ public final class PolicyKeys {
                                             flag(
                                                     "in_use",
                                                     "whether something depends on the token; if true, a fix removes it only with --revoke"),
-                                            listField(
-                                                    "from", Item.NETWORK, "the networks that the token is used from"))),
+                                            listField("from", Item.NETWORK, "the networks that the token is used from"),
+                                            new Field(
+                                                    "rotate_days",
+                                                    new Type.IntegerRange(1, 3650),
+                                                    false,
+                                                    "the maximum age of the secret in days, also for the token's successors (default: access.token_rotation_days)"))),
                             false,
                             "all API tokens"),
                     new Field(
@@ -811,6 +815,7 @@ public final class PolicyKeys {
                             if (!token.separated()) {
                                 entry.put("privilege_separation", false);
                             }
+                            token.rotateDays().ifPresent(days -> entry.put("rotate_days", days));
                             if (token.inUse()) {
                                 entry.put("in_use", true);
                             }

@@ -508,7 +508,8 @@ final class PolicyReader {
                                 token.flag("in_use", false),
                                 token.texts("from").stream()
                                         .flatMap(network -> Cidr.parse(network).stream())
-                                        .toList()))
+                                        .toList(),
+                                token.number("rotate_days")))
                         .toList(),
                 list.maps("roles")
                         .map(role -> new AccessList.RoleEntry(role.text("name"), role.texts("privileges")))

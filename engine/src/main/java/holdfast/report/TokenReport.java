@@ -118,6 +118,22 @@ public final class TokenReport {
         ObjectNode root = root("diagnose");
         root.put("token", Clean.line(token.id(), 300));
         cluster(root.putObject("cluster"), cluster);
+        return withSteps(root, steps);
+    }
+
+    /** Renders the diagnosis of one address, whose cluster is not known. */
+    public static String diagnosis(Principal token, String host, List<Diagnosis.Step> steps) {
+        ObjectNode root = root("diagnose");
+        root.put("token", Clean.line(token.id(), 300));
+        root.putObject("cluster")
+                .put("name", Clean.line(host, 100))
+                .putNull("id")
+                .put("standalone", false)
+                .putArray("members");
+        return withSteps(root, steps);
+    }
+
+    private static String withSteps(ObjectNode root, List<Diagnosis.Step> steps) {
         ArrayNode all = root.putArray("steps");
         steps.forEach(step -> {
             ObjectNode json = all.addObject();

@@ -1,5 +1,8 @@
 package holdfast.token;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import holdfast.access.Permissions;
 import holdfast.access.Principal;
 import holdfast.node.Secret;
@@ -82,6 +85,14 @@ public record ApiCall(String path, String description) {
                         .replace("@PATH@", Shell.quote(path))
                         // Substitute the id last: it may contain anything, including a placeholder.
                         .replace("@TOKEN@", Shell.quote(escaped(token.id()) + "=" + secret.reveal()));
+    }
+
+    /** The header line that authenticates a token. An id beyond Latin-1 is stored in UTF-8. */
+    static String header(Principal token, String secret) {
+        String id = ISO_8859_1.newEncoder().canEncode(token.id())
+                ? token.id()
+                : new String(token.id().getBytes(UTF_8), ISO_8859_1);
+        return "Authorization: PVEAPIToken=%s=%s".formatted(escaped(id), secret);
     }
 
     /** Proxmox VE unescapes the header (pve-http-server, Formatter.pm) and reads each byte as one character. */

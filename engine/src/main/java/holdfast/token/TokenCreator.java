@@ -5,6 +5,7 @@ import holdfast.access.Permissions;
 import holdfast.access.Principal;
 import holdfast.access.Pveum;
 import holdfast.access.UserConfig;
+import holdfast.change.UndoScript;
 import holdfast.journal.Entry;
 import holdfast.node.NodeException;
 import holdfast.node.Secret;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Creates a token, verifies it with API calls, and removes it again if that fails. */
 public final class TokenCreator {
@@ -63,6 +65,16 @@ public final class TokenCreator {
         TokenRequest from(UserConfig config) throws TokenException;
     }
 
+    /** Plans the changes to the token's user from the current files. */
+    public interface AccountFactory {
+        /**
+         * Plans the changes.
+         *
+         * @throws TokenException if they cannot be made
+         */
+        TokenAccount from(AccessFiles files) throws TokenException;
+    }
+
     /**
      * Creates a token, adds its ACL entries, verifies it with real API requests, and delivers its secret. If any step
      * fails, the token is removed again.
@@ -71,9 +83,16 @@ public final class TokenCreator {
      */
     public CreatedToken create(RequestFactory requested, int port, Sink sink)
             throws TokenException, InterruptedException {
+        return create(files -> new TokenAccount(List.of(), files.config()), requested, port, sink);
+    }
+
+    /** Also prepares the token's user first. A rollback or undo reverts that too. */
+    public CreatedToken create(AccountFactory prepared, RequestFactory requested, int port, Sink sink)
+            throws TokenException, InterruptedException {
         WritableMember state = operator.findWritableMember();
+        TokenAccount account = prepared.from(state.files());
         TokenRequest request = requested.from(state.files().config());
-        Permissions permissions = new Permissions(state.files().config());
+        Permissions permissions = new Permissions(account.after());
         long now = operator.now().getEpochSecond();
         List<String> against = new ArrayList<>(request.objections(permissions, now));
         against.addAll(request.objections(state.files().knownTokenPolicy(), now));
@@ -84,7 +103,7 @@ public final class TokenCreator {
         Principal own = state.files().config().nativeForm(token);
         String add = Pveum.add(own, request.expires(), request.separated(), request.note());
         List<String> grants = request.separated() ? Pveum.grants(own, request.grants()) : List.of();
-        List<Entry.CommandChange> commands = new ArrayList<>();
+        List<Entry.CommandChange> commands = new ArrayList<>(account.steps());
         // The recorded command discards its output, so that running it again manually does not print a secret.
         commands.add(new Entry.CommandChange(
                 add + " >/dev/null",
@@ -97,7 +116,19 @@ public final class TokenCreator {
         operator.record("token.create", state.executor(), commands);
         Secret secret = null;
         List<String> withdrawals = new ArrayList<>();
+        List<Entry.CommandChange> started = new ArrayList<>();
         try {
+            for (Entry.CommandChange step : account.steps()) {
+                // If the connection is lost, the step may have run.
+                started.add(step);
+                try {
+                    TokenOperator.run(state.executor(), step.command());
+                } catch (TokenException e) {
+                    // pveum refused, possibly because another administrator has just created the same name.
+                    started.removeLast();
+                    throw e;
+                }
+            }
             secret = secret(TokenOperator.run(state.executor(), add), token);
             for (int i = 0; i < grants.size(); i++) {
                 UserConfig.Grant grant = request.grants().get(i);
@@ -110,17 +141,28 @@ public final class TokenCreator {
             return new CreatedToken(token, secret, verified);
         } catch (TokenException | NodeException e) {
             String why = e instanceof TokenException known ? known.why() : ((NodeException) e).why();
-            throw rollBack(state.executor(), own, withdrawals, secret != null, why);
+            throw rollBack(state.executor(), own, withdrawals, started, secret != null, why);
         } catch (IOException e) {
-            throw rollBack(state.executor(), own, withdrawals, true, "failed to deliver the secret: " + e.getMessage());
+            throw rollBack(
+                    state.executor(),
+                    own,
+                    withdrawals,
+                    started,
+                    true,
+                    "failed to deliver the secret: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw rollBack(state.executor(), own, withdrawals, secret != null, "interrupted");
+            throw rollBack(state.executor(), own, withdrawals, started, secret != null, "interrupted");
         }
     }
 
     private TokenException rollBack(
-            Member executor, Principal token, List<String> withdrawals, boolean made, String why) {
+            Member executor,
+            Principal token,
+            List<String> withdrawals,
+            List<Entry.CommandChange> account,
+            boolean made,
+            String why) {
         // A token whose secret was never delivered must be removed, even after an interrupt.
         boolean interrupted = Thread.interrupted();
         try {
@@ -142,15 +184,34 @@ public final class TokenCreator {
                 if (exists) {
                     TokenOperator.run(executor, Pveum.remove(token));
                 }
+                for (Entry.CommandChange step : account.reversed()) {
+                    TokenOperator.run(
+                            executor,
+                            "{ %s; }"
+                                    .formatted(UndoScript.parse(step.undo())
+                                            .orElseThrow()
+                                            .command()));
+                }
                 operator.finished(Entry.State.ROLLED_BACK, why);
                 return new TokenException(
-                        false, "%s; token %s was not created or has been removed".formatted(why, token.id()));
+                        false,
+                        "%s; token %s was not created or has been removed%s"
+                                .formatted(
+                                        why,
+                                        token.id(),
+                                        account.isEmpty() ? "" : ", and the other changes were rolled back"));
             } catch (TokenException | NodeException e) {
                 operator.finished(Entry.State.UNCONFIRMED, why);
                 return new TokenException(
                         true,
-                        "%s; token %s may still exist; if it does, remove it: %s"
-                                .formatted(why, token.id(), Pveum.remove(token)));
+                        "%s; token %s may still exist; if it does, remove it: %s%s"
+                                .formatted(
+                                        why,
+                                        token.id(),
+                                        Pveum.remove(token),
+                                        account.stream()
+                                                .map(step -> "; this step may also remain: " + step.purpose())
+                                                .collect(Collectors.joining())));
             }
         } finally {
             if (interrupted) {

@@ -139,6 +139,15 @@ public final class TokenOperator implements AutoCloseable {
     /** The executing member's current access files and node name. */
     record WritableMember(Member executor, AccessFiles files, String nodeName) {}
 
+    /**
+     * Checks that a change could be made now.
+     *
+     * @throws TokenException if no member is writable
+     */
+    public void requireWritable() throws TokenException {
+        findWritableMember();
+    }
+
     /** Reads the first writable member, or fails with the reason for each member. */
     WritableMember findWritableMember() throws TokenException {
         List<String> why = new ArrayList<>();

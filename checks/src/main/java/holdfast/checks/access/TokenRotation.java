@@ -9,6 +9,7 @@ import static holdfast.text.Plural.count;
 
 import holdfast.access.AccessList;
 import holdfast.access.Pveum;
+import holdfast.access.RotationSchedule;
 import holdfast.access.UserConfig;
 import holdfast.access.UserConfig.Token;
 import holdfast.check.CheckInfo;
@@ -22,10 +23,8 @@ import holdfast.probe.Reading;
 import holdfast.text.Plural;
 import java.time.LocalDate;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Proxmox VE does not record the age of a secret, so it must come from the access list or the token's comment. */
 @CheckInfo(
@@ -62,20 +61,25 @@ public final class TokenRotation implements AccessCheck {
         List<Violation> old = new ArrayList<>();
         List<Violation> unknown = new ArrayList<>();
         LocalDate today = LocalDate.ofEpochDay(Math.floorDiv(access.now(), 86_400L));
+        RotationSchedule schedule = new RotationSchedule(list, limit);
+        String own = access.liveTokens().stream().allMatch(token -> schedule.days(token) == limit)
+                ? ""
+                : " (or the token's rotate_days)";
         for (Token token : access.liveTokens()) {
-            Optional<LocalDate> since = since(token, list);
-            if (since.isEmpty() || since.get().isAfter(today.plusDays(1))) {
+            Optional<LocalDate> since = schedule.since(token);
+            Optional<Long> age = schedule.age(token, today);
+            if (age.isEmpty()) {
                 unknown.add(undated(token, since));
-            } else if (today.toEpochDay() - since.get().toEpochDay() > limit) {
-                old.add(old(access.config(), token, since.get(), today));
+            } else if (age.get() > schedule.days(token)) {
+                old.add(old(access.config(), token, since.orElseThrow(), today));
             }
         }
         if (!old.isEmpty()) {
             List<Violation> all = new ArrayList<>(old);
             all.addAll(unknown);
             Verdict.Fail fail = failFor(
-                            "API tokens with secrets older than %s".formatted(Plural.count(limit, "day")), old)
-                    .expected("secrets at most %s old".formatted(Plural.count(limit, "day")));
+                            "API tokens with secrets older than %s%s".formatted(Plural.count(limit, "day"), own), old)
+                    .expected("secrets at most %s old%s".formatted(Plural.count(limit, "day"), own));
             return Access.comparedOn(fail, unknown)
                     .comparedOn("max-days", limit)
                     .evidence(all.stream().map(Violation::evidence).toList());
@@ -86,16 +90,10 @@ public final class TokenRotation implements AccessCheck {
                     .severity(Severity.LOW);
         }
         return pass(
-                "%s at most %s old",
+                "%s at most %s old%s",
                 count(access.liveTokens().size(), "token has a secret", "tokens have secrets"),
-                Plural.count(limit, "day"));
-    }
-
-    private static Optional<LocalDate> since(Token token, Optional<AccessList> list) {
-        Optional<LocalDate> listed = list.flatMap(known -> known.token(token.id()))
-                .flatMap(entry -> entry.rotated().or(entry::created));
-        Optional<LocalDate> noted = token.note().secretSince();
-        return Stream.of(listed, noted).flatMap(Optional::stream).max(Comparator.naturalOrder());
+                Plural.count(limit, "day"),
+                own);
     }
 
     private static Violation old(UserConfig config, Token token, LocalDate since, LocalDate today) {

@@ -26,6 +26,16 @@ final class TokenRotationTest {
     }
 
     @Test
+    void rotateDaysOverridesTheLimitAlsoForSuccessors() {
+        ofCi(new TokenRotation(), "token:ci@pve!run-r2:0:1:rotated=2026-11-01:\n")
+                .under("access: { lists: [ { tokens: [ { id: 'ci@pve!run', rotate_days: 7 } ] } ] }")
+                .failsAs(Severity.MEDIUM, "(or the token's rotate_days): ci@pve!run-r2");
+        ofCi(new TokenRotation(), "token:ci@pve!run:0:1:created=2025-01-01:\n")
+                .under("access: { lists: [ { tokens: [ { id: 'ci@pve!run', rotate_days: 1000 } ] } ] }")
+                .passes();
+    }
+
+    @Test
     void tokenWithoutValidDateFails() {
         ofCi(new TokenRotation(), "token:ci@pve!run:0:1:for the build:\n")
                 .failsAs(Severity.LOW, "API tokens with secrets of unknown age: ci@pve!run")

@@ -7,6 +7,7 @@ import holdfast.node.Secret;
 import holdfast.process.Subprocess;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.URLEncoder;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -45,11 +46,37 @@ final class SecretSink {
     @Nullable
     private String command;
 
+    @Option(
+            names = "--secret-dir",
+            paramLabel = "DIR",
+            description = "Write the secret to a new file in this directory, named after the token")
+    @Nullable
+    private Path directory;
+
+    /** Like {@link #validate}, for a run that can create several secrets. */
+    void validateForSeveral(Terminal screen) {
+        if (file != null || (directory == null && command == null)) {
+            throw new UsageError(
+                    "--due needs a destination for each secret; use --secret-dir DIR or --secret-command COMMAND");
+        }
+        validate(screen);
+    }
+
     /** Reports the usage errors that can be detected before a secret exists. */
     void validate(Terminal screen) {
         if (file != null && command != null) {
             throw new UsageError(
                     "--secret-file and --secret-command cannot be combined: the secret is delivered only once");
+        }
+        if (directory != null) {
+            if (file != null || command != null) {
+                throw new UsageError(
+                        "--secret-dir cannot be combined with --secret-file or --secret-command: the secret is delivered only once");
+            }
+            if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+                throw new UsageError("--secret-dir: %s is not a writable directory".formatted(directory));
+            }
+            return;
         }
         if (file != null) {
             Path parent = file.toAbsolutePath().getParent();
@@ -74,6 +101,12 @@ final class SecretSink {
     void deliver(Terminal screen, Principal token, Secret secret) throws IOException {
         if (file != null) {
             write(file, secret);
+        } else if (directory != null) {
+            Path named = fileIn(directory, token);
+            if (Files.exists(named, LinkOption.NOFOLLOW_LINKS)) {
+                throw new IOException(named + " already exists and will not be overwritten");
+            }
+            write(named, secret);
         } else if (command != null) {
             run(command, token, secret);
         } else {
@@ -85,10 +118,19 @@ final class SecretSink {
     }
 
     /** Describes where the secret was delivered. */
-    String destination() {
+    String destination(Principal token) {
+        Path file = directory == null ? this.file : fileIn(directory, token);
         return file != null
                 ? "written to " + file + ", which only you can read"
                 : command != null ? "piped to the command" : "shown above and is not stored anywhere";
+    }
+
+    /** A user name comes from the node, and can contain almost any character. */
+    private static Path fileIn(Path directory, Principal token) {
+        return directory.resolve(
+                URLEncoder.encode(token.id(), StandardCharsets.UTF_8)
+                                .replace("%40", "@")
+                                .replace("%21", "!") + ".secret");
     }
 
     private static void write(Path file, Secret secret) throws IOException {

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "token",
         description =
-                "List, create, verify, rotate, revoke, trace, narrow and diagnose API tokens, or run a revocation drill.",
+                "List, create, verify, rotate, revoke, trace, narrow and diagnose API tokens, find leaked ones, or run a revocation drill.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         subcommands = {
@@ -20,6 +20,7 @@ import picocli.CommandLine.Command;
             TokenTraceCommand.class,
             TokenNarrowCommand.class,
             TokenDiagnoseCommand.class,
+            TokenLeaksCommand.class,
             TokenDrillCommand.class
         },
         footer = {
@@ -34,6 +35,6 @@ public final class TokenCommand implements Runnable {
     @Override
     public void run() {
         throw new UsageError(
-                "token requires a subcommand: list, create, verify, rotate, revoke, trace, narrow, diagnose or drill");
+                "token requires a subcommand: list, create, verify, rotate, revoke, trace, narrow, diagnose, leaks or drill");
     }
 }

@@ -1,9 +1,14 @@
 package holdfast.cli.token;
 
+import holdfast.access.AccessFiles;
+import holdfast.access.AccessImpact;
+import holdfast.access.AccessList;
+import holdfast.access.Permissions;
 import holdfast.access.Principal;
 import holdfast.access.TokenNote;
 import holdfast.access.UserConfig;
 import holdfast.cli.access.AclPath;
+import holdfast.cli.access.PrivilegeName;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
@@ -11,7 +16,9 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.poll.AccessPoll;
 import holdfast.text.Clean;
+import holdfast.token.TokenAccount;
 import holdfast.token.TokenCreator;
+import holdfast.token.TokenException;
 import holdfast.token.TokenRequest;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -19,6 +26,8 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,23 +57,40 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "A token cannot exceed its user's permissions, so the user needs the role too.",
+            "A token cannot exceed its user's permissions, so the user needs the role too. --with-user assigns it to both.",
             "",
             "Examples:",
             "  holdfast token create 'ci@pve!deploy' -i fleet.yml -l prod --role PVEVMUser --path /pool/web \\",
             "    --owner ops@example.com --purpose 'nightly deploy' --expires 90d --secret-file deploy.secret",
             "  holdfast token create 'metrics@pve!exporter' -i fleet.yml -l prod --role PVEAuditor --path / \\",
-            "    --owner ops@example.com --purpose metrics --secret-command 'vault kv put secret/pve value=-'"
+            "    --owner ops@example.com --purpose metrics --secret-command 'vault kv put secret/pve value=-'",
+            "  holdfast token create 'power@pve!ups' -i fleet.yml -l prod --with-user --path /vms \\",
+            "    --privileges VM.Audit,VM.PowerMgmt --owner ops@example.com --purpose UPS --secret-file ups.secret"
         })
 final class TokenCreateCommand implements Callable<Integer> {
 
     @Parameters(
             index = "0",
             paramLabel = "USER@REALM!NAME",
-            description = "ID of the new token; the user must already exist",
+            description = "ID of the new token; the user must already exist, unless --with-user is given",
             converter = TokenId.class)
     @SuppressWarnings("NullAway.Init") // set by picocli
     private Principal token;
+
+    @Option(
+            names = "--with-user",
+            description =
+                    "Also create the user if it is missing, and give it the same roles; shows a plan and prompts first")
+    private boolean withUser;
+
+    @Option(
+            names = "--privileges",
+            paramLabel = "PRIVILEGE",
+            split = ",",
+            description = "With --with-user: create a role with these privileges and assign it on --path",
+            converter = PrivilegeName.class,
+            completionCandidates = PrivilegeName.class)
+    private List<String> privileges = new ArrayList<>();
 
     @Option(names = "--role", paramLabel = "ROLE", description = "Role to assign on --path (repeatable)")
     private List<String> roles = new ArrayList<>();
@@ -107,6 +133,9 @@ final class TokenCreateCommand implements Callable<Integer> {
     private SecretSink sink = new SecretSink();
 
     @Mixin
+    private PlanOptions plan = new PlanOptions();
+
+    @Mixin
     private TokenOptions options;
 
     @Spec
@@ -124,8 +153,18 @@ final class TokenCreateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         TokenOptions.expiry(expires, 0, environment.now());
-        if (roles.isEmpty() != paths.isEmpty()) {
+        if (withUser) {
+            if (roles.isEmpty() == privileges.isEmpty() || paths.isEmpty() || noPrivilegeSeparation) {
+                throw new UsageError(
+                        "--with-user requires --path and either --role or --privileges, and cannot be combined with --no-privilege-separation");
+            }
+        } else if (!privileges.isEmpty()) {
+            throw new UsageError("--privileges requires --with-user");
+        } else if (roles.isEmpty() != paths.isEmpty()) {
             throw new UsageError("--role and --path must be used together");
+        }
+        if (!withUser) {
+            plan.rejectWithout("--with-user");
         }
         if (noPrivilegeSeparation && !roles.isEmpty()) {
             throw new UsageError(
@@ -141,42 +180,102 @@ final class TokenCreateCommand implements Callable<Integer> {
                 throw new UsageError("--owner and --purpose must each be a single line of 1 to 200 characters");
             }
         }
-        sink.validate(options.access.screen.on(terminal));
+        if (!plan.isDryRun()) {
+            sink.validate(options.access.screen.on(terminal));
+        }
         return options.run(terminal, context -> {
             AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of()));
-            return options.operate(context, spec, "token create", cluster, (operator, of, access) -> {
-                Instant now = environment.now();
-                TokenRequest request = new TokenRequest(
-                        token,
-                        TokenOptions.allowedExpiry(
-                                expires,
-                                of.policy().access().tokenMaxDays(),
-                                now,
-                                access.files().knownTokenPolicy(),
-                                context.notices()),
-                        !noPrivilegeSeparation,
-                        new TokenNote(
-                                Optional.of(owner),
-                                Optional.of(purpose),
-                                Optional.of(LocalDate.ofInstant(now, ZoneOffset.UTC)),
-                                Optional.empty(),
-                                Optional.empty()),
-                        grants(token, paths));
-                TokenCreator.CreatedToken created = new TokenCreator(operator)
-                        .create(
-                                config -> request,
-                                of.policy().pveproxy().port(),
-                                (subject, secret) -> sink.deliver(context.screen(), subject, secret));
-                new TokenView(context.screen()).created(created, request, sink.destination(), operator.unreachable());
-                return 0;
-            });
+            try {
+                return withUser
+                        ? createWithUser(context, cluster)
+                        : create(
+                                context,
+                                cluster,
+                                request(context, cluster),
+                                files -> new TokenAccount(List.of(), files.config()));
+            } catch (TokenException e) {
+                return context.failed(e);
+            }
         });
+    }
+
+    private int createWithUser(TokenOptions.ClusterContext context, AccessPoll.OfCluster cluster)
+            throws TokenException, InterruptedException {
+        AccessFiles polled = context.known(cluster).files();
+        TokenRequest request = request(context, cluster);
+        Optional<AccessList.RoleEntry> role = privileges.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new AccessList.RoleEntry(TokenAccount.roleName(token), List.copyOf(new TreeSet<>(privileges))));
+        TokenAccount shown = TokenAccount.plan(polled, request, role);
+        Instant now = environment.now();
+        List<String> against =
+                new ArrayList<>(request.objections(new Permissions(shown.after()), now.getEpochSecond()));
+        against.addAll(request.objections(polled.knownTokenPolicy(), now.getEpochSecond()));
+        if (!against.isEmpty()) {
+            throw TokenException.refused(String.join("; ", against));
+        }
+        List<String> steps = new ArrayList<>();
+        shown.steps().forEach(step -> steps.add(step.purpose()));
+        steps.add("create token " + token);
+        request.grants().forEach(grant -> steps.add("add the ACL entry " + grant.description()));
+        OptionalInt ended = plan.review(context, cluster, steps, shown.with(request), now);
+        if (ended.isPresent()) {
+            return ended.getAsInt();
+        }
+        return create(context, cluster, request, files -> {
+            TokenAccount current = TokenAccount.plan(files, request, role);
+            if (!current.steps().equals(shown.steps())
+                    || !AccessImpact.between(files.config(), current.with(request), now.getEpochSecond())
+                            .equals(AccessImpact.between(polled.config(), shown.with(request), now.getEpochSecond()))) {
+                throw TokenException.refused("user.cfg changed after the plan was shown; run the command again");
+            }
+            return current;
+        });
+    }
+
+    private int create(
+            TokenOptions.ClusterContext context,
+            AccessPoll.OfCluster cluster,
+            TokenRequest request,
+            TokenCreator.AccountFactory account)
+            throws InterruptedException {
+        return options.operate(context, spec, "token create", cluster, (operator, of, access) -> {
+            TokenCreator.CreatedToken created = new TokenCreator(operator)
+                    .create(
+                            account,
+                            config -> request,
+                            of.policy().pveproxy().port(),
+                            (subject, secret) -> sink.deliver(context.screen(), subject, secret));
+            new TokenView(context.screen()).created(created, request, sink.destination(token), operator.unreachable());
+            return 0;
+        });
+    }
+
+    private TokenRequest request(TokenOptions.ClusterContext context, AccessPoll.OfCluster cluster) {
+        Instant now = environment.now();
+        return new TokenRequest(
+                token,
+                TokenOptions.allowedExpiry(
+                        expires,
+                        cluster.policy().access().tokenMaxDays(),
+                        now,
+                        context.known(cluster).files().knownTokenPolicy(),
+                        context.notices()),
+                !noPrivilegeSeparation,
+                new TokenNote(
+                        Optional.of(owner),
+                        Optional.of(purpose),
+                        Optional.of(LocalDate.ofInstant(now, ZoneOffset.UTC)),
+                        Optional.empty(),
+                        Optional.empty()),
+                grants(token, paths));
     }
 
     private List<UserConfig.Grant> grants(Principal token, List<String> where) {
         List<UserConfig.Grant> grants = new ArrayList<>();
         for (String path : where) {
-            for (String role : roles) {
+            for (String role : privileges.isEmpty() ? roles : List.of(TokenAccount.roleName(token))) {
                 grants.add(TokenRequest.grant(path, token, role, !noPropagate));
             }
         }

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,8 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  holdfast token diagnose 'ci@pve!deploy' -i fleet.yml -l prod",
             "  holdfast token diagnose 'ci@pve!deploy' -i fleet.yml -l prod --privilege VM.PowerMgmt --path /vms/100 \\",
-            "    --secret-from deploy.secret"
+            "    --secret-from deploy.secret",
+            "  holdfast token diagnose 'ci@pve!deploy' --from-here --url https://pve.example.com:8006 --ca-file pve-root-ca.pem"
         })
 final class TokenDiagnoseCommand implements Callable<Integer> {
 
@@ -95,6 +97,9 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
     private String secretFrom;
 
     @Mixin
+    private ClientOptions client = new ClientOptions();
+
+    @Mixin
     private FormatOption format = new FormatOption();
 
     @Mixin
@@ -115,39 +120,71 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
         }
         Diagnosis.Query query = new Diagnosis.Query(token, Optional.ofNullable(privilege), Optional.ofNullable(path));
         Optional<Secret> secret = Optional.ofNullable(secretFrom).map(TokenDiagnoseCommand::secret);
+        Optional<ClientOptions.Endpoint> only = client.validate();
+        if (only.isPresent()) {
+            return diagnoseAddress(only.get(), secret);
+        }
         return options.run(terminal, context -> {
             // The port comes from the policy, which is normally the same for all members.
             int port = context.hosts().get(0).policy().pveproxy().port();
             List<Probe<?>> probes = Diagnosis.probes(query, port);
             AccessPoll.OfCluster cluster = context.singleCluster(context.query(probes));
             Map<String, Reading<ApiCall.Status>> called =
-                    secret.isPresent() ? called(context, cluster, token, secret.get(), port) : Map.of();
+                    secret.isPresent() ? called(context, cluster, secret.get(), port) : Map.of();
             Map<String, Diagnosis.MemberData> memberData = new LinkedHashMap<>();
             cluster.sources()
                     .forEach((node, source) -> memberData.put(
                             node, new Diagnosis.MemberData(source, Optional.ofNullable(called.get(node)))));
-            List<Diagnosis.Step> steps =
-                    Diagnosis.of(query, cluster.access(), memberData, cluster.ownAddresses(), port, environment.now());
+            List<Diagnosis.Step> steps = new ArrayList<>(
+                    Diagnosis.of(query, cluster.access(), memberData, cluster.ownAddresses(), port, environment.now()));
+            if (client.fromHere) {
+                List<ClientOptions.Endpoint> members = cluster.assignments().stream()
+                        .map(member -> new ClientOptions.Endpoint(
+                                member.target().host(),
+                                member.policy().pveproxy().port()))
+                        .toList();
+                steps.addAll(client.diagnose(members, environment.clock(), nativeForm(cluster), secret));
+            }
             if (format.json()) {
                 context.screen().out().print(TokenReport.diagnosis(token, cluster, steps));
             } else {
                 new TokenView(context.screen()).diagnosis(token, cluster, steps);
             }
-            return steps.stream().anyMatch(step -> step.state() == Diagnosis.State.WRONG)
-                    ? 1
-                    : steps.stream().anyMatch(step -> step.state() == Diagnosis.State.UNKNOWN) ? 3 : 0;
+            return exitCode(steps);
         });
     }
 
+    private int diagnoseAddress(ClientOptions.Endpoint endpoint, Optional<Secret> secret) throws InterruptedException {
+        if (path != null) {
+            throw new UsageError("--path cannot be combined with --url, because permissions are read over SSH");
+        }
+        Terminal screen = options.access.screen.on(terminal);
+        List<Diagnosis.Step> steps = client.diagnose(List.of(endpoint), environment.clock(), token, secret);
+        if (format.json()) {
+            screen.out().print(TokenReport.diagnosis(token, endpoint.host(), steps));
+        } else {
+            new TokenView(screen).diagnosis(token, endpoint.host(), steps);
+        }
+        return screen.out().checkError() ? 3 : exitCode(steps);
+    }
+
+    private static int exitCode(List<Diagnosis.Step> steps) {
+        return steps.stream().anyMatch(step -> step.state() == Diagnosis.State.WRONG)
+                ? 1
+                : steps.stream().anyMatch(step -> step.state() == Diagnosis.State.UNKNOWN) ? 3 : 0;
+    }
+
+    private Principal nativeForm(AccessPoll.OfCluster cluster) {
+        return cluster.access() instanceof Reading.Known<ClusterAccess>(var access)
+                ? access.files().config().nativeForm(token)
+                : token;
+    }
+
     private Map<String, Reading<ApiCall.Status>> called(
-            TokenOptions.ClusterContext context, AccessPoll.OfCluster cluster, Principal token, Secret secret, int port)
+            TokenOptions.ClusterContext context, AccessPoll.OfCluster cluster, Secret secret, int port)
             throws InterruptedException {
-        try (TokenOperator operator = TokenOperator.open(
-                context.sessions(), cluster.name(), cluster.assignments(), context.progress(), entry -> {})) {
-            Principal own = cluster.access() instanceof Reading.Known<ClusterAccess>(var access)
-                    ? access.files().config().nativeForm(token)
-                    : token;
-            return operator.call(own, secret, ApiCall.VERSION, port);
+        try (TokenOperator operator = context.connect(cluster)) {
+            return operator.call(nativeForm(cluster), secret, ApiCall.VERSION, port);
         } catch (TokenException e) {
             context.notices().accept(e.why());
             return Map.of();

@@ -124,6 +124,17 @@ final class TokenOptions {
             return polled.clusters().get(0);
         }
 
+        /** Logs in to the members for an operation that changes nothing. */
+        TokenOperator connect(AccessPoll.OfCluster cluster) throws TokenException, InterruptedException {
+            return TokenOperator.open(sessions, cluster.name(), cluster.assignments(), progress, entry -> {});
+        }
+
+        /** Prints the failure and returns its exit code. */
+        int failed(TokenException failure) {
+            screen.err().println("holdfast: " + Clean.line(failure.why(), 1500));
+            return failure.changed() ? 5 : 4;
+        }
+
         /** The cluster's access files. */
         ClusterAccess known(AccessPoll.OfCluster cluster) {
             return switch (cluster.access()) {
@@ -231,8 +242,7 @@ final class TokenOptions {
                     journal::add)) {
                 code = operation.run(operator, cluster, access);
             } catch (TokenException e) {
-                context.screen().err().println("holdfast: " + Clean.line(e.why(), 1500));
-                code = e.changed() ? 5 : 4;
+                code = context.failed(e);
             }
             journal.add(new Entry.Ended(environment.now(), code));
         } catch (JournalException e) {

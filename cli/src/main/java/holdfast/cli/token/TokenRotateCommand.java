@@ -13,6 +13,7 @@ import holdfast.cli.console.Version;
 import holdfast.poll.AccessPoll;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
+import holdfast.text.Clean;
 import holdfast.text.Shell;
 import holdfast.token.Rotation;
 import holdfast.token.TokenCreator;
@@ -25,6 +26,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +52,7 @@ import picocli.CommandLine.Spec;
             "0:the new token was created, or the old one was revoked",
             "1:not finished: clients have not switched to the new token yet",
             "2:usage error",
-            "3:no node responded",
+            "3:no node responded, or --due found a token of unknown age",
             "4:failed; no changes remain",
             "5:manual intervention required"
         },
@@ -61,13 +63,25 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  holdfast token rotate 'ci@pve!deploy' -i fleet.yml -l prod --secret-file deploy.secret",
             "  holdfast token rotate 'ci@pve!deploy' -i fleet.yml -l prod",
-            "  holdfast token rotate 'ci@pve!deploy' -i fleet.yml -l prod --finish"
+            "  holdfast token rotate 'ci@pve!deploy' -i fleet.yml -l prod --finish",
+            "  holdfast token rotate --due -i fleet.yml -l prod --secret-dir secrets"
         })
 final class TokenRotateCommand implements Callable<Integer> {
 
-    @Parameters(index = "0", paramLabel = "USER@REALM!NAME", description = "Token to rotate", converter = TokenId.class)
-    @SuppressWarnings("NullAway.Init") // set by picocli
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "USER@REALM!NAME",
+            description = "Token to rotate",
+            converter = TokenId.class)
+    @Nullable
     private Principal token;
+
+    @Option(
+            names = "--due",
+            description =
+                    "Rotate every token whose secret has reached its rotate_days or access.token_rotation_days; shows a plan and prompts first")
+    private boolean due;
 
     @Option(names = "--finish", description = "Revoke the old token now, regardless of the access log")
     private boolean finish;
@@ -82,6 +96,9 @@ final class TokenRotateCommand implements Callable<Integer> {
 
     @Mixin
     private SecretSink sink = new SecretSink();
+
+    @Mixin
+    private PlanOptions plan = new PlanOptions();
 
     @Mixin
     private TokenOptions options;
@@ -101,46 +118,115 @@ final class TokenRotateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         TokenOptions.expiry(expires, 0, environment.now());
-        return options.run(terminal, context -> {
-            Probe<TokenCalls> calls = TokenCalls.probe(Rotation.family(token.tokenName()));
-            AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of(calls)));
-            ClusterAccess access = context.known(cluster);
-            Token old = access.files()
-                    .config()
-                    .token(token.id())
-                    .orElseThrow(() -> new UsageError(
-                            "%s has no token %s; nothing was changed".formatted(cluster.name(), token.id())));
-            Optional<Token> successor = Rotation.pendingSuccessor(access.files().config(), old);
-            if (successor.isPresent()) {
-                unusable(access, successor.get()).ifPresent(why -> {
-                    throw new UsageError(
-                            "%s was created to replace %s, but %s; run holdfast token revoke %s, then rotate again; nothing was changed"
-                                    .formatted(
-                                            successor.get().id(),
-                                            old.id(),
-                                            why,
-                                            Shell.quote(successor.get().id())));
-                });
-                return finish(context, cluster, calls, old, successor.get());
+        Principal named = token;
+        if (due == (named != null) || (due && finish)) {
+            throw new UsageError("specify either a token (USER@REALM!NAME) or --due; --finish requires a token");
+        }
+        if (named != null) {
+            plan.rejectWithout("--due");
+            return options.run(terminal, context -> rotate(context, named, Optional.empty()));
+        }
+        if (!plan.isDryRun()) {
+            sink.validateForSeveral(terminal);
+        }
+        return options.run(terminal, this::rotateDue);
+    }
+
+    /** Each token is a run of its own, so one failure neither stops nor reverts the others. */
+    private int rotateDue(TokenOptions.ClusterContext context) throws InterruptedException {
+        AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of()));
+        DueRotations rotations = DueRotations.of(context.known(cluster), cluster.policy(), environment.now());
+        TokenView view = new TokenView(context.screen());
+        rotations
+                .undated()
+                .forEach(id -> view.print(
+                        "skipped %s: the age of its secret is unknown; set created in the access list, or rotate it by name"
+                                .formatted(id)));
+        int code = rotations.undated().isEmpty() ? 0 : 3;
+        if (rotations.steps().isEmpty()) {
+            view.print("no token is due on " + cluster.name());
+            return code;
+        }
+        try {
+            OptionalInt ended = plan.review(
+                    context,
+                    cluster,
+                    rotations.steps().stream()
+                            .map(DueRotations.Step::description)
+                            .toList(),
+                    rotations.after(),
+                    environment.now());
+            if (ended.isPresent()) {
+                return Math.max(code, ended.getAsInt());
             }
-            Optional<Token> predecessor = old.note()
-                    .replaces()
-                    .flatMap(name -> access.files().config().token(old.user() + "!" + name));
-            if (predecessor.isPresent()) {
+        } catch (TokenException e) {
+            return context.failed(e);
+        }
+        for (DueRotations.Step step : rotations.steps()) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            try {
+                code = Math.max(code, rotate(context, step.token(), Optional.of(step)));
+            } catch (UsageError | TokenOptions.ClusterUnavailableException e) {
+                context.screen()
+                        .err()
+                        .println("holdfast: " + Clean.line(step.token() + " was not rotated: " + e.getMessage(), 1500));
+                code = Math.max(code, 4);
+            }
+        }
+        return code;
+    }
+
+    private int rotate(TokenOptions.ClusterContext context, Principal token, Optional<DueRotations.Step> planned)
+            throws InterruptedException {
+        Probe<TokenCalls> calls = TokenCalls.probe(Rotation.family(token.tokenName()));
+        AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of(calls)));
+        ClusterAccess access = context.known(cluster);
+        Token old = access.files()
+                .config()
+                .token(token.id())
+                .orElseThrow(() -> new UsageError(
+                        "%s has no token %s; nothing was changed".formatted(cluster.name(), token.id())));
+        Optional<Token> successor = Rotation.pendingSuccessor(access.files().config(), old);
+        if (planned.isPresent()
+                && (planned.get().started() != successor.isPresent()
+                        || !successor
+                                .map(next -> Principal.token(next.id()))
+                                .orElseGet(
+                                        () -> Rotation.successor(access.files().config(), old))
+                                .equals(planned.get().successor()))) {
+            throw new UsageError(
+                    "the tokens of %s changed after the plan was shown; run the command again".formatted(old.user()));
+        }
+        if (successor.isPresent()) {
+            unusable(access, successor.get()).ifPresent(why -> {
                 throw new UsageError(
-                        "%s is still replacing %s; finish that rotation first with holdfast token rotate '%s'; nothing was changed"
+                        "%s was created to replace %s, but %s; run holdfast token revoke %s, then rotate again; nothing was changed"
                                 .formatted(
+                                        successor.get().id(),
                                         old.id(),
-                                        predecessor.get().id(),
-                                        predecessor.get().id()));
-            }
-            if (finish) {
-                throw new UsageError("no rotation of %s is in progress; omit --finish to start one; nothing was changed"
-                        .formatted(token.id()));
-            }
-            sink.validate(context.screen());
-            return begin(context, cluster, old);
-        });
+                                        why,
+                                        Shell.quote(successor.get().id())));
+            });
+            return finish(context, cluster, calls, old, successor.get());
+        }
+        Optional<Token> predecessor =
+                old.note().replaces().flatMap(name -> access.files().config().token(old.user() + "!" + name));
+        if (predecessor.isPresent()) {
+            throw new UsageError(
+                    "%s is still replacing %s; finish that rotation first with holdfast token rotate '%s'; nothing was changed"
+                            .formatted(
+                                    old.id(),
+                                    predecessor.get().id(),
+                                    predecessor.get().id()));
+        }
+        if (finish) {
+            throw new UsageError("no rotation of %s is in progress; omit --finish to start one; nothing was changed"
+                    .formatted(token.id()));
+        }
+        sink.validate(context.screen());
+        return begin(context, cluster, old);
     }
 
     /** Returns why a token cannot authenticate. Its clients then still depend on the old token. */
@@ -195,7 +281,10 @@ final class TokenRotateCommand implements Callable<Integer> {
                             (subject, secret) -> sink.deliver(context.screen(), subject, secret));
             TokenView view = new TokenView(context.screen());
             view.created(
-                    result, java.util.Objects.requireNonNull(request[0]), sink.destination(), operator.unreachable());
+                    result,
+                    java.util.Objects.requireNonNull(request[0]),
+                    sink.destination(result.token()),
+                    operator.unreachable());
             view.next("%s still works. Once its clients use the new secret, repeat this command to revoke it"
                     .formatted(old.id()));
             return 0;
@@ -233,7 +322,11 @@ final class TokenRotateCommand implements Callable<Integer> {
         };
         view.print(readiness.because());
         if (!readiness.ready() && !finish) {
-            view.next("repeat this command later, or add --finish to revoke %s anyway".formatted(old.id()));
+            view.next(
+                    due
+                            ? "repeat this command later, or revoke it anyway: holdfast token rotate %s --finish"
+                                    .formatted(Shell.quote(old.id()))
+                            : "repeat this command later, or add --finish to revoke %s anyway".formatted(old.id()));
             // The run that created it may have been interrupted before the secret was delivered.
             view.next(
                     "if you never received the secret of %s, do not finish; run holdfast token revoke %s, then rotate again"

@@ -303,7 +303,11 @@ final class TokenView {
 
     /** Prints each step's result, followed by its evidence and next actions. */
     void diagnosis(Principal token, AccessPoll.OfCluster cluster, List<Diagnosis.Step> steps) {
-        terminal.out().println("%s on %s".formatted(AccessView.clean(token.id()), AccessView.name(cluster)));
+        diagnosis(token, AccessView.name(cluster), steps);
+    }
+
+    void diagnosis(Principal token, String where, List<Diagnosis.Step> steps) {
+        terminal.out().println("%s on %s".formatted(AccessView.clean(token.id()), where));
         for (Diagnosis.Step step : steps) {
             String symbol = switch (step.state()) {
                 case RIGHT -> terminal.paint(terminal.unicode() ? "✓" : "+", "32");
@@ -319,5 +323,10 @@ final class TokenView {
             }
             step.next().forEach(line -> lines.wrapped(" ".repeat(23) + "next: ", AccessView.clean(line)));
         }
+    }
+
+    /** Prints one item of a list. */
+    void step(String text) {
+        lines.wrapped("  - ", Clean.line(text, 2000));
     }
 }

@@ -1,0 +1,95 @@
+package holdfast.cli.token;
+
+import holdfast.access.Principal;
+import holdfast.cli.console.UsageError;
+import holdfast.node.Secret;
+import holdfast.notify.NotifyException;
+import holdfast.notify.TlsTrust;
+import holdfast.session.Parallel;
+import holdfast.token.ClientDiagnosis;
+import holdfast.token.Diagnosis;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code token diagnose --from-here}. */
+final class ClientOptions {
+
+    /** Where a client connects. */
+    record Endpoint(String host, int port) {}
+
+    @Option(
+            names = "--from-here",
+            description =
+                    "Also test DNS, TCP, TLS and the clock from this machine to each member, and show the header to send")
+    boolean fromHere;
+
+    @Option(
+            names = "--url",
+            paramLabel = "URL",
+            description =
+                    "With --from-here: test only this address, such as https://pve.example.com:8006, without an inventory or SSH")
+    @Nullable
+    private String url;
+
+    @Option(
+            names = "--ca-file",
+            paramLabel = "FILE",
+            description = "With --from-here: also trust the CA certificates in this PEM file")
+    @Nullable
+    private Path caFile;
+
+    /** Reports usage errors, and returns the endpoint of {@code --url}. */
+    Optional<Endpoint> validate() {
+        if (!fromHere && (url != null || caFile != null)) {
+            throw new UsageError("--url and --ca-file require --from-here");
+        }
+        if (caFile != null) {
+            trust();
+        }
+        return Optional.ofNullable(url).map(ClientOptions::endpoint);
+    }
+
+    private static Endpoint endpoint(String url) {
+        // The URL is not repeated, because it may contain credentials.
+        UsageError invalid =
+                new UsageError("--url must have the form https://HOST:PORT, such as https://pve.example.com:8006");
+        try {
+            URI uri = new URI(url);
+            if (!"https".equalsIgnoreCase(uri.getScheme())
+                    || uri.getHost() == null
+                    || uri.getUserInfo() != null
+                    || uri.getPort() > 65_535) {
+                throw invalid;
+            }
+            return new Endpoint(uri.getHost().replaceAll("[\\[\\]]", ""), uri.getPort() < 0 ? 443 : uri.getPort());
+        } catch (URISyntaxException e) {
+            throw invalid;
+        }
+    }
+
+    private SSLContext trust() {
+        try {
+            return caFile == null ? TlsTrust.defaultContext() : TlsTrust.with(caFile);
+        } catch (NotifyException e) {
+            throw new UsageError("--ca-file: " + e.getMessage());
+        }
+    }
+
+    List<Diagnosis.Step> diagnose(List<Endpoint> endpoints, Clock clock, Principal token, Optional<Secret> secret)
+            throws InterruptedException {
+        SSLContext trust = trust();
+        List<Diagnosis.Step> steps = new ArrayList<>();
+        Parallel.map(16, endpoints, to -> ClientDiagnosis.of(to.host(), to.port(), trust, clock, token, secret))
+                .forEach(steps::addAll);
+        steps.add(ClientDiagnosis.header(token));
+        return steps;
+    }
+}

@@ -1,0 +1,139 @@
+package holdfast.cli.token;
+
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.ExitCode;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.console.Version;
+import holdfast.text.Clean;
+import holdfast.text.Plural;
+import holdfast.text.Shell;
+import holdfast.token.Leaks;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Finds token secrets in local files. */
+@Command(
+        name = "leaks",
+        description = {
+            "Find token secrets in files, and show which of them still work.",
+            "Searches a checkout or CI logs. The nodes compare digests of the candidates with their secrets. No secret is transferred or printed. Changes nothing."
+        },
+        mixinStandardHelpOptions = true,
+        versionProvider = Version.class,
+        sortOptions = false,
+        exitCodeListHeading = ExitCode.HEADING,
+        exitCodeList = {
+            "0:no current secret was found",
+            "1:the current secret of a token was found",
+            "2:usage, inventory or policy error; no node was contacted",
+            "3:a file could not be read, or a node could not be queried"
+        },
+        footer = {"", "Examples:", "  holdfast token leaks ~/src/infrastructure ci-logs.zip -i fleet.yml"})
+final class TokenLeaksCommand implements Callable<Integer> {
+
+    /** A file can be named after a secret. */
+    private static final Pattern UUID = Pattern.compile("(?i)[0-9a-f]{8}-(?:[0-9a-f]{4}-){3}[0-9a-f]{12}");
+
+    @Parameters(arity = "1..*", paramLabel = "DIR", description = "Directories or files to search")
+    private List<Path> paths = new ArrayList<>();
+
+    @Mixin
+    private TokenOptions options;
+
+    private final Environment environment;
+    private long unreadable;
+
+    TokenLeaksCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        for (Path path : paths) {
+            if (Files.notExists(path)) {
+                throw new UsageError(
+                        "%s does not exist; name a directory or file to search".formatted(safe(path.toString())));
+            }
+        }
+        return options.run(environment.terminal(), context -> {
+            TokenView view = new TokenView(context.screen());
+            try (LeakLookup lookup = new LeakLookup(environment.now().getEpochSecond())) {
+                lookup.connect(context);
+                Leaks leaks = new Leaks(lookup);
+                LeakFiles files = new LeakFiles(
+                        name -> {
+                            String shown = safe(name);
+                            return (secret, id, line) -> leaks.add(secret, id, shown + ":" + line);
+                        },
+                        (name, why) -> {
+                            unreadable++;
+                            view.print("could not read %s: %s".formatted(safe(name), safe(why)));
+                        });
+                for (Path path : paths) {
+                    files.search(path);
+                }
+                Collection<Leaks.Leak> found = leaks.finish();
+                lookup.gaps().forEach((node, why) -> view.print("not compared on %s: %s".formatted(node, why)));
+                long current = print(view, found, lookup.gaps().isEmpty());
+                if (leaks.omitted() > 0) {
+                    view.print("%d more secrets that match no token are not listed".formatted(leaks.omitted()));
+                }
+                boolean complete = unreadable == 0 && lookup.gaps().isEmpty();
+                view.print("searched %s and found %s%s"
+                        .formatted(
+                                Plural.count(files.searched(), "file"),
+                                Plural.count(current, "current secret"),
+                                complete ? "" : "; the search is incomplete"));
+                return current > 0 ? 1 : complete ? 0 : 3;
+            }
+        });
+    }
+
+    /** Prints the current secrets last, where they stay on the screen, and returns their number. */
+    private static long print(TokenView view, Collection<Leaks.Leak> found, boolean compared) {
+        for (Leaks.Leak leak : found) {
+            if (leak.matches().isEmpty()) {
+                view.print("%s %s: no token of the %s has this secret"
+                        .formatted(
+                                compared ? "not live" : "unknown",
+                                safe(leak.id().orElse("")),
+                                compared ? "selected clusters" : "nodes that responded"));
+                places(view, leak);
+            }
+        }
+        for (Leaks.Leak leak : found) {
+            for (Leaks.Match match : leak.matches()) {
+                view.print("%s %s on %s%s"
+                        .formatted(
+                                match.obstacle().isEmpty() ? "LIVE" : "INACTIVE",
+                                match.token(),
+                                match.cluster(),
+                                match.obstacle()
+                                        .map(": the secret is current, but %s"::formatted)
+                                        .orElse("")));
+                places(view, leak);
+                view.next("holdfast token revoke " + Shell.quote(match.token()));
+            }
+        }
+        return found.stream().filter(leak -> !leak.matches().isEmpty()).count();
+    }
+
+    private static void places(TokenView view, Leaks.Leak leak) {
+        leak.places().forEach(view::step);
+        if (leak.count() > leak.places().size()) {
+            view.step("%d times in total".formatted(leak.count()));
+        }
+    }
+
+    private static String safe(String text) {
+        return Clean.line(UUID.matcher(text).replaceAll("(UUID)"), 500);
+    }
+}
