@@ -39,7 +39,10 @@ public final class Narrowing {
         this.token = token;
         this.subject = Principal.token(token.id());
         this.current = new Permissions(before);
+        // A custom role of another account could later be widened for that account.
         before.roles().values().stream()
+                .filter(role -> role.builtIn()
+                        || present().stream().anyMatch(grant -> grant.role().equals(role.name())))
                 .sorted(Comparator.comparing(role -> !role.builtIn()))
                 .forEach((Role role) -> roleNames.putIfAbsent(role.privileges(), role.name()));
         roleNames.put(Set.of(), Privileges.NO_ACCESS);

@@ -83,7 +83,7 @@ final class NarrowingTest {
     @Test
     void administratorTokenGetsOnlyWhatItUsed() throws IOException {
         assertThat(narrow(
-                                "acl:1:/:ci@pve:Administrator:\n",
+                                "role:Other:Sys.Audit:\nacl:1:/:ci@pve:Administrator:\n",
                                 false,
                                 "GET /cluster/status",
                                 "GET /nodes/pve1/status",
