@@ -34,8 +34,13 @@ public record LinuxRemoval(List<String> accounts, List<PublicKeyLine> keys) {
         return keys.stream().map(key -> key.text().split(" ", 3)[1]).toList();
     }
 
-    /** Plans the changes to one node, except those to key files in {@code /etc/pve}. */
-    void plan(Principal user, Member member, Traces traces, Sessions sessions, AccessPlan plan) {
+    /**
+     * Plans the changes to one node. Key files in {@code /etc/pve} are part of a node's change too, so that a failed
+     * health check cannot roll back the disabling of the user.
+     *
+     * @param shared the files in {@code /etc/pve} that another member edits; receives those of this member
+     */
+    void plan(Principal user, Member member, Traces traces, Set<String> shared, Sessions sessions, AccessPlan plan) {
         plan.refusals().addAll(objections(member, traces));
         traces.gaps()
                 .forEach(
@@ -66,7 +71,9 @@ public record LinuxRemoval(List<String> accounts, List<PublicKeyLine> keys) {
                             login(name, accounts.indexOf(name))));
         }
         Set<String> paths = new TreeSet<>();
-        traces.keyFiles().stream().filter(file -> !file.isShared()).forEach(file -> paths.add(file.path()));
+        traces.keyFiles().stream()
+                .filter(file -> !file.isShared() || shared.add(file.path()))
+                .forEach(file -> paths.add(file.path()));
         List<PlannedFile> edits = withoutKeys(member, paths, sessions, plan);
         if (!steps.isEmpty() || !edits.isEmpty()) {
             plan.targets()
@@ -135,7 +142,7 @@ public record LinuxRemoval(List<String> accounts, List<PublicKeyLine> keys) {
                 .toList();
     }
 
-    List<PlannedFile> withoutKeys(Member member, Set<String> paths, Sessions sessions, AccessPlan plan) {
+    private List<PlannedFile> withoutKeys(Member member, Set<String> paths, Sessions sessions, AccessPlan plan) {
         switch (DirectPlans.edit(sessions, member.node(), paths, this::withoutKeys)) {
             case Reading.Known<List<PlannedFile>>(var files) -> {
                 return files;
@@ -147,7 +154,7 @@ public record LinuxRemoval(List<String> accounts, List<PublicKeyLine> keys) {
         }
     }
 
-    String withoutKeys(String text) {
+    private String withoutKeys(String text) {
         List<String> blobs = blobs();
         return Stream.of(text.split("(?<=\n)"))
                 .filter(line -> line.strip().startsWith("#")

@@ -9,7 +9,6 @@ import holdfast.access.TemporaryRole;
 import holdfast.access.UserConfig;
 import holdfast.fix.DirectPlans;
 import holdfast.fix.PlannedCommand;
-import holdfast.fix.PlannedFile;
 import holdfast.lifecycle.WritableCluster.Member;
 import holdfast.poll.AccessPoll;
 import holdfast.probe.Probe;
@@ -85,10 +84,7 @@ public record Offboarding(Principal user, LinuxRemoval linux, int forks) impleme
                 case Reading.Unknown<Traces>(var why) -> plan.skipped().put(member.name(), why);
                 case Reading.Known<Traces>(var traces) -> {
                     traces.uses().forEach(use -> notes.add(Dependents.describe(use, member.name())));
-                    traces.keyFiles().stream()
-                            .filter(Traces.KeyFile::isShared)
-                            .forEach(file -> shared.add(file.path()));
-                    linux.plan(user, member, traces, sessions, plan);
+                    linux.plan(user, member, traces, shared, sessions, plan);
                 }
             }
         }
@@ -109,14 +105,13 @@ public record Offboarding(Principal user, LinuxRemoval linux, int forks) impleme
                         Optional.of(AccessImpact.between(config, removal.after(), now))
                                 .filter(unused -> config.exists(user)),
                         List.copyOf(notes)));
-        List<PlannedFile> edits = linux.withoutKeys(cluster.members().getFirst(), shared, sessions, plan);
-        if (!steps.isEmpty() || !edits.isEmpty()) {
+        if (!steps.isEmpty()) {
             List<String> warning = removal.tokens().isEmpty()
                     ? List.of()
                     : List.of("revoked tokens cannot be restored, not even by an undo or a rollback: "
                             + Plural.list(
                                     removal.tokens().stream().map(Principal::id).toList(), 10));
-            plan.targets().add(cluster.plan(new DirectPlans.Steps(steps, edits, warning, !edits.isEmpty())));
+            plan.targets().add(cluster.plan(new DirectPlans.Steps(steps, List.of(), warning, false)));
         }
         if (config.exists(user)) {
             cluster.members().forEach(member -> plan.verifications().addAll(verifications(member, config, other)));

@@ -50,6 +50,9 @@ public record TemporaryGrant(Principal user, String role, String path, Duration 
     public AccessPlan plan(AccessPoll.Result polled, Sessions sessions) {
         AccessPlan plan = new AccessPlan();
         plan.skipped().putAll(polled.unplaced());
+        if (polled.clusters().isEmpty()) {
+            return plan;
+        }
         if (polled.clusters().size() > 1) {
             return plan.refused("the inventory has several clusters (%s); select one with -l"
                     .formatted(Plural.list(

@@ -17,6 +17,7 @@ import holdfast.quorum.QuorumAssessment;
 import holdfast.text.Clean;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,9 +65,12 @@ record WritableCluster(String name, ClusterAccess access, List<Member> members, 
             }
         }
         if (members.isEmpty()) {
-            return Reading.unknown(
-                    "cluster %s is not writable: %s",
-                    cluster.name(), others.values().iterator().next());
+            // A member that responded knows the cause, such as the lack of quorum.
+            String why = others.entrySet().stream()
+                    .min(Comparator.comparing(other -> cluster.unreachable().containsKey(other.getKey())))
+                    .orElseThrow()
+                    .getValue();
+            return Reading.unknown("cluster %s is not writable: %s", cluster.name(), why);
         }
         boolean ambiguous = all.clusters().stream()
                         .filter(other -> other.name().equals(cluster.name()))
