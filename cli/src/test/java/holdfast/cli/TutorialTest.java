@@ -35,7 +35,7 @@ final class TutorialTest {
             mkdir -p fleet && cd fleet;\s""";
 
     @Test
-    void commandsLeadToCompliantNodeAndTimer(@TempDir Path home) throws IOException, InterruptedException {
+    void commandsLeadToHardenedNodeAndTimer(@TempDir Path home) throws IOException, InterruptedException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1)
                     .without("/etc/ssh/sshd_config.d/00-root.conf")
@@ -91,7 +91,12 @@ final class TutorialTest {
             assertThat(home.resolve("fleet/fleet.yml")).content().contains("ansible_user: anna");
             assertThat(home.resolve("units/holdfast-scan.service")).content().contains("--since approved", "--notify");
             assertThat(home.resolve("notifications")).content().contains("holdfast.notice/1");
-            assertThat(home.resolve("fleet/fleet.html")).content().contains("No open failures; 1 waived");
+            assertThat(home.resolve("fleet/fleet.html"))
+                    .content()
+                    .contains("3 failures on 1 of 1 node", "hardware keys are on order");
+            // The simulated release is past its end of life, and the test creates no named administrator.
+            assertThat(runs.get("scan").output())
+                    .contains("updates.possible", "access.named-administrators", "config.drift");
         }
     }
 

@@ -16,7 +16,6 @@ import holdfast.probe.Sections;
 import holdfast.proxmox.ClusterFiles;
 import holdfast.proxmox.Membership;
 import holdfast.text.Cidr;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,7 +42,7 @@ public final class MigrationEncryption implements Check.OfCluster<MigrationEncry
      * @param options the parts of the {@code migration} property, including what {@code migration_unsecure} implies
      * @param addresses the members' main addresses, on which they are administered
      */
-    record Facts(List<String> options, List<InetAddress> addresses) {}
+    record Facts(List<String> options, List<Cidr> addresses) {}
 
     private static final String FILE = "/etc/pve/datacenter.cfg";
     private static final String NAME = "cluster.migration";
@@ -67,7 +66,7 @@ public final class MigrationEncryption implements Check.OfCluster<MigrationEncry
             (options, membership) -> new Facts(
                     options,
                     membership.members().orThrow().nodes().values().stream()
-                            .flatMap(node -> node.ip().flatMap(Cidr::address).stream())
+                            .flatMap(node -> node.ip().flatMap(Cidr::parse).stream())
                             .toList()));
 
     /** The last line counts, and {@code migration_unsecure} only without a type (pve-cluster, PVE/DataCenterConfig.pm). */
@@ -110,7 +109,7 @@ public final class MigrationEncryption implements Check.OfCluster<MigrationEncry
         if (network.isPresent() && facts.addresses().isEmpty()) {
             return Verdict.unknown("migrations are unencrypted, and the members' addresses could not be read");
         }
-        if (network.isPresent() && facts.addresses().stream().noneMatch(network.get()::contains)) {
+        if (network.isPresent() && facts.addresses().stream().noneMatch(network.get()::covers)) {
             return Verdict.pass("migrations are unencrypted, but use the dedicated network %s", network.get());
         }
         return Verdict.fail(

@@ -234,8 +234,15 @@ final class AccessFaultsTest {
                 switch (finding.get("status").asString()) {
                     case "fail" -> found.put(check, reportedSubjects(finding));
                     case "pass" -> passed.add(check);
-                    // This policy has no access list and no allowed source addresses, and there is no earlier scan.
-                    case "skip" -> assertThat(check).isIn("access.approved-list", "access.token-sources");
+                    // This policy has no access list, source addresses, pools or reviews, and the release is 8.
+                    case "skip" ->
+                        assertThat(check)
+                                .isIn(
+                                        "access.approved-list",
+                                        "access.token-sources",
+                                        "access.pools",
+                                        "access.review",
+                                        "access.token-policy");
                     default -> throw new AssertionError(finding.toString());
                 }
             }
@@ -245,7 +252,9 @@ final class AccessFaultsTest {
                     .containsExactlyInAnyOrder(
                             "access.consistency",
                             "access.dropped-lines",
+                            "access.expired-grants",
                             "access.ineffective-tokens",
+                            "access.named-administrators",
                             "access.scripted-passwords",
                             "access.second-factor-recovery",
                             "access.unused-tokens");

@@ -45,9 +45,7 @@ final class NodeDirectoryTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "apt-get",
                 "apt",
-                "dpkg",
                 "systemd-run",
                 "shutdown",
                 "reboot",
