@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "token",
         description =
-                "List, create, verify, rotate, revoke, trace, narrow and diagnose API tokens, find leaked ones, or run a revocation drill.",
+                "List, create, verify, rotate, revoke, trace, narrow and diagnose API tokens, find leaks, or run a revocation drill.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         subcommands = {

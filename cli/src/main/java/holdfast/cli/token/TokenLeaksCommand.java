@@ -36,7 +36,12 @@ import picocli.CommandLine.Parameters;
             "2:usage, inventory or policy error; no node was contacted",
             "3:a file could not be read, or a node could not be queried"
         },
-        footer = {"", "Examples:", "  holdfast token leaks ~/src/infrastructure ci-logs.zip -i fleet.yml"})
+        footer = {
+            "",
+            "Examples:",
+            "  holdfast token leaks ~/src/infrastructure ci-logs.zip -i fleet.yml",
+            "  holdfast token leaks build.log -i fleet.yml -l prod"
+        })
 final class TokenLeaksCommand implements Callable<Integer> {
 
     /** A file can be named after a secret. */
