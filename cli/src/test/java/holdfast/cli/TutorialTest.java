@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -95,7 +96,7 @@ final class TutorialTest {
                     .content()
                     .contains("3 failures on 1 of 1 node", "hardware keys are on order");
             // The simulated release is past its end of life, and the test creates no named administrator.
-            assertThat(runs.get("scan").output())
+            assertThat(Objects.requireNonNull(runs.get("scan")).output())
                     .contains("updates.possible", "access.named-administrators", "config.drift");
         }
     }
