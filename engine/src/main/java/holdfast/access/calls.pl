@@ -62,7 +62,10 @@ sub row {
     $address =~ s/^::ffff://i;
     $who = as_utf8($who);
     return if ($from && lc $address ne $from) || ($by && index("$who!", "$by!") != 0);
-    my ($method, $path) = $request =~ m{^([A-Z]+) (\S+)} or return;
+    # Like pveproxy, which accepts any text around the request and logs the entire line.
+    my ($method, $path) = $request =~ m{(\S+) (\S+) HTTP/\d+\.\d+};
+    if (($method // "") !~ /^[A-Z]+$/) { $unparsed++; return }
+    return if !$reads && $method eq "GET";
     $path =~ s/%([[:xdigit:]]{2})/chr hex $1/ge;
     $path =~ s/[?#&;=\x00-\x1f].*//s;
     # The web interface's formats report errors with status 200 too.
@@ -94,7 +97,8 @@ sub page {
     my $needle = $by =~ /[\x80-\xff]/ ? "" : $by;
     while (defined $line) {
         $position += length $line;
-        if (($reads || index($line, '] "GET ') < 0) && index($line, $needle) >= 0 && defined(my $row = row($line))) {
+        my $is_skipped = !$reads && $line =~ m{^\S+ - \S+ \[[^\]]+\] "GET \S+ HTTP/\d+\.\d};
+        if (!$is_skipped && index($line, $needle) >= 0 && defined(my $row = row($line))) {
             print $row;
             return $position if ($bytes -= length $row) < 0;
         }

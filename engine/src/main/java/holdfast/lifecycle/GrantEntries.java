@@ -49,6 +49,14 @@ record GrantEntries(SortedSet<String> privileges, SortedSet<String> kept, List<S
         return new GrantEntries(privileges, kept, earlier, edit.result());
     }
 
+    /** Whether the entries of earlier grants, which outlast this role, would then override other roles. */
+    boolean losesAtEnd(UserConfig before, Principal user, String role, long now) {
+        return loses(
+                AccessImpact.between(
+                        before, new ConfigEdit(after).removeRole(role).result(), now),
+                user);
+    }
+
     static boolean loses(AccessImpact impact, Principal user) {
         return impact.on(user).filter(effect -> !effect.losses().isEmpty()).isPresent();
     }

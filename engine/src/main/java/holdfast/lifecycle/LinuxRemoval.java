@@ -21,7 +21,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Expires Linux accounts, and removes SSH keys from the key files of all accounts. */
+/** Expires Linux accounts, and removes SSH keys from the key files of all other accounts. */
 public record LinuxRemoval(List<String> accounts, List<PublicKeyLine> keys) {
 
     private static final int FIRST_PERSONAL_UID = 1000;
@@ -70,11 +70,25 @@ public record LinuxRemoval(List<String> accounts, List<PublicKeyLine> keys) {
                             "PAM refuses the Linux account " + name,
                             login(name, accounts.indexOf(name))));
         }
-        Set<String> paths = new TreeSet<>();
-        traces.keyFiles().stream()
-                .filter(file -> !file.isShared() || shared.add(file.path()))
-                .forEach(file -> paths.add(file.path()));
-        List<PlannedFile> edits = withoutKeys(member, paths, sessions, plan);
+        List<PlannedFile> edits = new ArrayList<>();
+        Set<String> failed = new TreeSet<>();
+        for (String path : keyFiles(traces)) {
+            if (shared.contains(path)) {
+                continue;
+            }
+            switch (DirectPlans.edit(sessions, member.node(), Set.of(path), this::withoutKeys)) {
+                case Reading.Known<List<PlannedFile>>(var files) -> {
+                    edits.addAll(files);
+                    if (path.startsWith("/etc/pve/")) {
+                        shared.add(path);
+                    }
+                }
+                case Reading.Unknown<List<PlannedFile>>(var why) -> {
+                    failed.add(path);
+                    plan.manual().add("remove the keys from %s on %s manually: %s".formatted(path, member.name(), why));
+                }
+            }
+        }
         if (!steps.isEmpty() || !edits.isEmpty()) {
             plan.targets()
                     .add(DirectPlans.onNode(
@@ -84,9 +98,13 @@ public record LinuxRemoval(List<String> accounts, List<PublicKeyLine> keys) {
             plan.verifications()
                     .add(Verification.of(
                             member.node(),
-                            "no key file lists the SSH keys",
+                            "no key file of a remaining account lists the SSH keys"
+                                    + (failed.isEmpty() ? "" : ", except " + String.join(", ", failed)),
                             probe(user),
-                            left -> left.keyFiles().stream().findFirst().map(file -> file.path() + " still does")));
+                            left -> keyFiles(left).stream()
+                                    .filter(path -> !failed.contains(path))
+                                    .findFirst()
+                                    .map(path -> path + " still does")));
         }
     }
 
@@ -142,16 +160,14 @@ public record LinuxRemoval(List<String> accounts, List<PublicKeyLine> keys) {
                 .toList();
     }
 
-    private List<PlannedFile> withoutKeys(Member member, Set<String> paths, Sessions sessions, AccessPlan plan) {
-        switch (DirectPlans.edit(sessions, member.node(), paths, this::withoutKeys)) {
-            case Reading.Known<List<PlannedFile>>(var files) -> {
-                return files;
-            }
-            case Reading.Unknown<List<PlannedFile>>(var why) -> {
-                plan.skipped().put(member.name(), why);
-                return List.of();
-            }
-        }
+    /** Omits the accounts to be expired: their keys stop working anyway, and their owner can replace the files. */
+    private List<String> keyFiles(Traces traces) {
+        return traces.keyFiles().stream()
+                .filter(file -> !accounts.contains(file.account()))
+                .map(Traces.KeyFile::path)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private String withoutKeys(String text) {

@@ -17,12 +17,14 @@ import holdfast.quorum.MemberState;
 import holdfast.session.Parallel;
 import holdfast.session.Sessions;
 import holdfast.text.Plural;
+import holdfast.text.Shell;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Removes a person's access from all selected clusters. It plans only what is left, so it can be repeated. */
 public record Offboarding(Principal user, LinuxRemoval linux, int forks) implements AccessChange {
@@ -53,10 +55,10 @@ public record Offboarding(Principal user, LinuxRemoval linux, int forks) impleme
             }
         });
         parts.forEach(part -> all.add(part.plan()));
-        // A mistyped name must not look like a completed offboarding.
+        // A mistyped name must not look like a completed offboarding. A pam user may have only a Linux account.
         if (parts.stream().noneMatch(ClusterPlan::found)
                 && all.skipped().isEmpty()
-                && all.targets().isEmpty()) {
+                && (all.targets().isEmpty() || !user.realm().equals("pam"))) {
             all.refused(
                     "no selected cluster has the user %s; to list the users: holdfast access export".formatted(user));
         }
@@ -89,16 +91,32 @@ public record Offboarding(Principal user, LinuxRemoval linux, int forks) impleme
             }
         }
         notes.addAll(linux.notFound(user, cluster));
+        // A pam user cannot log in once its Linux account has expired, but its tokens still work.
+        List<Principal> pamUsers = linux.accounts().stream()
+                .map(name -> Principal.user(name + "@pam"))
+                .filter(pam -> !pam.equals(user))
+                .toList();
+        pamUsers.stream()
+                .filter(pam ->
+                        config.user(pam.id()).filter(UserConfig.User::enabled).isPresent())
+                .forEach(pam -> plan.manual()
+                        .add("%s stays enabled in cluster %s and keeps its tokens; run: holdfast access offboard %s"
+                                .formatted(pam, cluster.name(), Shell.word(pam.id()))));
+        List<Principal> leaving =
+                Stream.concat(Stream.of(user), pamUsers.stream()).toList();
         // An administrator whose grant is temporary cannot replace this one.
-        Optional<Principal> other = new UserRemoval(TemporaryRole.without(config), user).otherAdministrator(files, now);
-        if (other.isEmpty()
-                && config.user(user.id())
+        Optional<Principal> other =
+                new UserRemoval(TemporaryRole.without(config), user).otherAdministrator(files, leaving, now);
+        leaving.stream()
+                .filter(one -> other.isEmpty())
+                .filter(one -> config.user(one.id())
                         .filter(account -> account.isActive(now))
-                        .isPresent()
-                && new Permissions(config).isAdministrator(user)) {
-            plan.refused("%s is the last administrator of cluster %s; add another one or enable root@pam first"
-                    .formatted(user, cluster.name()));
-        }
+                        .isPresent())
+                .filter(new Permissions(config)::isAdministrator)
+                .findFirst()
+                .ifPresent(last -> plan.refused(
+                        "%s is the last administrator of cluster %s; add another one or enable root@pam first"
+                                .formatted(last, cluster.name())));
         plan.previews()
                 .add(new AccessPlan.Preview(
                         cluster.name(),

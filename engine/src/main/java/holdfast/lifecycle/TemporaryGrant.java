@@ -149,6 +149,10 @@ public record TemporaryGrant(Principal user, String role, String path, Duration 
         plan.previews().add(new AccessPlan.Preview(cluster.name(), Optional.of(impact), notes));
         if (GrantEntries.loses(impact, user)) {
             plan.refused("the new entry would override a role that does not propagate; choose another path");
+        } else if (entries.losesAtEnd(config, user, timer.role().name(), second)) {
+            plan.refused(
+                    "after this grant ends, the earlier grant %s would override the user's other roles on %s; end that grant first, or use its path"
+                            .formatted(Plural.list(entries.earlier(), 3), path));
         } else if (!after.at(user, path).privileges().keySet().containsAll(wanted)) {
             plan.refused(
                     "a NoAccess entry would override the grant; to see it: holdfast access matrix --subject %s --path %s"

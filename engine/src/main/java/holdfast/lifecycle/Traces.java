@@ -41,13 +41,9 @@ record Traces(List<Account> accounts, List<Use> uses, List<KeyFile> keyFiles, Li
     /**
      * A key file of an account.
      *
-     * @param others the number of its other keys
+     * @param others the number of its other keys, without those of the members' root accounts
      */
-    record KeyFile(String account, int others, String path) {
-        boolean isShared() {
-            return path.startsWith("/etc/pve/");
-        }
-    }
+    record KeyFile(String account, int others, String path) {}
 
     static Probe<Traces> probe(String user, Collection<String> accounts, Collection<String> keys) {
         return Probe.command(

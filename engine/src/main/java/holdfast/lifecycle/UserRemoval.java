@@ -96,10 +96,10 @@ record UserRemoval(UserConfig config, Principal user) {
     }
 
     /** Another administrator that can log in; {@code root@pam} if it is enabled. */
-    Optional<Principal> otherAdministrator(AccessFiles files, long now) {
+    Optional<Principal> otherAdministrator(AccessFiles files, List<Principal> leaving, long now) {
         Permissions permissions = new Permissions(config);
         return config.users().values().stream()
-                .filter(other -> other.isActive(now) && !other.id().equals(user.id()))
+                .filter(other -> other.isActive(now) && !leaving.contains(Principal.user(other.id())))
                 .filter(other -> other.id().equals(UserConfig.ROOT) || hasCredentials(other, files))
                 .map(other -> Principal.user(other.id()))
                 .filter(permissions::isAdministrator)

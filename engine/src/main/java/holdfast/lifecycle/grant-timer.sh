@@ -16,7 +16,7 @@ ended() {
         pveum role delete "$role" || return 1
         logger -t holdfast "ended the temporary grant $role"
     fi
-    grep -qF "$role" /etc/pve/user.cfg
+    LC_ALL=C grep -qE "^acl:([^:]*:){3}([^:]*,)?$role(,|:|\$)" /etc/pve/user.cfg
     case $? in
     # Proxmox VE ignores the entries of a deleted role, and drops them with its next write.
     0) pveum user modify root@pam; return 1 ;;

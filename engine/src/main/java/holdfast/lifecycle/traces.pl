@@ -53,6 +53,14 @@ sub key_files {
     return @found;
 }
 
+# The members log in to each other with these keys, which no person holds.
+sub is_member_key {
+    my ($line) = @_;
+    my ($own) = (slurp("/root/.ssh/id_rsa.pub") // "") =~ /^\S+ (\S+)/;
+    my ($node) = $line =~ /\sroot\@([\w-]+)[\w.-]*\s*$/;
+    return (defined $own && index($line, $own) >= 0) || (defined $node && -d "/etc/pve/nodes/$node");
+}
+
 sub search {
     my ($user, $file) = @_;
     if (!stat $file) {
@@ -64,7 +72,7 @@ sub search {
     my $text = -s _ > 1_000_000 ? undef : slurp($file);
     $gaps .= "$file cannot be read\n" if !defined $text;
     return if ($text // "") !~ $has_key;
-    my $others = grep { /^\s*[^#\s]/ && $_ !~ $has_key } split /\n/, $text;
+    my $others = grep { /^\s*[^#\s]/ && $_ !~ $has_key && !is_member_key($_) } split /\n/, $text;
     my ($real) = output("readlink", "-f", "--", $file);
     $files .= join("\t", $user, $others, $real =~ s/\n\z//r =~ tr/\t\n/?/r) . "\n";
     return;

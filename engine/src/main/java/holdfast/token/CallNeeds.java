@@ -74,6 +74,9 @@ public record CallNeeds(
                         .forEach(path -> needs.keep(path, "the request body is not logged"));
             }
         }
+        if (needs.kept.stream().anyMatch(path -> isBelow(path, "/storage"))) {
+            needs.keep("/vms", "access to a volume depends on the privileges on its guest");
+        }
         return needs;
     }
 

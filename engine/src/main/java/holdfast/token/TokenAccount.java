@@ -1,6 +1,7 @@
 package holdfast.token;
 
 import holdfast.access.AccessFiles;
+import holdfast.access.AccessImpact;
 import holdfast.access.AccessList.RoleEntry;
 import holdfast.access.ConfigEdit;
 import holdfast.access.Principal;
@@ -10,12 +11,15 @@ import holdfast.access.UserConfig.Grant;
 import holdfast.change.UndoScript;
 import holdfast.journal.Entry.CommandChange;
 import holdfast.probe.Reading;
+import holdfast.text.Plural;
 import holdfast.text.Shell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The changes that give a new token's user the token's roles. What already exists is reused, so that an undo leaves it
@@ -63,10 +67,13 @@ public record TokenAccount(List<CommandChange> steps, UserConfig after) {
                 steps.add(step(
                         "add the ACL entry " + entry.description(),
                         Pveum.grant(entry.path(), own, entry.role(), entry.propagate()),
-                        "remove the ACL entry " + entry.description(),
-                        "! %s || %s%s"
+                        "remove the ACL entry %s, unless the user now has a newer token".formatted(entry.description()),
+                        // Either write also drops the entries of the removed token.
+                        "! %s || if %s; then %s; else %s%s; fi"
                                 .formatted(
                                         Pveum.exists(own),
+                                        hasNewerToken(config, own, request.token()),
+                                        Pveum.REWRITE_CONFIG,
                                         config.release().isBuiltIn(entry.role())
                                                 ? ""
                                                 : "! %s || ".formatted(exists(entry.role())),
@@ -82,6 +89,33 @@ public record TokenAccount(List<CommandChange> steps, UserConfig after) {
         ConfigEdit edit = new ConfigEdit(after).token(request.token(), request.separated(), request.expires());
         request.grants().forEach(grant -> edit.grant(grant.path(), request.token(), grant.role(), grant.propagate()));
         return edit.result();
+    }
+
+    /** A reason to refuse: a user's own entry overrides its roles from groups and parent paths. */
+    public Optional<String> loss(UserConfig before, long now) {
+        return AccessImpact.between(before, after, now).affected().stream()
+                .flatMap(some -> some.effect().losses().stream()
+                        .map(lost ->
+                                "the user's new ACL entry would override other roles, so %s would lose %s on %s; use a separate user for the token"
+                                        .formatted(
+                                                some.subjects().getFirst(),
+                                                Plural.list(lost.privileges(), 3),
+                                                lost.path())))
+                .findFirst();
+    }
+
+    /** A command that tests for a token that was created later, and may therefore depend on the user's new entries. */
+    private static String hasNewerToken(UserConfig config, Principal user, Principal token) {
+        String start = "token:" + user.id() + "!";
+        return "grep -aF -e %s -e %s /etc/pve/user.cfg | cut -d: -f2 | cut -d'!' -f2 | grep -qvxF %s"
+                .formatted(
+                        Shell.quoteLatin1(start),
+                        Shell.quote(start),
+                        Stream.concat(
+                                        Stream.of(token.id()),
+                                        config.tokensOf(token.owner()).stream().map(UserConfig.Token::id))
+                                .map(id -> "-e " + Shell.quote(id.substring(id.lastIndexOf('!') + 1)))
+                                .collect(Collectors.joining(" ")));
     }
 
     private static CommandChange addUser(AccessFiles files, Principal user) throws TokenException {

@@ -125,6 +125,22 @@ final class CallPageTest {
     }
 
     @Test
+    void requestLinesAreReadLikePveproxyReadsThem() throws Exception {
+        Files.writeString(
+                log("access.log"),
+                line("a@pve", "PUT /a").replace("\"PUT", "\" PUT")
+                        + line("a@pve", "PUT /b").replace("1.1\"", "1.1 ] \"GET x\"")
+                        + line("a@pve", "PUT /c").replace("\"PUT", "\"GET /api2/json/version PUT")
+                        + line("a@pve", "GET /d").replace("\"GET", "\"PUT /api2/json/x GET"));
+        assertThat(calls(CHANGES)).containsExactly("PUT /a", "PUT /b", "PUT /c");
+        Files.writeString(log("access.log"), line("a@pve", "PUT /a").replace(" HTTP/1.1", ""));
+        assertThat(run(CallPage.probe(CHANGES, "")).gaps())
+                .singleElement()
+                .asString()
+                .contains("format");
+    }
+
+    @Test
     void filtersSelectAccountAddressAndObject() throws Exception {
         Files.writeString(
                 log("access.log"),

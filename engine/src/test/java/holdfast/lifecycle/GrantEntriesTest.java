@@ -88,6 +88,15 @@ class GrantEntriesTest {
                 .isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/vms", "/vms/100"})
+    void earlierGrantThatWouldOverrideAPermanentRoleLaterIsDetected(String path) {
+        UserConfig first = granted(config("acl:1:/vms:a@pve:Look"), "VM.Console", "/vms", FIRST);
+        assertThat(GrantEntries.of(first, USER, Set.of("VM.PowerMgmt"), path, SECOND, 0)
+                        .losesAtEnd(first, USER, SECOND, 0))
+                .isEqualTo(path.equals("/vms/100"));
+    }
+
     @Test
     void exportOmitsGrants() {
         UserConfig before = config("acl:1:/:@ops:Look");

@@ -69,6 +69,13 @@ class GrantTimerTest {
     }
 
     @Test
+    void roleNameInACommentIsNoEntry() throws Exception {
+        String comment =
+                "echo 'group:g::see temporary:' >>etc/pve/user.cfg; systemctl() { sed -i /^group:/d etc/pve/user.cfg; }";
+        assertThat(run(1000, comment)).isEqualTo("1000 role delete\n1000 user modify\n");
+    }
+
+    @Test
     void waitsForQuorum() throws Exception {
         assertThat(run(1000, "echo '\"quorate\": 0' >etc/pve/.members; back=1010; recover() { : >etc/pve/.members; }"))
                 .startsWith("1010 role delete");

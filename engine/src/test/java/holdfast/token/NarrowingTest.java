@@ -69,7 +69,7 @@ final class NarrowingTest {
                         "GET /nodes/pve1/qemu/100/config {/vms/100=[VM.Audit]} []",
                         "GET /nodes/pve1/qemu/100/status {} [/vms/100]",
                         "GET /nodes/pve1/status {/nodes/pve1=[Sys.Audit]} []",
-                        "GET /nodes/pve1/storage/local/content {} [/storage/local]",
+                        "GET /nodes/pve1/storage/local/content {} [/storage/local, /vms]",
                         "GET /nodes/pve1/tasks/UPID/status {} [/nodes/pve1]",
                         "GET /pools/web {/pool/web=[Pool.Audit]} []",
                         "GET /version {} []",
@@ -77,7 +77,7 @@ final class NarrowingTest {
                         "POST /nodes/pve1/qemu/100/clone {} [/]",
                         "POST /nodes/pve1/qemu/101/status/start {/vms/101=[VM.PowerMgmt]} []",
                         "PUT /access/acl {} [/]",
-                        "PUT /nodes/pve1/qemu/100/config {} [/mapping, /sdn, /storage, /vms/100]");
+                        "PUT /nodes/pve1/qemu/100/config {} [/mapping, /sdn, /storage, /vms]");
     }
 
     @Test

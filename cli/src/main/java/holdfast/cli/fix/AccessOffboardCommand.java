@@ -60,7 +60,7 @@ public final class AccessOffboardCommand implements Callable<Integer> {
     @Option(
             names = "--ssh-key",
             paramLabel = "FILE",
-            description = "Remove the public keys in this file from all accounts on all nodes (repeatable)")
+            description = "Remove the public keys in this file from all remaining accounts on all nodes (repeatable)")
     private List<Path> keyFiles = new ArrayList<>();
 
     @Option(names = "--linux-user", paramLabel = "NAME", description = "Also expire this Linux account (repeatable)")

@@ -212,6 +212,7 @@ final class TokenCreateCommand implements Callable<Integer> {
         List<String> against =
                 new ArrayList<>(request.objections(new Permissions(shown.after()), now.getEpochSecond()));
         against.addAll(request.objections(polled.knownTokenPolicy(), now.getEpochSecond()));
+        shown.loss(polled.config(), now.getEpochSecond()).ifPresent(against::add);
         if (!against.isEmpty()) {
             throw TokenException.refused(String.join("; ", against));
         }

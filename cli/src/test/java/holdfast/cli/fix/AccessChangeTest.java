@@ -79,6 +79,18 @@ class AccessChangeTest {
                     .contains(
                             "last administrator", "holdfast is using the account ops", "rescue is a break-glass user");
             assertThat(cluster.nodes().getFirst().read(USER_CFG)).isEqualTo(users);
+
+            SimulatedNode node = cluster.nodes().getFirst();
+            node.file("/etc/passwd", node.read("/etc/passwd") + "a:x:1500:1500::/home/a:/bin/bash\n");
+            node.file("/etc/shadow", node.read("/etc/shadow") + "a:!:20000:0:99999:7:::\n");
+            cluster.share(USER_CFG, users + "user:a@pam:1:0::::::\nacl:1:/:a@pam:Administrator:\n");
+            assertThat(run(cluster, 1, "access offboard a@pve --linux-user a --yes"))
+                    .contains("last administrator");
+            cluster.share(USER_CFG, "user:root@pam:1:0::::::\nuser:a@pve:0:0::::::\nuser:a@pam:1:0::::::\n");
+            assertThat(run(cluster, 1, "access offboard typo@pve --linux-user a --yes"))
+                    .contains("no selected cluster has");
+            assertThat(run(cluster, 1, "access offboard a@pve --linux-user a --check"))
+                    .contains("a@pam stays enabled");
         }
     }
 
@@ -157,6 +169,19 @@ class AccessChangeTest {
             assertThat(run(cluster, 0, "access offboard olga.operator@pve --check --diff --ssh-key " + key))
                     .contains("-no-pty")
                     .doesNotContain("-#", "-ssh-rsa");
+
+            node.file(
+                    "/etc/passwd",
+                    node.read("/etc/passwd") + "a:x:1500:1500::/home/a:/bin/sh\nb:x:1501:1501::/home/bø:/bin/sh\n");
+            node.file("/etc/shadow", node.read("/etc/shadow") + "a:!:20000:0:99999:7:::\n");
+            node.file("/home/a/.ssh/authorized_keys", KEY + " expired\n");
+            node.file("/home/bø/.ssh/authorized_keys", KEY + "\n");
+            assertThat(run(
+                            cluster,
+                            1,
+                            "access offboard olga.operator@pve --linux-user a --check --diff --ssh-key " + key))
+                    .contains("-no-pty", "remove the keys from /home/b")
+                    .doesNotContain("/home/a/");
         }
     }
 }

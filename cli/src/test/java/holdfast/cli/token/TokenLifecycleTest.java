@@ -94,6 +94,16 @@ final class TokenLifecycleTest extends OwnState {
     }
 
     @Test
+    void undoKeepsTheEntryForANewerToken() throws IOException {
+        try (SimulatedCluster cluster = TokenNodes.start(1)) {
+            output(cluster, 0, create(ID, "--yes", "--secret-file", file("one")));
+            cluster.share(USERS, cluster.node(1).read(USERS) + "token:power@pve!second:0:1::\n");
+            undo(cluster);
+            assertThat(cluster.node(1).read(USERS)).contains("/vms:power@pve:").doesNotContain(ID);
+        }
+    }
+
+    @Test
     void unsafeUsersAndLostQuorumAreRefused() throws IOException {
         try (SimulatedCluster cluster = TokenNodes.start(2)) {
             cluster.share(USERS, cluster.node(1).read(USERS) + "acl:1:/:gone@pve:Administrator:\n");
