@@ -184,4 +184,19 @@ class AccessChangeTest {
                     .doesNotContain("/home/a/");
         }
     }
+
+    @Test
+    @Tag("exhaustive")
+    void keysOfMembersDoNotReplaceTheLastKeyOfRoot() throws IOException {
+        try (SimulatedCluster cluster = start(1)) {
+            String line = "access offboard olga.operator@pve --check --ssh-key %s --policy %s"
+                    .formatted(
+                            Files.writeString(files.resolve("olga.pub"), KEY + "\n"),
+                            Files.writeString(files.resolve("policy.yml"), "sshd: { break_glass: [root] }\n"));
+            cluster.share("/etc/pve/priv/authorized_keys", KEY + "\nssh-rsa AAAA root@pve1\n");
+            assertThat(run(cluster, 1, line)).contains("root would lose its last key");
+            cluster.share("/etc/pve/priv/authorized_keys", KEY + "\nssh-rsa AAAA root@laptop\n");
+            run(cluster, 0, line);
+        }
+    }
 }
