@@ -2,7 +2,6 @@ package holdfast.memory;
 
 import java.time.Instant;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,9 +28,8 @@ public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread
      * The configuration at the time of an approved run.
      *
      * @param items empty if none was stored by then
-     * @param laterRuns the command and id of each later run that could change nodes
      */
-    public record Approved(String run, Instant at, Map<String, String> items, List<String> laterRuns) {}
+    public record Approved(String run, Instant at, Map<String, String> items) {}
 
     private static final Pattern GUEST = Pattern.compile("(?:vm:|ct:|/etc/pve/firewall/)(\\d+)(?:\\.fw)?");
 

@@ -45,14 +45,8 @@ public final class Configurations {
             } catch (JsonReader.InvalidReportException e) {
                 throw new StoreException("run %s is damaged: check the history with holdfast history verify", run);
             }
-            List<String> later = new ArrayList<>();
-            Sql.query(
-                    connection,
-                    "SELECT command, run FROM entry WHERE seq > ? AND kind IN ('run', 'operation') AND command <> 'scan' ORDER BY seq DESC LIMIT 3",
-                    List.of(entry.seq()),
-                    row -> later.add(row.getString(1) + " " + row.getString(2)));
-            return Optional.of(new ConfigSnapshot.Approved(
-                    run, Instant.ofEpochMilli(entry.at()), items(cluster, entry.seq()), later));
+            return Optional.of(
+                    new ConfigSnapshot.Approved(run, Instant.ofEpochMilli(entry.at()), items(cluster, entry.seq())));
         });
     }
 

@@ -47,7 +47,7 @@ public final class Pools implements AccessCheck {
                     .forEach(guest -> faults.add(
                             FaultId.of("no-pool", guest.serviceId()),
                             guest.serviceId() + " is in no pool",
-                            "add the guest to a pool: pveum pool modify POOL --vms ID"));
+                            "add the guest to a pool: pveum pool modify POOL --vms " + guest.id()));
             met.add("every guest is in a pool");
         }
         if (policy.requireGroups()) {

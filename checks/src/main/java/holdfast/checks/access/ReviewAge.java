@@ -85,7 +85,7 @@ public final class ReviewAge implements Check.OfCluster<ReviewAge.Facts> {
                 .actual(last)
                 .advice(
                         "review the permissions: holdfast access matrix",
-                        "then record the review after a complete scan: holdfast approve last --why REASON --for %dd"
+                        "then record the review after a complete scan: holdfast approve last --why 'access review' --for %dd"
                                 .formatted(days == 0 ? 90 : days));
     }
 }

@@ -75,7 +75,7 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                 .filter(approved -> !approved.items().isEmpty())
                 .isEmpty()) {
             return Verdict.notApplicable(
-                    "%s has stored this configuration; to compare with this scan: holdfast approve last --why REASON",
+                    "%s of all checks or of the same selection includes this check; see holdfast approve --help",
                     Verdict.NO_APPROVAL);
         }
         ConfigSnapshot.Approved approved = read.getFirst().approved().orElseThrow();
@@ -147,12 +147,6 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
             evidence.subList(SHOWN_LINES, evidence.size()).clear();
             evidence.add("the rest of the diff is not shown");
         }
-        List<String> advice = new ArrayList<>(List.of("show the diff: holdfast scan --checks config.drift -v"));
-        if (!approved.laterRuns().isEmpty()) {
-            advice.add("compare it with holdfast's own later runs (%s)"
-                    .formatted(String.join(", ", approved.laterRuns())));
-        }
-        advice.add("revert the changes, or accept them after a complete scan: holdfast approve last --why REASON");
         return FaultId.addTo(
                         Verdict.fail(
                                 "%s%s",
@@ -162,7 +156,10 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                 .expected("the configuration of run " + approved.run())
                 .actual(Plural.count(changed.size(), "difference"))
                 .evidence(evidence)
-                .advice(advice.toArray(String[]::new));
+                .advice(
+                        "show the diff: holdfast scan --checks config.drift -v",
+                        "if the author is unknown, look for a change by holdfast itself: holdfast history",
+                        "revert the changes, or repeat your usual scan and approve it: holdfast approve last --why 'changes reviewed'");
     }
 
     private static String name(String item) {

@@ -91,11 +91,8 @@ record GuestFilters(
         if (configuredLevel(guest, nic).compareTo(wanted) >= 0) {
             return "the firewall is configured but not loaded; find the cause on the node: pve-firewall status";
         }
-        if (!isOn(nic)) {
-            return "set the Firewall option of the guest's network device";
-        }
-        return configuredLevel(guest, nic) == Level.NONE
-                ? "add the rules that the guest needs, then enable its firewall under Firewall > Options"
-                : "list the guest's addresses in an IP set named ipfilter-netN, and enable IP filter under Firewall > Options";
+        return wanted == Level.FIREWALL
+                ? "add the guest's rules, and set Firewall both under Firewall > Options and on the network device"
+                : "add the guest's rules and an IP set ipfilter-netN with its addresses, set Firewall and IP filter under Firewall > Options, and set Firewall on the network device";
     }
 }

@@ -52,13 +52,15 @@ public final class Isolation implements Check.OfNode<List<GuestSettings>> {
                         FaultId.of("host-access", guest.name(), access.option()),
                         guest.name() + " " + describe(access),
                         access.kind() == GuestSettings.HostAccess.Kind.PRIVILEGED
-                                ? "back up the container and restore it as unprivileged, or list its ID under guests.unconfined in the policy"
-                                : "remove the option and restart the guest, or list its ID under guests.unconfined in the policy");
+                                ? "back up the container and restore it with pct restore --unprivileged 1, or list its ID under guests.unconfined in the policy"
+                                : "remove %s and restart the guest, or list its ID under guests.unconfined in the policy"
+                                        .formatted(access.option()));
             }
         }
         return faults.failure("unprivileged, confined guests without host directories, devices or raw arguments")
                 .orElseGet(() -> Verdict.pass(
-                                "%s without access to the host", Plural.count(guests.size() - exempted.size(), "guest"))
+                                "%s checked, and none has unapproved access to the host",
+                                Plural.count(guests.size(), "guest"))
                         .exempting("guests.unconfined", exempted));
     }
 

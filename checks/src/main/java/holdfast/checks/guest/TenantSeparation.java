@@ -31,7 +31,7 @@ import java.util.function.BiConsumer;
         id = "guest.tenant-separation",
         since = 2,
         title = "Tenants' guests are separated and within their limits",
-        problem = "Tenants share a network without a firewall, or exceed their limits",
+        problem = "Tenants are not defined, share a network without a firewall, or exceed their limits",
         severity = Severity.HIGH,
         tags = {"guests", "tenants"},
         references = {"Proxmox VE Administration Guide, Network Configuration, VLAN 802.1Q", "policy access.tenants"})

@@ -52,9 +52,7 @@ final class ReviewAgeTest {
     @Test
     void readsTheApprovalFromTheHistory() {
         FakeSource node = new FakeSource()
-                .approved(
-                        approved(1, 30).orElseThrow(),
-                        new ConfigSnapshot.Approved("run", FakeSource.NOW, Map.of(), List.of()));
+                .approved(approved(1, 30).orElseThrow(), new ConfigSnapshot.Approved("run", FakeSource.NOW, Map.of()));
         CheckBench.bench(new ReviewAge(), node)
                 .passesThoughUnread("ann approved a run on 2026-11-21")
                 .detectsMutations();

@@ -36,8 +36,7 @@ final class DriftTest {
     }
 
     private static Verdict evaluate(List<ApiChange> calls, ConfigFiles... members) {
-        var approved =
-                Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, APPROVED, List.of("fix second")));
+        var approved = Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, APPROVED));
         return new Drift()
                 .evaluate(
                         Stream.of(members)
@@ -75,7 +74,6 @@ final class DriftTest {
                     assertThat(fail.because()).isEqualTo("network devices of vm:100 changed (API calls by ann@pve)");
                     assertThat(fail.evidence()).endsWith("-net0: bridge=vmbr0", "+net0: bridge=vmbr1");
                     assertThat(fail.evidence()).anyMatch(line -> line.endsWith("(result not logged)"));
-                    assertThat(fail.advice()).anyMatch(step -> step.contains("fix second"));
                 });
     }
 
@@ -89,7 +87,7 @@ final class DriftTest {
                 ConfigFiles.snapshot(List.of(ConfigFiles.PROBE.read(node).orThrow()));
         node.approved(
                 new Review("ann", FakeSource.NOW, Optional.empty()),
-                new ConfigSnapshot.Approved("first", FakeSource.NOW, stored.items(), List.of()));
+                new ConfigSnapshot.Approved("first", FakeSource.NOW, stored.items()));
 
         CheckBench.bench(new Drift(), node)
                 .passesThoughUnread("unchanged since run first")

@@ -39,7 +39,7 @@ final class FirewallTest {
                 .advising("configured but not loaded");
         recorded(release + "/filters-off.txt")
                 .fails("net0 of vm:100 has no firewall")
-                .advising("enable its firewall");
+                .advising("under Firewall > Options");
     }
 
     @Test

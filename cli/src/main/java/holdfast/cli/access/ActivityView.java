@@ -65,7 +65,7 @@ final class ActivityView {
             }
         });
         if (isConsole() && count == before) {
-            buffer.append("  no matching entries\n");
+            buffer.append("  no matching entries (pveum leaves none; holdfast history lists holdfast's own changes)\n");
         }
         flush();
         return result;

@@ -47,7 +47,7 @@ public record TypedCommand(String program, String line, String targetOptions) {
                 ? command
                 : program
                         + command.substring("holdfast".length())
-                        + targetOptions
+                        + (command.matches("holdfast (approve|history)\\b.*") ? "" : targetOptions)
                         + (command.matches("holdfast (scan|fix)\\b.*") ? checkOptions() : "")
                         + (command.startsWith("holdfast waive ") ? matches(CHECKS_DIR) : "");
     }

@@ -84,7 +84,11 @@ public final class CheckSelection {
         for (String glob : ids) {
             if (registry.find(glob).isEmpty() && all.stream().noneMatch(check -> matches(glob, check))) {
                 throw new UsageError("unknown check '%s' (see 'holdfast checks')%s"
-                        .formatted(glob, Problems.hint(glob, registry.ids())));
+                        .formatted(
+                                glob,
+                                all.stream().anyMatch(check -> check.id().startsWith(glob + "."))
+                                        ? "; did you mean '%s.*'?".formatted(glob)
+                                        : Problems.hint(glob, registry.ids())));
             }
         }
         // Same as Ansible.
