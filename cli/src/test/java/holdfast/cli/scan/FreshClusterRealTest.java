@@ -22,7 +22,8 @@ final class FreshClusterRealTest {
             "firewall.exposure",
             "sshd.crypto",
             "sshd.password-authentication",
-            "sshd.root-login");
+            "sshd.root-login",
+            "updates.possible");
 
     @ParameterizedTest
     @EnumSource(Release.class)

@@ -60,7 +60,7 @@ class RealNodesTest {
         assertThat(run.out()).doesNotContain("PRIVATE KEY");
         assertThat(run.with("fail")).as(run.out()).isEmpty();
         assertThat(run.with("unknown")).as(run.out()).isEmpty();
-        assertThat(run.with("pass")).hasSize(3 * 19 + 42);
+        assertThat(run.with("pass")).hasSize(3 * 30 + 47);
         assertThat(run.code()).isZero();
     }
 

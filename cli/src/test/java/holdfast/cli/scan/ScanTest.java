@@ -72,7 +72,7 @@ final class ScanTest {
             Invocation run = report(cluster);
             assertThat(run.with("fail")).isEmpty();
             assertThat(run.with("unknown")).isEmpty();
-            assertThat(run.with("pass")).hasSize(3 * 20 + 42);
+            assertThat(run.with("pass")).hasSize(3 * 31 + 47);
             // A rejected request would be delayed by three seconds, as on a real node.
             assertThat(run.out()).contains("pveproxy responds on port 8006 over TLS (200 OK)");
             assertThat(run.code()).isZero();
@@ -106,25 +106,35 @@ final class ScanTest {
             assertThat(run.with("skip"))
                     .containsExactly(
                             "pve1 access.approved-list",
+                            "pve1 access.pools",
                             "pve1 access.realm-encryption",
                             "pve1 access.realm-second-factor",
+                            "pve1 access.review",
                             "pve1 access.tenant-isolation",
+                            "pve1 access.token-policy",
                             "pve1 access.token-sources",
                             "pve1 access.webauthn",
                             "pve1 backup.encryption",
                             "pve1 backup.script",
+                            "pve1 ceph.health",
                             "pve1 certificate.renewal",
                             "pve1 cluster.config",
                             "pve1 cluster.encryption",
                             "pve1 cluster.links",
                             "pve1 cluster.margin",
                             "pve1 cluster.member-login",
+                            "pve1 cluster.migration-encryption",
                             "pve1 cluster.partition",
                             "pve1 cluster.quorum",
                             "pve1 cluster.versions",
                             "pve1 cluster.votes",
+                            "pve1 config.drift",
+                            "pve1 guest.firewall",
+                            "pve1 guest.tenant-separation",
                             "pve1 ha.fencing",
+                            "pve1 ha.state",
                             "pve1 host.admin-account",
+                            "pve1 logging.forwarding",
                             "pve1 sshd.break-glass",
                             "pve1 time.skew");
             assertThat(run.with("fail")).isEmpty();
@@ -142,7 +152,9 @@ final class ScanTest {
                     .containsExactly(
                             "pve1 host.boots",
                             "pve1 host.brute-force",
+                            "pve1 host.package-integrity",
                             "pve1 host.privileged-users",
+                            "pve1 host.root-password",
                             "pve1 logging.auth-failures",
                             "pve1 sshd.authorized-keys",
                             "pve1 sshd.crypto",
@@ -150,8 +162,9 @@ final class ScanTest {
                             "pve1 sshd.password-authentication",
                             "pve1 sshd.root-login",
                             "pve1 storage.redundancy",
-                            "pve1 time.synchronized");
-            assertThat(run.with("skip")).hasSize(Catalogue.ALL.size() - 11);
+                            "pve1 time.synchronized",
+                            "pve1 updates.running");
+            assertThat(run.with("skip")).hasSize(Catalogue.ALL.size() - 14);
             assertThat(run.code()).isZero();
         }
     }
@@ -172,7 +185,9 @@ final class ScanTest {
                     .containsExactly(
                             "pve1 host.boots",
                             "pve1 host.brute-force",
+                            "pve1 host.package-integrity",
                             "pve1 host.privileged-users",
+                            "pve1 host.root-password",
                             "pve1 logging.auth-failures",
                             "pve1 sshd.authorized-keys",
                             "pve1 sshd.crypto",
@@ -181,9 +196,12 @@ final class ScanTest {
                             "pve1 sshd.root-login",
                             "pve1 storage.redundancy",
                             "pve1 time.synchronized",
+                            "pve1 updates.running",
                             "pve2 host.boots",
                             "pve2 host.brute-force",
+                            "pve2 host.package-integrity",
                             "pve2 host.privileged-users",
+                            "pve2 host.root-password",
                             "pve2 logging.auth-failures",
                             "pve2 sshd.authorized-keys",
                             "pve2 sshd.crypto",
@@ -191,7 +209,8 @@ final class ScanTest {
                             "pve2 sshd.password-authentication",
                             "pve2 sshd.root-login",
                             "pve2 storage.redundancy",
-                            "pve2 time.synchronized");
+                            "pve2 time.synchronized",
+                            "pve2 updates.running");
             assertThat(run.json().get("clusters")).isEmpty();
             assertThat(run.code()).isZero();
             Invocation quorum = Invocation.of(
