@@ -40,7 +40,8 @@ final class FreshClusterRealTest {
         assertThat(run.with("unknown"))
                 .as(run.out())
                 .filteredOn(finding -> !finding.startsWith("cluster lab access."))
-                .isEmpty();
+                // Without a repository, the pending updates are unknown.
+                .containsExactly("pve1 updates.security", "pve2 updates.security", "pve3 updates.security");
         assertThat(run.json().at("/nodes/0/facts/pveVersion").asString())
                 .startsWith(release == Release.BOOKWORM ? "8." : "9.");
     }
