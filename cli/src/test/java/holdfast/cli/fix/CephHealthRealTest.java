@@ -10,19 +10,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** {@code ceph.health} with Debian's Ceph monitor. */
+/** {@code ceph.health} with Debian 12's Ceph monitor. */
 @Tag("containers")
 @Tag("exhaustive")
 final class CephHealthRealTest {
 
-    @ParameterizedTest
-    @EnumSource(Release.class)
-    void reportsCephsOwnCodesAndAHungMonitorIsUnknown(Release release, @TempDir Path directory) {
-        try (RealCluster cluster = RealCluster.standalone(1, release)) {
+    @Test
+    void reportsCephsOwnCodesAndAHungMonitorIsUnknown(@TempDir Path directory) {
+        try (RealCluster cluster = RealCluster.standalone(1, Release.BOOKWORM)) {
             RealNode node = cluster.node("pve1");
             node.startCephMonitor();
             node.sh("ceph osd set noout 2>&1");

@@ -311,7 +311,7 @@ final class UndoTest extends OwnState {
     /** Returns the problems of one case, or an empty list if the undo restored everything. */
     private List<String> problems(Case one) {
         boolean isBetweenMembers = one.check.equals("cluster.member-login");
-        try (SimulatedCluster cluster = SimulatedCluster.start(isBetweenMembers ? 3 : 1)) {
+        try (SimulatedCluster cluster = SimulatedCluster.start(isBetweenMembers || one == Case.MIGRATION ? 3 : 1)) {
             SimulatedNode node = cluster.node(1);
             one.fault.on(cluster, node);
             Map<String, String> before = state(node);
@@ -322,7 +322,8 @@ final class UndoTest extends OwnState {
                                     : one.policy.replace("LOGIN_KEY", AdminAccountFixTest.loginKey(cluster)))
                             + "\n");
             Invocation fixed = run(cluster, "fix", "--yes", "--checks", one.check, "--policy", policy.toString());
-            String target = isBetweenMembers ? "cluster practice on pve1" : "pve1";
+            String target =
+                    one == Case.MIGRATION ? "cluster practice" : isBetweenMembers ? "cluster practice on pve1" : "pve1";
             if (fixed.code() != 0 || !fixed.out().contains("changed:     " + target)) {
                 return List.of("%s was not fixed: %s%s".formatted(one, fixed.out(), fixed.err()));
             }
