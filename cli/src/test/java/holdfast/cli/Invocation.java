@@ -45,6 +45,19 @@ public record Invocation(int code, String out, String err, Program program) {
         }
     }
 
+    /** Describes the failed and unknown findings. A complete report is too long for the log of a failed test. */
+    public String problems() {
+        StringBuilder text = new StringBuilder(err);
+        for (String status : List.of("fail", "unknown")) {
+            for (String finding : with(status)) {
+                String[] words = finding.split(" ");
+                text.append("%s %s: %s\n"
+                        .formatted(status, finding, message(words[words.length - 2], words[words.length - 1])));
+            }
+        }
+        return text.toString();
+    }
+
     /** The message of one finding. */
     public String message(String owner, String check) {
         for (String kind : List.of("nodes", "clusters")) {

@@ -32,13 +32,13 @@ final class FreshClusterRealTest {
 
         // The users and tokens of the image are those of a recording, not those of the installer.
         assertThat(run.with("fail"))
-                .as(run.out())
+                .as(run.problems())
                 .filteredOn(finding -> !finding.startsWith("cluster lab access."))
                 .containsExactlyInAnyOrderElementsOf(Stream.of("pve1", "pve2", "pve3")
                         .flatMap(node -> FAILING.stream().map(check -> node + " " + check))
                         .toList());
         assertThat(run.with("unknown"))
-                .as(run.out())
+                .as(run.problems())
                 .filteredOn(finding -> !finding.startsWith("cluster lab access."))
                 // Without a repository, the pending updates are unknown.
                 .containsExactly("pve1 updates.security", "pve2 updates.security", "pve3 updates.security");

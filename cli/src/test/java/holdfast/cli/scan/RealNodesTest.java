@@ -58,8 +58,8 @@ class RealNodesTest {
         Invocation run = scan("ops", "-v");
         assertThat(run.out() + run.err()).doesNotContain("PLANTED-SECRET");
         assertThat(run.out()).doesNotContain("PRIVATE KEY");
-        assertThat(run.with("fail")).as(run.out()).isEmpty();
-        assertThat(run.with("unknown")).as(run.out()).isEmpty();
+        assertThat(run.with("fail")).as(run.problems()).isEmpty();
+        assertThat(run.with("unknown")).as(run.problems()).isEmpty();
         assertThat(run.with("pass")).hasSize(3 * 30 + 47);
         assertThat(run.code()).isZero();
     }
@@ -101,7 +101,7 @@ class RealNodesTest {
         Invocation run = scan("ops");
 
         assertThat(run.with("fail"))
-                .as(run.out())
+                .as(run.problems())
                 .containsExactlyInAnyOrder(
                         "pve1 sshd.password-authentication",
                         "pve1 sshd.root-login",
@@ -251,11 +251,11 @@ class RealNodesTest {
         node(2).hangClusterFiles();
         Invocation run = scan("ops");
         assertThat(run.with("unknown"))
-                .as(run.out())
+                .as(run.problems())
                 .contains("pve2 firewall.enabled", "pve2 certificate.expiry", "pve2 certificate.served");
         // Root's keys are stored there, so no other member can log in.
         assertThat(run.with("fail"))
-                .as(run.out())
+                .as(run.problems())
                 .allMatch(finding -> finding.startsWith("pve2 ") || finding.equals("cluster lab cluster.member-login"));
         assertThat(run.with("pass"))
                 .contains("pve2 sshd.password-authentication", "pve2 time.synchronized", "pve1 firewall.enabled");
@@ -278,7 +278,7 @@ class RealNodesTest {
         node(1).disableHostFirewall();
         node(2).useNftables();
         Invocation run = scan("ops", "--checks", "firewall.enabled");
-        assertThat(run.with("fail")).as(run.out()).containsExactly("pve1 firewall.enabled");
+        assertThat(run.with("fail")).as(run.problems()).containsExactly("pve1 firewall.enabled");
         assertThat(run.message("pve1", "firewall.enabled")).contains("host.fw sets enable: 0");
         assertThat(run.message("pve2", "firewall.enabled")).contains("nftables");
     }
@@ -383,7 +383,7 @@ class RealNodesTest {
         assertThat(node(3).sh("nft list tables")).contains("table ip cut");
         assertThat(run.code()).isEqualTo(3);
         assertThat(run.with("unknown"))
-                .as(run.out())
+                .as(run.problems())
                 .isNotEmpty()
                 .allMatch(finding -> finding.matches(
                         "pve3 .*|cluster lab (time[.]skew|ha[.]fencing|cluster[.]versions|cluster[.]member-login)"));

@@ -22,8 +22,8 @@ class RealPve9Test {
     @Test
     void hardenedClusterIsClean() {
         Invocation run = new RealScan(SharedCluster.hardened(Release.TRIXIE), directory).as("ops");
-        assertThat(run.with("fail")).as(run.out()).isEmpty();
-        assertThat(run.with("unknown")).as(run.out()).isEmpty();
+        assertThat(run.with("fail")).as(run.problems()).isEmpty();
+        assertThat(run.with("unknown")).as(run.problems()).isEmpty();
         assertThat(run.code()).isZero();
     }
 
@@ -33,9 +33,9 @@ class RealPve9Test {
         try (RealCluster cluster = RealCluster.start(2, Release.TRIXIE)) {
             cluster.harden();
             Invocation run = new RealScan(cluster, directory).as("ops");
-            assertThat(run.with("fail")).as(run.out()).containsExactly("cluster lab cluster.margin");
+            assertThat(run.with("fail")).as(run.problems()).containsExactly("cluster lab cluster.margin");
             assertThat(run.message("lab", "cluster.margin")).contains("has 0 spare votes");
-            assertThat(run.with("unknown")).as(run.out()).isEmpty();
+            assertThat(run.with("unknown")).as(run.problems()).isEmpty();
             assertThat(run.json()
                             .get("nodes")
                             .get(0)
@@ -48,7 +48,7 @@ class RealPve9Test {
             cluster.nodes().get(1).staleServedCertificate();
             Invocation broken = new RealScan(cluster, directory).as("ops", "-t", "tls,api");
             assertThat(broken.with("fail"))
-                    .as(broken.out())
+                    .as(broken.problems())
                     .containsExactlyInAnyOrder(
                             "pve1 certificate.expiry", "pve1 pveproxy.listening", "pve2 certificate.served");
             assertThat(broken.message("pve1", "pveproxy.listening")).contains("the TLS handshake does not complete");
@@ -64,7 +64,7 @@ class RealPve9Test {
             Invocation run = new RealScan(cluster, directory).as("root");
             // The users and tokens come from a recording, not from the installer.
             assertThat(run.with("fail"))
-                    .as(run.out())
+                    .as(run.problems())
                     .filteredOn(finding -> !finding.startsWith("pve1 access."))
                     .containsExactlyInAnyOrder(
                             "pve1 backup.cluster-config",
