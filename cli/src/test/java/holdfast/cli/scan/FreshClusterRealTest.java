@@ -28,7 +28,7 @@ final class FreshClusterRealTest {
     @ParameterizedTest
     @EnumSource(Release.class)
     void scanReportsInstallerDefaults(Release release, @TempDir Path directory) {
-        Invocation run = new RealScan(SharedCluster.fresh(release), directory).as("ops");
+        Invocation run = new RealScan(SharedCluster.fresh(release), directory).withoutTimeouts("ops");
 
         // The users and tokens of the image are those of a recording, not those of the installer.
         assertThat(run.with("fail"))

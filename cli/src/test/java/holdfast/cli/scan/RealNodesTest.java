@@ -55,7 +55,7 @@ class RealNodesTest {
 
     @Test
     void hardenedClusterIsCleanAndNoSecretLeavesIt() {
-        Invocation run = scan("ops", "-v");
+        Invocation run = new RealScan(cluster, directory).withoutTimeouts("ops");
         assertThat(run.out() + run.err()).doesNotContain("PLANTED-SECRET");
         assertThat(run.out()).doesNotContain("PRIVATE KEY");
         assertThat(run.with("fail")).as(run.problems()).isEmpty();

@@ -21,7 +21,7 @@ class RealPve9Test {
 
     @Test
     void hardenedClusterIsClean() {
-        Invocation run = new RealScan(SharedCluster.hardened(Release.TRIXIE), directory).as("ops");
+        Invocation run = new RealScan(SharedCluster.hardened(Release.TRIXIE), directory).withoutTimeouts("ops");
         assertThat(run.with("fail")).as(run.problems()).isEmpty();
         assertThat(run.with("unknown")).as(run.problems()).isEmpty();
         assertThat(run.code()).isZero();

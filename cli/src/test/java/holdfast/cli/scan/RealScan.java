@@ -18,6 +18,19 @@ record RealScan(RealCluster cluster, Path directory) {
         return under("", user, more);
     }
 
+    /**
+     * Like {@link #as}, for nodes on which nothing hangs. Probes have limits of a few seconds, which a node can exceed while
+     * other tests use all cores. So one node is read at a time, and the scan is repeated after a timeout.
+     */
+    Invocation withoutTimeouts(String user) {
+        Invocation run = as(user, "-v", "--forks", "1");
+        for (int i = 0; i < 3 && run.problems().matches("(?s).*(timed out|exit status 124|no output).*"); i++) {
+            System.getLogger(RealScan.class.getName()).log(System.Logger.Level.INFO, run.problems());
+            run = as(user, "-v", "--forks", "1");
+        }
+        return run;
+    }
+
     /** Like {@link #as}, with additional policy rules. */
     Invocation under(String rules, String user, String... more) {
         try {
