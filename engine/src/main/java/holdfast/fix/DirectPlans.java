@@ -68,7 +68,7 @@ public final class DirectPlans {
             List<PlannedFile> files = new ArrayList<>();
             for (String path : paths) {
                 RemoteFiles.RemoteFile file = found.get(path);
-                if (file == null) {
+                if (file == null || !PlannedFile.digest(file.text()).equals(file.digest())) {
                     return Reading.unknown("%s could not be read", path);
                 }
                 files.add(new PlannedFile(

@@ -24,8 +24,10 @@ final class NodeScript {
     /** The directory on a node that contains the state of all runs. */
     static final String BASE = "/var/lib/holdfast";
 
-    private static final String STEPS = ScriptFile.beside(NodeScript.class, "steps.sh");
+    private static final String EXPOSED = ScriptFile.beside(NodeScript.class, "exposed.sh");
+    private static final String STEPS = EXPOSED + ScriptFile.beside(NodeScript.class, "steps.sh");
     private static final String ROLLBACK = ScriptFile.beside(NodeScript.class, "rollback.sh")
+            .replace("# The controller inserts exposed.sh here.\n", EXPOSED)
             .replace(
                     "\nwithdrawn_markers=\n",
                     "\nwithdrawn_markers=%s\n"

@@ -379,7 +379,9 @@ public final class Undoer {
                         /* undo= */ run.started().command().startsWith("token ") ? "" : command.command(),
                         List.of(),
                         COMMAND_LIMIT,
-                        entry.guarded()));
+                        entry.guarded(),
+                        run.started().command().startsWith("token ")
+                                && command.undo().contains("pveum user token remove ")));
             }
         }
         return commands;

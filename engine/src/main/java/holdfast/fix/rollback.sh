@@ -21,6 +21,7 @@ R=${S##*/}
 mode=${1:-now}
 umask 077
 
+# The controller inserts exposed.sh here.
 log_step() { if command -v logger >/dev/null; then logger -t holdfast -- "run $R: $1"; fi; }
 
 # Content that damages a node is never restored. The controller fills in the text that identifies it, one marker per line.
@@ -42,7 +43,8 @@ as_left() {
 # Saves a copy of any content that another process wrote while this run held the lock.
 set_aside() {
     if [ -e "$path" ] && [ -e "$1/after" ] && ! as_left "$1"; then
-        cp -p -- "$path" "$1/superseded" && echo "@note $path was modified outside this run; that version is saved in $1/superseded"
+        if exposed "$path" >/dev/null; then copy_exposed "$path" "$1/superseded"; else cp -p -- "$path" "$1/superseded"; fi &&
+            echo "@note $path was modified outside this run; that version is saved in $1/superseded"
     fi
 }
 
@@ -61,7 +63,7 @@ restore() {
     case $path in /etc/pve/*) [ -L /etc/pve/local ] || return 1 ;; esac
     dir=${path%/*}
     tmp=${dir:-/}/.holdfast-$R.tmp
-    rm -f -- "$tmp"
+    if exposed "$path" >/dev/null; then (enter "$dir" && rm -rf -- "${tmp##*/}"); else rm -f -- "$tmp"; fi
     if withdrawn "$1"; then return 4; fi
     if same "$1"; then
         remove_made "$1"
@@ -70,7 +72,11 @@ restore() {
     # The run has released the lock: do not overwrite later changes.
     if [ "$2" = given-back ] && ! as_left "$1"; then return 3; fi
     set_aside "$1"
-    if [ -e "$1/absent" ]; then
+    if exposed "$path" >/dev/null; then
+        # The other account has removed or redirected the directory, so waiting would not help.
+        (enter "$dir") || return 3
+        if [ -e "$1/absent" ]; then remove_exposed "$path" && remove_made "$1"; else replace_exposed "$path" "$1/content"; fi || return 1
+    elif [ -e "$1/absent" ]; then
         rm -f -- "$path" || return 1
         remove_made "$1"
     else

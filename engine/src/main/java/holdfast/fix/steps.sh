@@ -1,4 +1,5 @@
 # The steps that the controller runs on a node, one function each; $R is the run ID, $BASE is /var/lib/holdfast.
+# Requires exposed.sh.
 # shellcheck disable=SC2119,SC2120 # disarm without an argument means all
 S=$BASE/$R
 
@@ -26,7 +27,9 @@ digest() {
 look() {
     real=$(readlink -f -- "$1") || real=$1
     printf '@look %s\n@real %s\n' "$1" "$real"
-    if [ ! -e "$real" ]; then
+    if top=$(exposed "$1") && [ -e "$real" ] && [ "$real" != "$(readlink -f -- "${top%/*}/" | sed 's,/$,,')${1#"${top%/*}"}" ]; then
+        printf '@kind a symbolic link in %s, which another account controls\n' "$top"
+    elif [ ! -e "$real" ]; then
         printf '@kind absent\n'
     elif [ ! -f "$real" ]; then
         printf '@kind %s\n' "$(stat -c %F -- "$real")"
@@ -40,7 +43,7 @@ look() {
         printf '@kind file\n@attributes %s\n@digest %s\n' "$(stat -c '%a %U:%G' -- "$real")" "$sum"
         if [ "$2" = shown ]; then
             printf '@content '
-            base64 -w 0 -- "$real"
+            if exposed "$real" >/dev/null; then read_exposed "$real" | base64 -w 0; else base64 -w 0 -- "$real"; fi
             printf '\n'
         fi
     fi
@@ -151,7 +154,11 @@ keep() {
     if [ "$now" = absent ]; then
         true >"$S/files/$1/absent"
     else
-        timeout 15 cp -p -- "$2" "$S/files/$1/content" || fail space "$2 cannot be copied to $S: is the disk full?"
+        if exposed "$2" >/dev/null; then
+            copy_exposed "$2" "$S/files/$1/content" || fail io "$2 cannot be copied to $S: its path has a symbolic link, or the disk is full"
+        else
+            timeout 15 cp -p -- "$2" "$S/files/$1/content" || fail space "$2 cannot be copied to $S: is the disk full?"
+        fi
         [ "$(digest "$S/files/$1/content")" = "$3" ] || fail io "the backup of $2 does not match the original"
     fi
 }
@@ -323,8 +330,14 @@ put() {
     [ "$now" = "$2" ] || fail changed "$path has been modified since the plan was created"
     printf '%s\n' "$3" >"$S/files/$1/after" && true >"$S/files/$1/began" && sync "$S/files/$1" || fail space "$S cannot be written: is the disk full?"
     if [ "$3" = absent ]; then
-        rm -f -- "$path" || fail io "$path cannot be removed"
+        if exposed "$path" >/dev/null; then remove_exposed "$path"; else rm -f -- "$path"; fi || fail io "$path cannot be removed"
         remove_created
+    elif [ "$2" != absent ] && exposed "$path" >/dev/null; then
+        new=$S/files/$1/new
+        copy_exposed "$path" "$new" && [ "$(digest "$new")" = "$2" ] || fail changed "$path has been modified since the plan was created"
+        base64 -d >"$new" && [ "$(digest "$new")" = "$3" ] || fail space "$S cannot be written: is the disk full?"
+        replace_exposed "$path" "$new" || fail io "$path cannot be replaced: its path has a symbolic link, or the disk is full"
+        rm -f -- "$new"
     else
         if [ ! -d "$dir" ]; then
             # Record the topmost missing directory: the rollback removes nothing above it.

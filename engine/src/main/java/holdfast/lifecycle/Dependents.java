@@ -5,10 +5,8 @@ import holdfast.access.ClusterAccess;
 import holdfast.access.Principal;
 import holdfast.access.UserConfig;
 import holdfast.poll.AccessPoll;
-import holdfast.probe.Reading;
-import holdfast.text.Plural;
+import holdfast.session.Sessions;
 import holdfast.token.TokenRow;
-import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +16,9 @@ final class Dependents {
 
     private Dependents() {}
 
-    static List<String> inCluster(Principal user, AccessPoll.OfCluster polled, ClusterAccess access, long now) {
+    static List<String> inCluster(
+            Principal user, AccessPoll.OfCluster polled, ClusterAccess access, Sessions sessions) {
+        long now = sessions.time().instant().getEpochSecond();
         UserConfig config = access.files().config();
         Optional<AccessList> list = polled.policy().access().list(access.names());
         List<String> notes = new ArrayList<>();
@@ -28,7 +28,7 @@ final class Dependents {
                         .formatted(
                                 row.token().id(),
                                 row.purpose().map(" (%s)"::formatted).orElse(""),
-                                lastUse(row),
+                                ClientUse.describe(row, polled, sessions),
                                 row.inUse() ? "; the access list marks it as in use" : ""));
             } else if (row.owner()
                     .filter(owner -> isSamePerson(owner, user, config))
@@ -74,12 +74,5 @@ final class Dependents {
                 || config.user(user.id())
                         .filter(account -> account.email().equalsIgnoreCase(owner))
                         .isPresent();
-    }
-
-    private static String lastUse(TokenRow row) {
-        return row.lastUse() instanceof Reading.Known<Optional<LocalDate>>(var last)
-                ? last.map(day -> "last used on %s from %s".formatted(day, Plural.list(row.addresses(), 3)))
-                        .orElse("no use in the access log")
-                : "its last use is unknown";
     }
 }

@@ -78,7 +78,7 @@ public record Offboarding(Principal user, LinuxRemoval linux, int forks) impleme
                         .put(node, "this member of cluster %s was not selected".formatted(cluster.name())));
         Set<String> notes = new LinkedHashSet<>(
                 config.exists(user)
-                        ? Dependents.inCluster(user, polled, cluster.access(), now)
+                        ? Dependents.inCluster(user, polled, cluster.access(), sessions)
                         : List.of("this cluster has no user " + user));
         Set<String> shared = new TreeSet<>();
         for (Member member : cluster.members()) {

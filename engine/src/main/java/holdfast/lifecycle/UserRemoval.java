@@ -87,10 +87,12 @@ record UserRemoval(UserConfig config, Principal user) {
             Principal exact = config.nativeForm(token);
             // The second write drops the token's entries, so that a new token of that name cannot inherit them.
             steps.add(WritableCluster.step(
-                    "revoke token " + token,
-                    "! %s || { %s && %s; }".formatted(Pveum.exists(exact), Pveum.remove(exact), Pveum.REWRITE_CONFIG),
-                    "",
-                    ""));
+                            "revoke token " + token,
+                            "! %s || { %s && %s; }"
+                                    .formatted(Pveum.exists(exact), Pveum.remove(exact), Pveum.REWRITE_CONFIG),
+                            "",
+                            "")
+                    .revokingToken());
         }
         return steps;
     }

@@ -69,12 +69,15 @@ sub search {
         return;
     }
     return if !-f _;
-    my $text = -s _ > 1_000_000 ? undef : slurp($file);
+    my $is_large = -s _ > 1_000_000;
+    # Resolve first: the account could redirect the name to a secret file after the read.
+    my ($real) = output("readlink", "-f", "--", $file);
+    $real =~ s/\n\z//;
+    my $text = $is_large ? undef : slurp($real);
     $gaps .= "$file cannot be read\n" if !defined $text;
     return if ($text // "") !~ $has_key;
     my $others = grep { /^\s*[^#\s]/ && $_ !~ $has_key && !is_member_key($_) } split /\n/, $text;
-    my ($real) = output("readlink", "-f", "--", $file);
-    $files .= join("\t", $user, $others, $real =~ s/\n\z//r =~ tr/\t\n/?/r) . "\n";
+    $files .= join("\t", $user, $others, $real =~ tr/\t\n/?/r) . "\n";
     return;
 }
 search(@$_) for $wanted eq "" ? () : key_files();

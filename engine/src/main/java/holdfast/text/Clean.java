@@ -21,6 +21,11 @@ public final class Clean {
         return clean(text, true);
     }
 
+    /** Like {@link #line}, but preserves tabs, which only move the cursor forward. */
+    public static String tabbedLine(String text) {
+        return block(text).replace("\n", "\\x0a");
+    }
+
     /** Like {@link #line}, truncated to {@code limit} characters with an ellipsis. */
     public static String line(String text, int limit) {
         String cleaned = line(text.length() > 4 * limit ? text.substring(0, 4 * limit) : text);

@@ -73,6 +73,11 @@ public record ApiCall(String path, String description) {
         if (!isSecret(secret.reveal())) {
             throw new IllegalArgumentException("invalid token secret");
         }
+        return script(token, Shell.quote(secret.reveal()), port);
+    }
+
+    /** The same, with the secret as a shell word. */
+    String script(Principal token, String secret, int port) {
         return ApiEndpoint.address(port)
                 + """
                 [ -n "$listeners" ] || { echo 'nothing is listening on port @PORT@' >&2; exit 1; }
@@ -84,7 +89,7 @@ public record ApiCall(String path, String description) {
                 """.replace("@PORT@", Integer.toString(port))
                         .replace("@PATH@", Shell.quote(path))
                         // Substitute the id last: it may contain anything, including a placeholder.
-                        .replace("@TOKEN@", Shell.quote(escaped(token.id()) + "=" + secret.reveal()));
+                        .replace("@TOKEN@", Shell.quote(escaped(token.id()) + "=") + secret);
     }
 
     /** The header line that authenticates a token. An id beyond Latin-1 is stored in UTF-8. */

@@ -22,9 +22,10 @@ public final class Leaks {
     /**
      * A token whose current secret was found.
      *
+     * @param members the inventory names of the selected members of the cluster
      * @param obstacle why the token cannot authenticate at present
      */
-    public record Match(String cluster, String token, Optional<String> obstacle) {}
+    public record Match(String cluster, List<String> members, String token, Optional<String> obstacle) {}
 
     /** Looks up candidates in the clusters. */
     public interface Lookup {

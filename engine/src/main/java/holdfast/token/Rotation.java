@@ -211,13 +211,13 @@ public final class Rotation {
     }
 
     /** Whether this may be holdfast's own verification request. Its denied requests are not counted anyway. */
-    private static boolean isVerification(TokenCalls.RequestSeries kind, Set<String> nodeAddresses) {
+    public static boolean isVerification(TokenCalls.RequestSeries kind, Set<String> nodeAddresses) {
         return isNodeAddress(kind.address(), nodeAddresses)
                 && kind.request().endsWith("/json" + ApiCall.VERSION.path());
     }
 
     /** Whether the address belongs to a node. holdfast's own requests come from such addresses. */
-    static boolean isNodeAddress(String address, Set<String> nodeAddresses) {
+    public static boolean isNodeAddress(String address, Set<String> nodeAddresses) {
         return address.startsWith("127.") || address.equals("::1") || nodeAddresses.contains(address);
     }
 }

@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 /** Revokes a token and verifies on every member that it is gone. */
 public final class TokenRevoker {
 
+    static final String CLOCK = "date '+%d/%m/%Y:%H:%M:%S %Y%m%d%H%M%S'";
+
     private final TokenOperator operator;
 
     public TokenRevoker(TokenOperator operator) {
@@ -147,8 +149,8 @@ public final class TokenRevoker {
                     if (!gone) {
                         yield Reading.known("");
                     }
-                    RootSession.ScriptResult clock = member.session()
-                            .run("date '+%d/%m/%Y:%H:%M:%S %Y%m%d%H%M%S'", TokenOperator.READ, TokenOperator.OUTPUT);
+                    RootSession.ScriptResult clock =
+                            member.session().run(CLOCK, TokenOperator.READ, TokenOperator.OUTPUT);
                     yield Reading.known(clock.output().strip());
                 }
             };

@@ -377,6 +377,73 @@ final class StepsTest {
                 .doesNotContain("@content", "PLANTED");
     }
 
+    /** A key file below a directory that other accounts can write to, and a file with the same name and content. */
+    private Path exposedKeyFile(String content) throws IOException {
+        Path home = node.toRealPath().resolve("home");
+        Files.createDirectories(home.resolve(".ssh"));
+        Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxrwxrwx"));
+        Files.writeString(node.resolve("etc/keys"), content);
+        Path file = Files.writeString(home.resolve(".ssh/keys"), content);
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+    }
+
+    /** Replaces the key file's directory with a link to {@code etc} when a program is first called. */
+    private void redirectAt(String name) throws IOException {
+        program(name, """
+                [ -L '%1$s/home/.ssh' ] || { /bin/mv '%1$s/home/.ssh' '%1$s/home/moved'; ln -s ../etc '%1$s/home/.ssh'; }
+                exec /bin/%2$s "$@\"""".formatted(node, name));
+    }
+
+    @Test
+    void fileInDirectoryOfAnotherAccountIsReplacedAndRestored() throws IOException {
+        Path file = exposedKeyFile("a\n");
+        assertThat(sh(script(RUN).call("look", file.toString(), "shown")).output())
+                .contains("@content YQo=\n");
+        prepare(RUN, file);
+        assertThat(put(RUN, 0, file, Optional.of("b\n")).output()).contains("@wrote");
+        assertThat(file).hasContent("b\n");
+        assertThat(mode(file)).isEqualTo("rw-r-----");
+        assertThat(rollback(RUN).output()).contains("@outcome undone");
+        assertThat(file).hasContent("a\n");
+        assertThat(mode(file)).isEqualTo("rw-r-----");
+        assertThat(node.resolve("home/.ssh").toFile().list()).containsExactly("keys");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "base64", "mkdir", "mv"})
+    void anotherAccountCannotRedirectWrite(String moment) throws IOException {
+        Path file = exposedKeyFile("a\n");
+        prepare(RUN, file);
+        redirectAt(moment);
+        put(RUN, 0, file, Optional.of("b\n"));
+        assertThat(file.getParent()).isSymbolicLink();
+        assertThat(node.resolve("etc/keys")).hasContent("a\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cmp", "mkdir", "mv"})
+    void anotherAccountCannotRedirectRollback(String moment) throws IOException {
+        Path file = exposedKeyFile("a\n");
+        Files.writeString(node.resolve("etc/keys"), "b\n");
+        prepare(RUN, file);
+        put(RUN, 0, file, Optional.of("b\n"));
+        redirectAt(moment);
+        rollback(RUN);
+        assertThat(file.getParent()).isSymbolicLink();
+        assertThat(node.resolve("etc/keys")).hasContent("b\n");
+    }
+
+    @Test
+    void planAndUndoDoNotFollowLinkOfAnotherAccount() throws IOException {
+        Path file = exposedKeyFile("a\n");
+        Files.delete(file);
+        Files.createSymbolicLink(file, node.resolve("etc/keys"));
+        assertThat(sh(script(RUN).call("look", file.toString(), "shown")).output())
+                .contains("which another account controls")
+                .doesNotContain("@content");
+        assertThat(prepare(RUN, file).output()).contains("its path has a symbolic link");
+    }
+
     @Test
     void rollbackRemovesCreatedDirectories() throws IOException {
         Path file = node.resolve("etc/chrony/sources.d/holdfast.sources");

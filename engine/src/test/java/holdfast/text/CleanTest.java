@@ -27,6 +27,11 @@ final class CleanTest {
     }
 
     @Test
+    void tabbedLinePreservesOnlyTabs() {
+        assertThat(Clean.tabbedLine("+\ta\n\r\033")).isEqualTo("+\ta\\x0a\\x0d\\x1b");
+    }
+
+    @Test
     void plainTextInAnyLanguageIsUnchanged() {
         assertThat(Clean.line("Zürich 東京 – 100 % ✓ 😀")).isEqualTo("Zürich 東京 – 100 % ✓ 😀");
     }

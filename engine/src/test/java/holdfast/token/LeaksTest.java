@@ -48,7 +48,9 @@ final class LeaksTest {
         Secret live = Secret.of(SECRET.toCharArray());
         Leaks leaks = new Leaks(digests -> {
             assertThat(digests.size()).isLessThanOrEqualTo(Leaks.BATCH);
-            return Map.of(SecretLookup.digest(live), List.of(new Leaks.Match("prod", "ci@pve!run", Optional.empty())));
+            return Map.of(
+                    SecretLookup.digest(live),
+                    List.of(new Leaks.Match("prod", List.of("pve1"), "ci@pve!run", Optional.empty())));
         });
         for (int i = 0; i < 2 * Leaks.BATCH; i++) {
             leaks.add(Secret.of(new UUID(0, i).toString().toCharArray()), Optional.of("ci@pve!old"), "log:" + i);

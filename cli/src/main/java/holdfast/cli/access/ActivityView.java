@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -21,9 +22,13 @@ final class ActivityView {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneId.systemDefault());
 
+    private static final int ALIGNED_ROWS = 2000;
+
     private final Terminal screen;
     private final String format;
     private final StringBuilder buffer = new StringBuilder();
+    private final List<List<String>> rows = new ArrayList<>();
+    private final int[] widths = {0, 6, 20, 15};
     private long count;
 
     /**
@@ -53,14 +58,13 @@ final class ActivityView {
             buffer.append("%s (times in %s)\n".formatted(AccessView.name(cluster), TIME.getZone()));
         }
         T result = read.apply(entry -> {
-            buffer.append(
-                    switch (format) {
-                        case "json" -> ActivityReport.json(cluster.name(), entry, count == 0);
-                        case "csv" -> ActivityReport.csv(cluster.name(), entry);
-                        default -> line(entry);
-                    });
+            switch (format) {
+                case "json" -> buffer.append(ActivityReport.json(cluster.name(), entry, count == 0));
+                case "csv" -> buffer.append(ActivityReport.csv(cluster.name(), entry));
+                default -> rows.add(cells(entry));
+            }
             count++;
-            if (buffer.length() > 16_000) {
+            if (buffer.length() > 16_000 || rows.size() >= ALIGNED_ROWS) {
                 flush();
             }
         });
@@ -71,19 +75,31 @@ final class ActivityView {
         return result;
     }
 
-    /** The widths are fixed, because later entries are not known yet. */
-    private static String line(Activity entry) {
-        return String.join(
-                        "  ",
-                        "",
-                        TIME.format(entry.at()),
-                        Text.pad(Clean.line(entry.node(), 64), 6),
-                        Text.pad(entry.user().isEmpty() ? "author unknown" : Clean.line(entry.user(), 200), 20),
-                        Text.pad(entry.address().isEmpty() ? "-" : Clean.line(entry.address(), 64), 15),
-                        (entry.kind() == Activity.Kind.TASK ? "task " : "")
-                                + Clean.line(entry.what(), 600)
-                                + (entry.status().isEmpty() ? "" : "  " + Clean.line(entry.status(), 20)))
-                + "\n";
+    /** Later entries are not known yet, so a column has the width of its widest value so far. */
+    private void table() {
+        for (List<String> row : rows) {
+            for (int i = 0; i < widths.length; i++) {
+                widths[i] = Math.max(widths[i], Text.width(row.get(i)));
+            }
+        }
+        for (List<String> row : rows) {
+            for (int i = 0; i < widths.length; i++) {
+                buffer.append("  ").append(Text.pad(row.get(i), widths[i]));
+            }
+            buffer.append("  ").append(row.getLast()).append('\n');
+        }
+        rows.clear();
+    }
+
+    private static List<String> cells(Activity entry) {
+        return List.of(
+                TIME.format(entry.at()),
+                Clean.line(entry.node(), 64),
+                entry.user().isEmpty() ? "author unknown" : Clean.line(entry.user(), 200),
+                entry.address().isEmpty() ? "-" : Clean.line(entry.address(), 64),
+                (entry.kind() == Activity.Kind.TASK ? "task " : "")
+                        + Clean.line(entry.what(), 600)
+                        + (entry.status().isEmpty() ? "" : "  " + Clean.line(entry.status(), 20)));
     }
 
     void end(List<String> gaps, List<String> notes) {
@@ -96,6 +112,7 @@ final class ActivityView {
     }
 
     private void flush() {
+        table();
         screen.out().print(buffer);
         buffer.setLength(0);
         if (screen.out().checkError()) {

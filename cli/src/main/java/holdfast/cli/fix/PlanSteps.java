@@ -109,9 +109,16 @@ final class PlanSteps {
                 .mapToLong(target -> target.timerExtension().toSeconds())
                 .max()
                 .orElse(0);
-        return targets.stream().anyMatch(TargetPlan::guarded)
-                ? "guarded: could lock you out; a timer on the node rolls back after %d s unless the change is verified"
-                        .formatted(confirm.toSeconds() + extension)
+        boolean revokes =
+                targets.stream().flatMap(target -> target.commands().stream()).anyMatch(PlannedCommand::revokesToken);
+        String irreversible = "irreversible: revoked tokens cannot be restored; ";
+        if (targets.stream().anyMatch(TargetPlan::guarded)) {
+            return (revokes ? irreversible : "")
+                    + "guarded: could lock you out; a timer on the node rolls back after %d s unless the change is verified"
+                            .formatted(confirm.toSeconds() + extension);
+        }
+        return revokes
+                ? irreversible + "a timer rolls back the rest if holdfast loses the connection"
                 : "safe: does not affect node logins; a timer still rolls back if holdfast loses the connection";
     }
 

@@ -171,7 +171,7 @@ final class PlanView {
                 ? shown.putIfAbsent(List.copyOf(diff), group.targets().getFirst())
                 : null;
         if (earlier == null) {
-            diff.forEach(line -> out.println("    " + coloured(Clean.line(line.text()))));
+            diff.forEach(line -> out.println("    " + coloured(Clean.tabbedLine(line.text()))));
         } else {
             out.println("    (same diff as on %s)".formatted(Clean.line(earlier, 100)));
         }

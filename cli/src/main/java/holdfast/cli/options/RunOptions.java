@@ -160,10 +160,16 @@ public final class RunOptions {
 
     /** Returns that command line together with its inventory and connection options. */
     public TypedCommand typed(CommandSpec spec) {
+        return new TypedCommand(Shell.word(program()), commandLine(spec), targetOptions(spec, true));
+    }
+
+    /** Returns the command line's inventory and connection options, shell-quoted, each after a space. */
+    public static String targetOptions(CommandSpec spec, boolean withLimit) {
         StringBuilder reach = new StringBuilder();
         ParseResult parsed = spec.commandLine().getParseResult();
         for (OptionSpec option : new LinkedHashSet<>(parsed.matchedOptions())) {
             boolean reaches = !option.hidden()
+                    && (withLimit || !option.shortestName().equals("-l"))
                     && option.userObject() instanceof Member field
                     && TARGET_OPTIONS.contains(field.getDeclaringClass());
             if (reaches && option.arity().max() == 0) {
@@ -178,7 +184,7 @@ public final class RunOptions {
                                 .append(Shell.word(value)));
             }
         }
-        return new TypedCommand(Shell.word(program()), commandLine(spec), reach.toString());
+        return reach.toString();
     }
 
     private static final Set<Class<?>> TARGET_OPTIONS =

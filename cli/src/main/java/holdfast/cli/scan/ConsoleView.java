@@ -471,9 +471,21 @@ public final class ConsoleView {
                         .noneMatch(finding ->
                                 finding.status() == Finding.Status.FAIL || finding.status() == Finding.Status.UNKNOWN))
                 .count();
-        long clean = run.nodes().size() - failing - unreadable - unknown - notProxmox;
+        long skipped = run.nodes().stream()
+                .filter(node -> node.state() == NodeResult.State.OK && !isNotProxmox(node))
+                .filter(node -> isAllSkipped(node.findings()))
+                .filter(node -> run.clusters().stream()
+                        .filter(cluster -> cluster.members().contains(node.name()))
+                        .allMatch(cluster -> isAllSkipped(cluster.findings())))
+                .count();
+        long clean = run.nodes().size() - failing - unreadable - unknown - notProxmox - skipped;
         List<String> parts = new ArrayList<>();
-        parts.add(clean + " clean");
+        if (clean > 0 || skipped == 0) {
+            parts.add(clean + " clean");
+        }
+        if (skipped > 0) {
+            parts.add(skipped + " with every check skipped");
+        }
         if (failing > 0) {
             parts.add(failing + " with failures");
         }
@@ -515,6 +527,10 @@ public final class ConsoleView {
         new NextSteps(typed, verbose, all)
                 .lines(run, fixable, !all && Overview.isCrowded(registry, run))
                 .forEach(line -> out.println("  " + line));
+    }
+
+    private static boolean isAllSkipped(List<Finding> findings) {
+        return findings.stream().allMatch(finding -> finding.status() == Finding.Status.SKIP);
     }
 
     static boolean isNotProxmox(NodeResult node) {

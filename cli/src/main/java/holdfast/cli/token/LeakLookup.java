@@ -20,11 +20,12 @@ import java.util.TreeSet;
 /** Looks up possible secrets on all members of all clusters, because a member without quorum may be out of date. */
 final class LeakLookup implements Leaks.Lookup, AutoCloseable {
 
-    private record Cluster(String name, UserConfig config, TokenOperator operator) {}
+    private record Cluster(String name, List<String> members, UserConfig config, TokenOperator operator) {}
 
     private final List<Cluster> clusters = new ArrayList<>();
     private final Map<String, String> gaps = new LinkedHashMap<>();
     private final long now;
+    private boolean several;
 
     LeakLookup(long now) {
         this.now = now;
@@ -33,16 +34,22 @@ final class LeakLookup implements Leaks.Lookup, AutoCloseable {
     void connect(TokenOptions.ClusterContext context) throws InterruptedException {
         AccessPoll.Result polled = context.query(List.of());
         gaps.putAll(polled.unplaced());
+        several = polled.clusters().size() > 1 || !polled.unplaced().isEmpty();
         for (AccessPoll.OfCluster cluster : polled.clusters()) {
             try {
                 UserConfig config = context.known(cluster).files().config();
                 TokenOperator operator = context.connect(cluster);
-                clusters.add(new Cluster(cluster.name(), config, operator));
+                clusters.add(new Cluster(cluster.name(), cluster.members(), config, operator));
                 gaps.putAll(operator.unreachable());
             } catch (TokenException | TokenOptions.ClusterUnavailableException e) {
                 gaps.put(cluster.name(), String.valueOf(e.getMessage()));
             }
         }
+    }
+
+    /** Whether a command for one cluster needs a narrower selection. */
+    boolean hasSeveralClusters() {
+        return several;
     }
 
     /** The nodes and clusters that did not compare every candidate, with the reasons. */
@@ -81,10 +88,11 @@ final class LeakLookup implements Leaks.Lookup, AutoCloseable {
                         .isEmpty()) {
                     obstacle = Optional.of("its user is disabled or expired");
                 }
-                return new Leaks.Match(cluster.name(), token.id(), obstacle);
+                return new Leaks.Match(cluster.name(), cluster.members(), token.id(), obstacle);
             }
         }
-        return new Leaks.Match(cluster.name(), id, Optional.of("the token is missing from user.cfg"));
+        return new Leaks.Match(
+                cluster.name(), cluster.members(), id, Optional.of("the token is missing from user.cfg"));
     }
 
     @Override

@@ -4,6 +4,7 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
+import holdfast.cli.options.RunOptions;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
 import holdfast.text.Shell;
@@ -17,7 +18,9 @@ import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Finds token secrets in local files. */
 @Command(
@@ -53,6 +56,10 @@ final class TokenLeaksCommand implements Callable<Integer> {
     @Mixin
     private TokenOptions options;
 
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
     private final Environment environment;
     private long unreadable;
 
@@ -87,7 +94,7 @@ final class TokenLeaksCommand implements Callable<Integer> {
                 }
                 Collection<Leaks.Leak> found = leaks.finish();
                 lookup.gaps().forEach((node, why) -> view.print("not compared on %s: %s".formatted(node, why)));
-                long current = print(view, found, lookup.gaps().isEmpty());
+                long current = print(view, found, lookup);
                 if (leaks.omitted() > 0) {
                     view.print("%d more secrets that match no token are not listed".formatted(leaks.omitted()));
                 }
@@ -103,7 +110,8 @@ final class TokenLeaksCommand implements Callable<Integer> {
     }
 
     /** Prints the current secrets last, where they stay on the screen, and returns their number. */
-    private static long print(TokenView view, Collection<Leaks.Leak> found, boolean compared) {
+    private long print(TokenView view, Collection<Leaks.Leak> found, LeakLookup lookup) {
+        boolean compared = lookup.gaps().isEmpty();
         for (Leaks.Leak leak : found) {
             if (leak.matches().isEmpty()) {
                 view.print("%s %s: no token of the %s has this secret"
@@ -125,7 +133,10 @@ final class TokenLeaksCommand implements Callable<Integer> {
                                         .map(": the secret is current, but %s"::formatted)
                                         .orElse("")));
                 places(view, leak);
-                view.next("holdfast token revoke " + Shell.quote(match.token()));
+                view.next("revoke the token:");
+                view.command("holdfast token revoke " + Shell.quote(match.token())
+                        + RunOptions.targetOptions(spec, !lookup.hasSeveralClusters())
+                        + (lookup.hasSeveralClusters() ? " -l " + Shell.word(String.join(",", match.members())) : ""));
             }
         }
         return found.stream().filter(leak -> !leak.matches().isEmpty()).count();

@@ -17,13 +17,16 @@ import holdfast.poll.AccessPoll;
 import holdfast.probe.Reading;
 import holdfast.text.Clean;
 import holdfast.token.RejectedRequests;
+import holdfast.token.RevokedSecrets;
 import holdfast.token.SeenFrom;
+import holdfast.token.TokenException;
 import holdfast.token.TokenOperator;
 import holdfast.token.TokenRevoker;
 import holdfast.token.TokenRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,7 +48,7 @@ import picocli.CommandLine.Spec;
         name = "revoke",
         description = {
             "Revoke a token immediately by deleting its record and secret.",
-            "Verifies the removal on every member, then watches the access log for rejected requests and shows their source addresses."
+            "Verifies on every member that the secret is denied, then watches the access log for rejected requests and shows their source addresses."
         },
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
@@ -181,21 +184,41 @@ final class TokenRevokeCommand implements Callable<Integer> {
         TokenView view = new TokenView(context.screen());
         SortedSet<String> addresses = new TreeSet<>();
         rows.forEach(row -> addresses.addAll(row.addresses()));
+        List<Principal> tokens =
+                rows.stream().map(row -> Principal.token(row.token().id())).toList();
+        UserConfig config = context.known(cluster).files().config();
         List<String> remaining = new ArrayList<>();
         int worst = 0;
-        for (TokenRow row : rows) {
-            int code = options.operate(context, spec, "token revoke", cluster, (operator, of, known) -> {
-                TokenRevoker.Revoked revoked = new TokenRevoker(operator)
-                        .revoke(Principal.token(row.token().id()), "token.revoke");
-                view.revoked(revoked);
-                boolean tried = row.equals(rows.getLast()) && watchLog(operator, view, revoked, addresses, watch);
-                boolean all = view.unselected(cluster) && revoked.unverified().isEmpty();
-                return !all ? 3 : tried ? 1 : 0;
-            });
-            if (code >= 4) {
-                remaining.add(row.token().id());
+        try (TokenOperator reader = context.connect(cluster);
+                RevokedSecrets secrets = new RevokedSecrets(
+                        reader, tokens.stream().map(config::nativeForm).toList())) {
+            for (Principal one : tokens) {
+                int code = options.operate(context, spec, "token revoke", cluster, (operator, of, known) -> {
+                    TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(one, "token.revoke");
+                    view.revoked(revoked);
+                    int result =
+                            view.unselected(cluster) && revoked.unverified().isEmpty() ? 0 : 3;
+                    if (!one.equals(tokens.getLast())) {
+                        return result;
+                    }
+                    // The calls take seconds, so they follow the last revocation.
+                    Map<String, String> since = new LinkedHashMap<>(revoked.since());
+                    var responses = secrets.call(cluster.policy().pveproxy().port());
+                    responses.forEach((node, reading) -> {
+                        if (reading instanceof Reading.Known<RevokedSecrets.Responses>(var member)) {
+                            since.replace(node, member.clock());
+                        }
+                    });
+                    result = Math.max(result, new DenialView(view).print(tokens, remaining, responses));
+                    return Math.max(result, watchLog(operator, view, since, addresses, watch) ? 1 : 0);
+                });
+                if (code >= 4) {
+                    remaining.add(one.id());
+                }
+                worst = Math.max(worst, code);
             }
-            worst = Math.max(worst, code);
+        } catch (TokenException e) {
+            return context.failed(e);
         }
         if (remaining.isEmpty() || remaining.size() == rows.size()) {
             return worst;
@@ -211,7 +234,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
     private boolean watchLog(
             TokenOperator operator,
             TokenView view,
-            TokenRevoker.Revoked revoked,
+            Map<String, String> since,
             SortedSet<String> known,
             Duration duration)
             throws InterruptedException {
@@ -223,7 +246,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
         Set<String> reported = new HashSet<>();
         do {
             Thread.sleep(environment.limits().tokenInterval().toMillis());
-            attempts = RejectedRequests.read(operator, revoked.since());
+            attempts = RejectedRequests.read(operator, since);
             // Each address is reported once while watching; the counts follow at the end.
             for (String address : addresses(attempts)) {
                 if (reported.add(address)) {

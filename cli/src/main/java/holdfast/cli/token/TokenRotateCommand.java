@@ -10,6 +10,7 @@ import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
+import holdfast.cli.options.RunOptions;
 import holdfast.poll.AccessPoll;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
@@ -322,15 +323,17 @@ final class TokenRotateCommand implements Callable<Integer> {
         };
         view.print(readiness.because());
         if (!readiness.ready() && !finish) {
-            view.next(
-                    due
-                            ? "repeat this command later, or revoke it anyway: holdfast token rotate %s --finish"
-                                    .formatted(Shell.quote(old.id()))
-                            : "repeat this command later, or add --finish to revoke %s anyway".formatted(old.id()));
+            if (due) {
+                view.next("repeat this command later, or revoke it anyway:");
+                view.command("holdfast token rotate %s --finish%s"
+                        .formatted(Shell.quote(old.id()), RunOptions.targetOptions(spec, true)));
+            } else {
+                view.next("repeat this command later, or add --finish to revoke %s anyway".formatted(old.id()));
+            }
             // The run that created it may have been interrupted before the secret was delivered.
-            view.next(
-                    "if you never received the secret of %s, do not finish; run holdfast token revoke %s, then rotate again"
-                            .formatted(successor.id(), Shell.quote(successor.id())));
+            view.next("if you never received the secret of %s, do not finish; revoke it, then rotate again:"
+                    .formatted(successor.id()));
+            view.command("holdfast token revoke " + Shell.quote(successor.id()) + RunOptions.targetOptions(spec, true));
             return 1;
         }
         return options.operate(context, spec, "token rotate", cluster, (operator, of, access) -> {

@@ -142,6 +142,11 @@ final class TokenView {
         lines.wrapped("next: ", AccessView.clean(text));
     }
 
+    /** Prints a command on one line, so that it can be pasted. */
+    void command(String command) {
+        terminal.out().println("      " + Clean.line(command));
+    }
+
     /** Prints a new token and its verification results. */
     void created(
             TokenCreator.CreatedToken created,

@@ -33,7 +33,10 @@ final class AccessLogCommandTest {
         try (SimulatedCluster cluster = AccessNodes.with(SimulatedCluster.start(2), AccessNodes.USER_CFG)) {
             cluster.share("/etc/pve/.clusterlog", "{\n\"data\": [\n]\n}\n");
             cluster.node(1)
-                    .file(LOG, line(0, "bob@pve", "PUT /pools/a?x=hunter2") + line(60, "bob@pve", "PUT /pools/c"));
+                    .file(
+                            LOG,
+                            line(0, "bob@pve", "PUT /pools/a?x=hunter2")
+                                    + line(60, "bob@pve!a-token-with-a-very-long-name", "PUT /pools/c"));
             cluster.node(2)
                     .file("/bin/date", "#!/bin/sh\nexec /usr/bin/date -d '+300 seconds' \"$@\"\n")
                     .file(LOG, line(330, "=eve@pve", "PUT /pools/b"));
@@ -41,6 +44,12 @@ final class AccessLogCommandTest {
             assertThat(console.code()).as(console.err()).isZero();
             assertThat(console.out().replaceAll(" +", " "))
                     .containsSubsequence("pve1 bob@pve 192.0.2.7 PUT /pools/a unknown", "/pools/b", "/pools/c");
+            assertThat(console.out()
+                            .lines()
+                            .skip(1)
+                            .map(row -> row.indexOf("PUT"))
+                            .distinct())
+                    .hasSize(1);
             assertThat(console.err()).containsPattern("pve2: the clock is (299|30[01]) s ahead of the controller's");
             Invocation csv = access(cluster, "log", "--format", "csv", "--by", "=eve@pve");
             assertThat(csv.out().lines()).hasSize(2).last().asString().contains("\"api\",\"'=eve@pve\"");

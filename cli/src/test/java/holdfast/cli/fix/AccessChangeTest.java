@@ -139,9 +139,17 @@ class AccessChangeTest {
             cluster.share("/etc/pve/notifications.cfg", "sendmail: mail\n\tmailto-user monitoring@pve\n");
             node.file("/etc/passwd", node.read("/etc/passwd") + "mona:x:1500:1500::/home/mona:/bin/bash\n");
             node.file("/etc/shadow", node.read("/etc/shadow") + "mona:!:20000:0:99999:7::99999:\n");
+            String log = "/var/log/pveproxy/access.log";
+            String call =
+                    "::ffff:127.0.0.1 - monitoring@pve!metrics [01/10/2026:12:00:00 +0000] \"GET /api2/json/%s HTTP/1.1\" 200 9\n";
+            node.file(log, call.formatted("version"));
+            assertThat(run(cluster, 0, "access offboard monitoring@pve --check"))
+                    .contains("no use by a client", "risk irreversible")
+                    .doesNotContain("safe:");
+            node.file(log, call.formatted("nodes"));
             String line = "access offboard monitoring@pve --linux-user mona --yes";
             assertThat(run(cluster, 5, line))
-                    .contains("FAILED: status 401", "UNKNOWN: PAM refuses")
+                    .contains("FAILED: status 401", "UNKNOWN: PAM refuses", "last used on 2026-10-01 from 127.0.0.1")
                     .contains("clients of token monitoring@pve!metrics", "notification target mail", "loses API access")
                     .contains("revoked tokens cannot be restored", "verified: monitoring@pve is disabled");
             assertThat(node.read(USER_CFG).lines().filter(one -> one.contains("monitoring")))
@@ -167,7 +175,7 @@ class AccessChangeTest {
             node.file(path, "# %1$s\nno-pty\t%1$s laptop\nssh-rsa AAAA other\n".formatted(KEY));
             Path key = Files.writeString(files.resolve("olga.pub"), KEY + " olga\n");
             assertThat(run(cluster, 0, "access offboard olga.operator@pve --check --diff --ssh-key " + key))
-                    .contains("-no-pty")
+                    .contains("-no-pty ssh-ed25519")
                     .doesNotContain("-#", "-ssh-rsa");
 
             node.file(

@@ -57,6 +57,14 @@ final class AccessLifeCycleChecksTest {
     }
 
     @Test
+    void nodeWithEveryCheckSkippedIsNotClean() {
+        Invocation scan = Program.in(directory.resolve("state"))
+                .run(Stream.concat(Stream.of("scan", "--checks", "access.pools"), TokenNodes.with(cluster).stream())
+                        .toList());
+        assertThat(scan.out()).contains("1 node: 1 with every check skipped").doesNotContain("clean");
+    }
+
+    @Test
     void findsOnlyLiveSecretsAndKeepsThemOnTheNode() throws IOException {
         SimulatedNode node = cluster.node(1)
                 .file("/etc/pve/user.cfg", "user:ci@pve:1:0::::::\ntoken:ci@pve!run:0:1::\ntoken:ci@pve!old:5:1::\n")

@@ -124,7 +124,8 @@ final class TokenCommandTest extends OwnState {
             output(cluster, 0, "verify", ID + "-r2", "--secret-from", file("two"));
 
             assertThat(output(cluster, 0, "revoke", ID + "-r2", "--yes", "--watch", "0"))
-                    .contains("revoked " + ID + "-r2 in", "removal verified on pve1, pve2");
+                    .contains("revoked " + ID + "-r2 in", "removal verified on pve1, pve2")
+                    .contains("loses API access", "status 401 for the secret of " + ID + "-r2 on pve1, pve2");
             assertThat(cluster.node(1).read("/etc/pve/user.cfg")).doesNotContain(ID);
             assertThat(output(cluster, 2, "revoke", ID + "-r2", "--yes"))
                     .contains("has no token", "nothing was changed");

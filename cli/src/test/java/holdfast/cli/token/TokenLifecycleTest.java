@@ -143,6 +143,7 @@ final class TokenLifecycleTest extends OwnState {
             cluster.node(1).record();
             assertThat(output(cluster, 1, "leaks", logs.toString()))
                     .contains("LIVE " + ID + "-r2 on", ".gz:2")
+                    .containsPattern("holdfast token revoke '" + ID + "-r2'.* -i ")
                     .doesNotContain(secret);
             assertThat(cluster.node(1).exchanges())
                     .isNotEmpty()

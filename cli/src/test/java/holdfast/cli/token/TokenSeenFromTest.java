@@ -68,7 +68,8 @@ final class TokenSeenFromTest extends OwnState {
             assertThat(output(cluster, 0, "revoke", "--seen-from", "192.0.2.7", "--check"))
                     .contains("loses API access", "loses on /pool/production", "nothing was changed");
             assertThat(output(cluster, 0, "revoke", "--seen-from", "192.0.2.7", "--yes", "--watch", "0"))
-                    .contains("revoked " + USER + "!old", "revoked " + USER + "!new");
+                    .contains("revoked " + USER + "!old", "revoked " + USER + "!new")
+                    .contains("status 401 for the secret of " + USER + "!old on pve1, pve2");
             assertThat(cluster.node(2).read("/etc/pve/user.cfg"))
                     .contains("!other")
                     .doesNotContain("!old", "!new");

@@ -1,0 +1,48 @@
+package holdfast.cli.token;
+
+import holdfast.access.Principal;
+import holdfast.probe.Reading;
+import holdfast.token.ApiCall;
+import holdfast.token.RevokedSecrets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Prints the results of the calls with revoked secrets. */
+record DenialView(TokenView view) {
+
+    /** Prints each result once, with its members, and returns the exit code. */
+    int print(
+            List<Principal> tokens, List<String> notRevoked, Map<String, Reading<RevokedSecrets.Responses>> responses) {
+        int code = 0;
+        for (int i = 0; i < tokens.size(); i++) {
+            int index = i;
+            String id = tokens.get(i).id();
+            if (notRevoked.contains(id)) {
+                continue;
+            }
+            Map<Reading<ApiCall.Status>, List<String>> members = new LinkedHashMap<>();
+            responses.forEach((node, reading) -> members.computeIfAbsent(
+                            reading.then(all -> all.statuses().get(index)), unused -> new ArrayList<>())
+                    .add(node));
+            for (var result : members.entrySet()) {
+                String call = "the secret of %s on %s".formatted(id, String.join(", ", result.getValue()));
+                switch (result.getKey()) {
+                    case Reading.Known<ApiCall.Status>(var status)
+                    when status.code() == 401 -> view.print("verified: status 401 for " + call);
+                    case Reading.Known<ApiCall.Status>(var status) -> {
+                        view.print("FAILED: status %s instead of 401 for %s; check its quorum and pveproxy"
+                                .formatted(status, call));
+                        code = Math.max(code, status.code() < 500 ? 5 : 3);
+                    }
+                    case Reading.Unknown<ApiCall.Status>(var why) -> {
+                        view.print("not verified by a call with %s: %s".formatted(call, why));
+                        code = Math.max(code, 3);
+                    }
+                }
+            }
+        }
+        return code;
+    }
+}
