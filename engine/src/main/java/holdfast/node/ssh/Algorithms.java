@@ -23,6 +23,10 @@ import org.apache.sshd.common.signature.Signature;
 /** Which algorithms are proposed, and in which order. */
 final class Algorithms {
 
+    static {
+        CurveRegistrar.select();
+    }
+
     /** See docs/adr/0001-key-exchange.md. */
     static final List<KeyExchangeFactory> KEX = List.copyOf(NamedFactory.setUpTransformedFactories(
             true,

@@ -11,6 +11,10 @@ import org.apache.sshd.common.util.buffer.ByteArrayBuffer;
 /** Public keys in SSH wire format. */
 final class Blobs {
 
+    static {
+        CurveRegistrar.select();
+    }
+
     private Blobs() {}
 
     /** Returns the key type at the start of a blob; empty if there is none. */

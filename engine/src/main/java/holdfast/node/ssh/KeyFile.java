@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyFile {
 
+    static {
+        CurveRegistrar.select();
+    }
+
     private static final int ATTEMPTS = 3;
     private static final long SIZE_LIMIT = 1 << 20;
 
@@ -179,6 +183,10 @@ final class KeyFile {
     private KeyPair decode() throws Unusable {
         byte[] content = content().getBytes(StandardCharsets.ISO_8859_1);
         Passphrases passphrases = new Passphrases();
+        if (content().contains("-----BEGIN ENCRYPTED PRIVATE KEY-----")) {
+            // MINA decrypts PKCS #8 only with BouncyCastle.
+            CurveRegistrar.addCompleteProvider();
+        }
         try {
             Iterable<KeyPair> pairs = SecurityUtils.loadKeyPairIdentities(
                     null, NamedResource.ofName(path.toString()), new ByteArrayInputStream(content), passphrases);
