@@ -16,7 +16,6 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Determines which of the node's interfaces its guests' frames reach, from the kernel's bridges and VLANs (net/bridge:
@@ -129,7 +128,7 @@ public final class Bridges {
      * @param json the output of {@code bridge -j -compressvlans vlan show}
      */
     private void filter(String json) {
-        for (JsonNode port : JsonMapper.builder().build().readTree(json)) {
+        for (JsonNode port : JsonTree.parse(json)) {
             BitSet allowed = new BitSet();
             BitSet untagged = new BitSet();
             Optional<Integer> own = Optional.empty();

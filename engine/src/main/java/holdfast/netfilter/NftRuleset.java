@@ -8,12 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Reads the tables and chains that {@code nft -j list ruleset} prints (libnftables-json(5)). */
 final class NftRuleset {
-
-    private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private static final Map<String, Stage> STAGES = Map.of(
             "ingress", Stage.INGRESS,
@@ -52,7 +49,7 @@ final class NftRuleset {
      *     them
      */
     static Ruleset parse(String json, boolean ipv6, Transport transport, Set<String> listed) {
-        return new NftRuleset(ipv6, listed).read(JSON.readTree(json).path("nftables"), transport);
+        return new NftRuleset(ipv6, listed).read(JsonTree.parse(json).path("nftables"), transport);
     }
 
     /** The only key of an object such as {@code {"accept": null}}. */
