@@ -10,9 +10,24 @@ import holdfast.probe.Probe;
 import holdfast.probe.ScriptFile;
 import holdfast.problem.Problems;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** A built-in check that is defined in {@code core.yml}, and runs without a framework. */
-record CoreCheck<F>(Check.OfNode<F> check, CheckDefinition definition) implements Check.OfNode<F> {
+/**
+ * A built-in check that is defined in {@code core.yml}, and runs without a framework. The file is parsed on first use, so
+ * a command that needs only the id does not load the classes for check files.
+ */
+final class CoreCheck implements Check.OfNode<Object> {
+
+    private final String id;
+    private final int since;
+    private volatile @Nullable Parsed parsed;
+
+    private record Parsed(Check.OfNode<Object> check, CheckDefinition definition) {}
+
+    private CoreCheck(String id, int since) {
+        this.id = id;
+        this.since = since;
+    }
 
     /** Returns the checks of {@code core.yml}. */
     static List<DataCheck> read() {
@@ -29,21 +44,41 @@ record CoreCheck<F>(Check.OfNode<F> check, CheckDefinition definition) implement
      * @param since the {@link ChecksVersion} that introduced it
      */
     static Check<?> of(String id, int since) {
-        Check.OfNode<?> check = (Check.OfNode<?>) read().stream()
-                .map(DataCheck::check)
-                .filter(one -> one.id().equals(id))
-                .findFirst()
-                .orElseThrow();
-        return new CoreCheck<>(check, check.definition().since(since));
+        return new CoreCheck(id, since);
+    }
+
+    @SuppressWarnings("unchecked") // the check evaluates only the values of its own probe
+    private Parsed parsed() {
+        Parsed known = parsed;
+        if (known == null) {
+            Check.OfNode<Object> check = (Check.OfNode<Object>) read().stream()
+                    .map(DataCheck::check)
+                    .filter(one -> one.id().equals(id))
+                    .findFirst()
+                    .orElseThrow();
+            known = new Parsed(check, check.definition().since(since));
+            parsed = known;
+        }
+        return known;
     }
 
     @Override
-    public Probe<F> probe(Policy policy) {
-        return check.probe(policy);
+    public String id() {
+        return id;
     }
 
     @Override
-    public Verdict evaluate(F facts, Policy policy) {
-        return check.evaluate(facts, policy);
+    public CheckDefinition definition() {
+        return parsed().definition();
+    }
+
+    @Override
+    public Probe<Object> probe(Policy policy) {
+        return parsed().check().probe(policy);
+    }
+
+    @Override
+    public Verdict evaluate(Object facts, Policy policy) {
+        return parsed().check().evaluate(facts, policy);
     }
 }

@@ -94,7 +94,10 @@ public final class CheckSelection {
         // Same as Ansible.
         boolean everything = tags.contains("all");
         Set<String> known = new TreeSet<>();
-        all.forEach(check -> known.addAll(tagsOf(check)));
+        // Reading the tags of a check that is defined in YAML parses its file.
+        if (!tags.isEmpty() || !skipTags.isEmpty()) {
+            all.forEach(check -> known.addAll(tagsOf(check)));
+        }
         for (String tag : everything ? List.<String>of() : tags) {
             requireTag(registry, tag, known);
         }
