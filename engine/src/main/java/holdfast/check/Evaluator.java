@@ -4,7 +4,9 @@ import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -90,10 +92,12 @@ public final class Evaluator {
 
     /** Unrecognized input turns a pass or a skip into unknown, and is the evidence of an unknown. */
     private static Verdict applyUnrecognized(Verdict verdict, Supplier<Stream<String>> unrecognized) {
-        List<String> lines = unrecognized.get().distinct().toList();
-        if (lines.isEmpty()) {
+        Set<String> distinct = new LinkedHashSet<>();
+        unrecognized.get().forEachOrdered(distinct::add);
+        if (distinct.isEmpty()) {
             return verdict;
         }
+        List<String> lines = List.copyOf(distinct);
         return switch (verdict) {
             case Verdict.Fail fail -> fail;
             case Verdict.Unknown unknown -> unknown.evidence().isEmpty() ? unknown.evidence(lines) : unknown;

@@ -27,16 +27,16 @@ public sealed interface Probe<T> {
 
     /** What the parsers of this probe and of its parts did not recognize; see {@link Partial}. */
     default Stream<String> unrecognized(Source source) {
+        if (this instanceof Attempt<?> attempt) {
+            return attempt.probe().unrecognized(source);
+        }
         Stream<String> own = read(source) instanceof Reading.Known<T>(Partial partial)
                 ? partial.unrecognized().stream()
                 : Stream.empty();
-        return switch (this) {
-            case Both<?, ?, T> both ->
-                Stream.of(both.first().unrecognized(source), both.second().unrecognized(source), own)
-                        .flatMap(lines -> lines);
-            case Attempt<?> attempt -> attempt.probe().unrecognized(source);
-            default -> own;
-        };
+        return this instanceof Both<?, ?, T> both
+                ? Stream.of(both.first().unrecognized(source), both.second().unrecognized(source), own)
+                        .flatMap(lines -> lines)
+                : own;
     }
 
     /** Returns the parts that need real logins. */

@@ -1,5 +1,7 @@
 package holdfast.run;
 
+import holdfast.probe.Output;
+import holdfast.probe.Reading;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -7,6 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Interner {
 
     private final Map<Object, Object> known = new ConcurrentHashMap<>();
+    private final Map<String, Reading<Output>> outputs = new ConcurrentHashMap<>();
+
+    /** Returns the first output that was offered for a probe. Retaining every distinct one would fill the heap. */
+    Reading<Output> first(String probe, Reading<Output> output) {
+        return outputs.computeIfAbsent(probe, name -> output);
+    }
 
     /**
      * Returns the canonical instance.

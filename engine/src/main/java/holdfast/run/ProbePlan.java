@@ -25,6 +25,8 @@ final class ProbePlan {
     private final Map<Check<?>, List<String>> names = new HashMap<>();
     private final List<ProbeCommand> commands = new ArrayList<>();
     private final List<ProbeCommand> all;
+    private final List<Probe.Logins<?>> logins;
+    private final List<Probe.Local<?>> locals;
     private final Policy policy;
 
     /**
@@ -41,6 +43,8 @@ final class ProbePlan {
             names.put(check, add(probe));
         }
         all = ProbeCommand.merge(commands);
+        logins = probes.values().stream().flatMap(Probe::logins).toList();
+        locals = probes.values().stream().flatMap(Probe::locals).toList();
     }
 
     /** Parsed results are cached by probe identity, so equal probes from different checks must share one instance. */
@@ -74,12 +78,12 @@ final class ProbePlan {
 
     /** The probes that need real logins. */
     List<Probe.Logins<?>> logins() {
-        return probes.values().stream().flatMap(Probe::logins).toList();
+        return logins;
     }
 
     /** The probes that run on the controller. */
     List<Probe.Local<?>> locals() {
-        return probes.values().stream().flatMap(Probe::locals).toList();
+        return locals;
     }
 
     @SuppressWarnings("unchecked") // each probe is keyed by the check that created it

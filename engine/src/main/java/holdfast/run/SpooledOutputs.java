@@ -21,6 +21,10 @@ import java.util.Optional;
 final class SpooledOutputs {
 
     private final Spool.Entry packed;
+
+    /** The outputs that equal those of the first node. They need no packing, and compare by identity. */
+    private final Map<String, Reading<Output>> shared;
+
     private final Reading<ClockOffset> clock;
     private final Instant now;
     private final LoginUsed login;
@@ -31,7 +35,18 @@ final class SpooledOutputs {
 
     SpooledOutputs(NodeData data, Spool spool, Interner interner) {
         Readings readings = data.readings();
-        this.packed = spool.put(PackedOutputs.pack(readings.outputs()));
+        Map<String, Reading<Output>> same = new HashMap<>();
+        Map<String, Reading<Output>> own = new HashMap<>();
+        readings.outputs().forEach((name, output) -> {
+            Reading<Output> first = interner.first(name, output);
+            if (first.equals(output)) {
+                same.put(name, first);
+            } else {
+                own.put(name, output);
+            }
+        });
+        this.shared = interner.intern(Map.copyOf(same));
+        this.packed = spool.put(PackedOutputs.pack(own));
         this.clock = readings.clock();
         this.now = readings.now();
         this.login = interner.intern(readings.login());
@@ -43,11 +58,17 @@ final class SpooledOutputs {
 
     Reading<Readings> readings() {
         try {
-            return Reading.known(new Readings(PackedOutputs.unpack(packed.read()), clock, now, login));
+            return Reading.known(new Readings(outputs(), clock, now, login));
         } catch (IOException e) {
             return Reading.unknown(
                     "cannot read the collected data back from a temporary file on this machine: %s", Reasons.of(e));
         }
+    }
+
+    private Map<String, Reading<Output>> outputs() throws IOException {
+        Map<String, Reading<Output>> all = new HashMap<>(shared);
+        all.putAll(PackedOutputs.unpack(packed.read()));
+        return all;
     }
 
     /** Caches the outputs for the next scan, if the machine can be identified by its host key. */
@@ -57,7 +78,7 @@ final class SpooledOutputs {
         }
         try {
             Map<String, CachedProbeResult> data = new HashMap<>();
-            PackedOutputs.unpack(packed.read()).forEach((name, answer) -> {
+            outputs().forEach((name, answer) -> {
                 if (kept.containsKey(name) && answer instanceof Reading.Known<Output>(var output)) {
                     data.put(name, new CachedProbeResult(Objects.requireNonNull(kept.get(name)), now, output.stdout()));
                 }

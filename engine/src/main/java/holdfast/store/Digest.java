@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /** A SHA-256 digest (FIPS 180-4) that takes a third of the memory of a string. Verification holds one per finding. */
 record Digest(long a, long b, long c, long d) {
@@ -39,6 +40,17 @@ record Digest(long a, long b, long c, long d) {
                 .putLong(c)
                 .putLong(d)
                 .array();
+    }
+
+    // The generated methods are several times slower with the C1 compiler, and these run for every finding.
+    @Override
+    public int hashCode() {
+        return (int) a;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Digest that && a == that.a && b == that.b && c == that.c && d == that.d;
     }
 
     String hex() {

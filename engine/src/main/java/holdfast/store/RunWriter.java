@@ -45,6 +45,7 @@ final class RunWriter implements AutoCloseable {
     private final Map<Scope, Integer> subjects = new HashMap<>();
     private final Map<SlotKey, SlotValue> held = new HashMap<>();
     private final List<Object[]> newSlots = new ArrayList<>();
+    private final List<Object[]> changes = new ArrayList<>();
     private final Map<Digest, Integer> known = new HashMap<>();
     private final Map<Digest, Integer> basesBySimilarity = new HashMap<>();
     private final List<Pending> pending = new ArrayList<>();
@@ -120,7 +121,7 @@ final class RunWriter implements AutoCloseable {
             if (result.durationMillis() != 0) {
                 roster.append(':').append(result.durationMillis());
             }
-            if (pending.size() >= BATCH) {
+            if (pending.size() + changes.size() >= BATCH) {
                 flush();
             }
         }
@@ -196,6 +197,11 @@ final class RunWriter implements AutoCloseable {
         if (now == null) {
             newSlots.add(new Object[] {slot, slotKey.subject, slotKey.item});
         }
+        Integer stored = known.get(digest);
+        if (stored != null) {
+            changes.add(new Object[] {seq, slot, stored, null});
+            return;
+        }
         Pending same = firstPending.computeIfAbsent(
                 digest, first -> new Pending(slot, digest, similarityKey.get(), text.get()));
         pending.add(new Pending(slot, digest, same.similarityKey, same.text));
@@ -212,7 +218,7 @@ final class RunWriter implements AutoCloseable {
 
     /** Writes the pending records: as a patch if a similar record exists, otherwise in full. */
     private void flush() throws SQLException, StoreException {
-        if (pending.isEmpty()) {
+        if (pending.isEmpty() && changes.isEmpty()) {
             return;
         }
         Sql.insert(connection, "slot (id, subject, item)", newSlots);
@@ -220,7 +226,6 @@ final class RunWriter implements AutoCloseable {
         lookUp();
         Map<Digest, Integer> occurrences = new HashMap<>();
         pending.forEach(one -> occurrences.merge(one.digest, 1, Integer::sum));
-        List<Object[]> changes = new ArrayList<>(pending.size());
         try (PreparedStatement content =
                 connection.prepareStatement("INSERT INTO content (id, digest, likeness, body) VALUES (?, ?, ?, ?)")) {
             for (Pending one : pending) {
@@ -254,6 +259,7 @@ final class RunWriter implements AutoCloseable {
             content.executeBatch();
         }
         Sql.insert(connection, "change (run, slot, content, patch)", changes);
+        changes.clear();
         pending.clear();
         firstPending.clear();
     }

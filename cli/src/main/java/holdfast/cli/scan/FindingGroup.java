@@ -29,7 +29,7 @@ record FindingGroup(Finding finding, List<String> where) {
     }
 
     static List<FindingGroup> of(List<NodeResult> nodes, List<ClusterResult> clusters, boolean everything) {
-        Map<String, FindingGroup> reasons = new LinkedHashMap<>();
+        Map<List<?>, FindingGroup> reasons = new LinkedHashMap<>();
         for (NodeResult node : nodes) {
             if (node.error().isEmpty()) {
                 node.findings().forEach(finding -> collect(reasons, finding, node.name(), everything));
@@ -43,13 +43,16 @@ record FindingGroup(Finding finding, List<String> where) {
                 .toList();
     }
 
-    private static void collect(Map<String, FindingGroup> reasons, Finding finding, String where, boolean everything) {
+    private static void collect(Map<List<?>, FindingGroup> reasons, Finding finding, String where, boolean everything) {
         boolean quiet = finding.status() == Finding.Status.PASS || finding.status() == Finding.Status.SKIP;
         if (quiet && !everything) {
             return;
         }
-        String key = finding.check() + "\0" + finding.status() + "\0" + finding.message() + "\0"
-                + (everything ? finding.evidence() + "\0" + finding.snippet() : "");
+        List<?> key = List.of(
+                finding.check(),
+                finding.status(),
+                finding.message(),
+                everything ? List.of(finding.evidence(), finding.snippet()) : "");
         reasons.computeIfAbsent(key, unused -> new FindingGroup(finding, new ArrayList<>()))
                 .where()
                 .add(where);

@@ -19,6 +19,7 @@ import holdfast.text.Plural;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -380,7 +381,7 @@ final class Overview {
         List<String> lines = Stream.concat(
                         run.clusters().stream().flatMap(cluster -> cluster.findings().stream()),
                         run.nodes().stream().flatMap(node -> node.findings().stream()))
-                .flatMap(finding -> note(finding).stream())
+                .<String>mapMulti((finding, next) -> note(finding).ifPresent(next))
                 .distinct()
                 .limit(MAX_UNKNOWN_CAUSES)
                 .toList();
@@ -418,6 +419,9 @@ final class Overview {
             return finding.waiver()
                     .map(waiver -> "%s: unknown, waived until %s by %s"
                             .formatted(finding.check(), waiver.expires(), waiver.owner()));
+        }
+        if (!finding.message().endsWith(" members)")) {
+            return Optional.empty();
         }
         Matcher subset = SUBSET.matcher(finding.message());
         return subset.find()
@@ -466,12 +470,12 @@ final class Overview {
         if (run.nodes().size() <= MANY) {
             return;
         }
-        Comparator<NodeResult> byWeight = Comparator.comparingLong(Overview::weight);
         List<String> worst = run.nodes().stream()
-                .filter(node -> weight(node) > 0)
-                .sorted(byWeight.reversed())
+                .map(node -> Map.entry(node.name(), weight(node)))
+                .filter(node -> node.getValue() > 0)
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .limit(WORST)
-                .map(NodeResult::name)
+                .map(Map.Entry::getKey)
                 .toList();
         if (!worst.isEmpty()) {
             Text.wrap(
@@ -497,19 +501,19 @@ final class Overview {
 
     /** Prints, by area, how many checks pass on every node they apply to. */
     private void passed(Run run) {
-        Map<String, List<Finding>> byCheck = new TreeMap<>();
+        Map<String, Boolean> byCheck = new HashMap<>();
         Stream.concat(
                         run.nodes().stream()
                                 .filter(node -> node.error().isEmpty())
                                 .flatMap(node -> node.findings().stream()),
                         run.clusters().stream().flatMap(cluster -> cluster.findings().stream()))
                 .filter(finding -> finding.status() != Finding.Status.SKIP)
-                .forEach(finding -> byCheck.computeIfAbsent(finding.check(), check -> new ArrayList<>())
-                        .add(finding));
+                .forEach(finding ->
+                        byCheck.merge(finding.check(), finding.status() == Finding.Status.PASS, Boolean::logicalAnd));
         Map<String, int[]> areas = new TreeMap<>();
-        byCheck.forEach((check, findings) -> {
+        byCheck.forEach((check, passes) -> {
             int[] count = areas.computeIfAbsent(check.replaceFirst("\\..*", ""), area -> new int[2]);
-            count[0] += findings.stream().allMatch(finding -> finding.status() == Finding.Status.PASS) ? 1 : 0;
+            count[0] += passes ? 1 : 0;
             count[1]++;
         });
         List<String> words = areas.entrySet().stream()

@@ -4,6 +4,18 @@ my ($parallel, $last_start, $most) = (8, time + 30, 65_536);
 my @waiting = @ARGV;
 my %running;
 
+# Results are printed in the order of the subjects, so that nodes with equal results have identical output.
+my @unprinted = @ARGV;
+my %ended;
+
+sub print_results {
+    while (@unprinted && $ended{ $unprinted[0] }) {
+        my $subject = shift @unprinted;
+        subject($subject, $ended{$subject});
+    }
+    return;
+}
+
 sub start_command {
     my ($subject) = @_;
     my ($limit, $command) = split / /, $subject, 2;
@@ -25,8 +37,9 @@ sub start_command {
 sub end_command {
     my ($pid, $why, $status) = @_;
     my $job = delete $running{$pid};
+    $job->{pipes} = [];
     kill KILL => -$pid, $pid if $why;
-    subject($job->{subject}, sub { die "$why\n" if $why; row($status, $job->{texts}[0], substr $job->{texts}[1], 0, 2000) });
+    $ended{ $job->{subject} } = sub { die "$why\n" if $why; row($status, $job->{texts}[0], substr $job->{texts}[1], 0, 2000) };
     return;
 }
 
@@ -45,7 +58,7 @@ sub advance {
 
 while (@waiting || %running) {
     start_command(shift @waiting) while @waiting && keys %running < $parallel && time <= $last_start;
-    subject(shift @waiting, sub { die "it was not started, because other commands took too long\n" }) while @waiting && time > $last_start;
+    $ended{ shift @waiting } = sub { die "it was not started, because other commands took too long\n" } while @waiting && time > $last_start;
     my ($ready, $pause) = ("", 0.2);
     for my $job (values %running) {
         my @open = grep { $_ } @{ $job->{pipes} };
@@ -54,4 +67,5 @@ while (@waiting || %running) {
     }
     $ready = "" if %running && select($ready, undef, undef, $pause) < 1;
     advance($_, $ready) for keys %running;
+    print_results();
 }

@@ -3,9 +3,14 @@ package holdfast.fact.linux;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.check.Verdict;
+import holdfast.fact.FactProbe;
+import holdfast.fact.Rows;
+import holdfast.probe.ProbeCommand;
+import holdfast.probe.ScriptFile;
 import holdfast.testkit.FactBench;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -80,6 +85,16 @@ final class CommandFactTest {
                 "{command: 'echo {}; exit 2', json: errors, exit_code: 0, if_missing: pass}",
                 new ScriptNode(root)::run);
         assertThat(verdict).isInstanceOf(Verdict.Unknown.class);
+    }
+
+    @Test
+    void resultsAreInTheOrderOfTheCommands() {
+        FactProbe<Rows> reader = new FactProbe<>(
+                "command", ScriptFile.beside(CommandFact.class, "command.pl"), Duration.ofSeconds(20), rows -> rows);
+        ProbeCommand command = ProbeCommand.merge(
+                        reader.reading("9 sleep 0.2", "9 true").commands().toList())
+                .getFirst();
+        assertThat(new ScriptNode(root).run(command).stdout()).containsSubsequence(">9 sleep 0.2", ">9 true");
     }
 
     @Test
