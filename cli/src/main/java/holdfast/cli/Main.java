@@ -15,6 +15,7 @@ import holdfast.cli.fix.UndoCommand;
 import holdfast.cli.history.ApproveCommand;
 import holdfast.cli.history.HistoryCommand;
 import holdfast.cli.inventory.InventoryCommand;
+import holdfast.cli.maintain.MaintainCommand;
 import holdfast.cli.notify.NotifyCommand;
 import holdfast.cli.quorum.QuorumCommand;
 import holdfast.cli.report.ReportCommand;
@@ -59,6 +60,7 @@ import picocli.CommandLine.Spec;
             WaiveCommand.class,
             ScheduleCommand.class,
             QuorumCommand.class,
+            MaintainCommand.class,
             AccessCommand.class,
             FirewallCommand.class,
             TokenCommand.class,

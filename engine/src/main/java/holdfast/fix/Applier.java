@@ -237,6 +237,9 @@ final class Applier {
         NodeScript script = attempt.script().callWithBytes(holder.toString(), "take_lock");
         // If the script fails after taking the lock, it cleans up everything.
         script.call("unless_sealed_abandon");
+        if (!settings.restartsNothing()) {
+            script.call("not_in_maintenance");
+        }
         for (int i = 0; i < plan.files().size(); i++) {
             PlannedFile file = plan.files().get(i);
             if (file.keptOnNode() || file.changes()) {

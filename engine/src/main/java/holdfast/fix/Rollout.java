@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import holdfast.journal.Entry;
 import holdfast.journal.Entry.State;
 import holdfast.journal.JournalException;
+import holdfast.session.Lanes;
 import holdfast.session.Sessions;
 import java.time.Clock;
 import java.time.Duration;
@@ -16,10 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -162,33 +159,8 @@ public final class Rollout {
 
     /** Changes the members of a cluster sequentially, and different clusters in parallel. */
     private List<Outcome> lanes(List<TargetPlan> targets, int allowed) {
-        Map<String, List<TargetPlan>> lanes = new LinkedHashMap<>();
-        for (TargetPlan target : targets) {
-            // Clusters with the same name share a lane, to be sure that two members are never changed at once.
-            lanes.computeIfAbsent(target.lane(), unused -> new ArrayList<>()).add(target);
-        }
-        if (lanes.isEmpty()) {
-            return List.of();
-        }
-        ExecutorService threads = Executors.newFixedThreadPool(
-                Math.min(settings.forks(), lanes.size()),
-                Thread.ofPlatform().name("fix-", 0).factory());
-        try {
-            List<Future<List<Outcome>>> futures = lanes.values().stream()
-                    .map(lane -> threads.submit(() -> oneByOne(lane, allowed)))
-                    .toList();
-            List<Outcome> outcomes = new ArrayList<>();
-            for (Future<List<Outcome>> future : futures) {
-                outcomes.addAll(future.get());
-            }
-            return outcomes;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        } catch (InterruptedException e) {
-            throw new IllegalStateException("unexpected interrupt: use stop() to stop a rollout", e);
-        } finally {
-            threads.shutdown();
-        }
+        // Clusters with the same name share a lane, to be sure that two members are never changed at once.
+        return Lanes.run(settings.forks(), targets, TargetPlan::lane, lane -> oneByOne(lane, allowed));
     }
 
     /** After an unconfirmed rollback, the remaining members of that cluster are skipped. */

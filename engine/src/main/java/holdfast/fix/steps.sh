@@ -140,6 +140,15 @@ take_lock() {
     exec 8>&-
 }
 
+# holdfast maintain takes its lock before it looks for this run's, so at most one of the two proceeds.
+not_in_maintenance() {
+    for file in /etc/pve/priv/holdfast-maintenance/holder "$BASE/maintenance/lock/holder"; do
+        if other=$(timeout 5 head -n 1 "$file" 2>/dev/null); then
+            fail busy "run $other holds the maintenance lock; wait for it, or end it with 'holdfast maintain --abort $other'"
+        fi
+    done
+}
+
 # From here until "sealed", a failure cleans up everything.
 unless_sealed_abandon() { trap abandon EXIT; }
 sealed() { trap - EXIT; }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -21,7 +22,7 @@ public sealed interface Entry {
      * The first line, which describes the run.
      *
      * @param run the run id
-     * @param command {@code fix} or {@code undo}
+     * @param command such as {@code fix}, {@code undo} or {@code maintain}
      * @param check whether it is a dry run
      * @param operator the local user
      * @param controller this machine's name
@@ -127,6 +128,18 @@ public sealed interface Entry {
             };
         }
     }
+
+    /**
+     * The step that maintenance is about to start on a target, and what is needed to resume or abort it.
+     *
+     * @param target a node name; empty for the run itself
+     */
+    record Checkpoint(
+            @JsonProperty("at") Instant at,
+            @JsonProperty("target") String target,
+            @JsonProperty("step") String step,
+            @JsonProperty("values") Map<String, List<String>> values)
+            implements Entry {}
 
     /**
      * The outcome for a target. In a killed run, planned targets may lack this line.

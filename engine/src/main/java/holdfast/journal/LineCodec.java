@@ -74,6 +74,7 @@ final class LineCodec {
                 case "started" -> MAPPER.treeToValue(json, Entry.Started.class);
                 case "planned" -> MAPPER.treeToValue(json, Entry.Planned.class);
                 case "step" -> MAPPER.treeToValue(json, Entry.Step.class);
+                case "checkpoint" -> MAPPER.treeToValue(json, Entry.Checkpoint.class);
                 case "finished" -> MAPPER.treeToValue(withConstant((ObjectNode) json), Entry.Finished.class);
                 case "ended" -> MAPPER.treeToValue(json, Entry.Ended.class);
                 default -> new Entry.Other(at(json), type, new String(line, StandardCharsets.UTF_8));
@@ -117,6 +118,7 @@ final class LineCodec {
             case Entry.Started started -> "started";
             case Entry.Planned planned -> "planned";
             case Entry.Step step -> "step";
+            case Entry.Checkpoint checkpoint -> "checkpoint";
             case Entry.Finished finished -> "finished";
             case Entry.Ended ended -> "ended";
             case Entry.Other other ->

@@ -43,7 +43,7 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
         return Collections.unmodifiableMap(plans);
     }
 
-    /** Returns the targets that have a plan or an outcome, in journal order. */
+    /** Returns the targets that have a plan, a checkpoint or an outcome, in journal order. */
     public List<String> targets() {
         Set<String> targets = new LinkedHashSet<>();
         for (Entry entry : entries) {
@@ -51,6 +51,9 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
                 targets.add(planned.target());
             } else if (entry instanceof Entry.Finished finished) {
                 targets.add(finished.target());
+            } else if (entry instanceof Entry.Checkpoint checkpoint
+                    && !checkpoint.target().isEmpty()) {
+                targets.add(checkpoint.target());
             }
         }
         return List.copyOf(targets);

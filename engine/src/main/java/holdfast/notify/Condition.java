@@ -42,7 +42,9 @@ public record Condition(
         /** A waiver has expired. */
         WAIVER_EXPIRED,
         /** The run itself failed. */
-        RUN_FAILED;
+        RUN_FAILED,
+        /** A maintenance run has completed, or has stopped on a node. */
+        MAINTENANCE;
 
         /** Returns the name used in notices. */
         public String label() {

@@ -116,7 +116,9 @@ public record Notice(
         List<String> parts = new ArrayList<>();
         counted.forEach((label, count) -> parts.add(
                 (label.endsWith(" failing") ? Plural.count(count, "check") : String.valueOf(count)) + " " + label));
-        if (events.size() == 1 && events.get(0).kind() == Condition.Kind.RUN_FAILED) {
+        if (events.size() == 1
+                && (events.get(0).kind() == Condition.Kind.RUN_FAILED
+                        || events.get(0).kind() == Condition.Kind.MAINTENANCE)) {
             return "holdfast: " + events.get(0).description();
         }
         return "holdfast: %s%s"

@@ -112,6 +112,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                         case ENDED -> "expired waiver removed";
                     };
                 case RUN_FAILED -> change == Change.ENDED ? "run succeeded again" : "run failed";
+                case MAINTENANCE -> change == Change.ENDED ? "maintenance completed" : "maintenance stopped";
             };
         }
     }
@@ -235,7 +236,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 }
                 case PRESENT -> isGone(key.subject()) ? ConditionStatus.ENDED : ConditionStatus.NOT_KNOWN;
                 case LOST -> isGone(key.subject()) ? ConditionStatus.GONE : ConditionStatus.ENDED;
-                case WAIVER_EXPIRED, RUN_FAILED -> ConditionStatus.ENDED;
+                case WAIVER_EXPIRED, RUN_FAILED, MAINTENANCE -> ConditionStatus.ENDED;
             };
         }
 
@@ -277,7 +278,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 }
             }
             case WAIVER_EXPIRED -> topics.add(Topic.WAIVER);
-            case RUN_FAILED -> topics.add(Topic.FAILURE);
+            case RUN_FAILED, MAINTENANCE -> topics.add(Topic.FAILURE);
         }
         return new Event(
                 change,
@@ -294,7 +295,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
         Topic topic = switch (key.kind()) {
             case FAILING, UNTOLD, LOST, PRESENT -> Topic.DRIFT;
             case WAIVER_EXPIRED -> Topic.WAIVER;
-            case RUN_FAILED -> Topic.FAILURE;
+            case RUN_FAILED, MAINTENANCE -> Topic.FAILURE;
         };
         return new Event(
                 accepted.isPresent() ? Change.ACCEPTED : Change.ENDED,
@@ -327,7 +328,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                         .map(review -> "by %s until %s"
                                 .formatted(
                                         review.waiver().owner(), review.waiver().expires()));
-            case UNTOLD, LOST, PRESENT, RUN_FAILED -> Optional.empty();
+            case UNTOLD, LOST, PRESENT, RUN_FAILED, MAINTENANCE -> Optional.empty();
         };
     }
 

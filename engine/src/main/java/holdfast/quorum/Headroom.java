@@ -21,12 +21,13 @@ import java.util.stream.Stream;
 
 /**
  * Whether the guests of the members that would be lost could run on the others, considering disks, bridges, devices, HA
- * rules and free memory. Places the largest guest first, each on the member where it fits most tightly.
+ * rules and free memory. Places the largest guest first, each on the member with the most free memory. If some do not fit that way, each goes where it fits most tightly.
  *
  * @param decision NO-GO if at least one guest could not start elsewhere
  * @param guests the guests now running on those members
  * @param needed their maximum memory in bytes, excluding guests that cannot move for another reason
  * @param available the free memory of the other members, in bytes
+ * @param targets the member for each guest that can be placed
  * @param stranded the guests that cannot be placed, each with the obstacle
  * @param reasons one sentence per kind of obstacle, or the memory totals if all fit; empty without guests
  * @param steps how to remove an obstacle without shutting down a guest
@@ -36,6 +37,7 @@ public record Headroom(
         List<String> guests,
         long needed,
         long available,
+        Map<String, String> targets,
         Map<String, String> stranded,
         List<String> reasons,
         List<String> steps) {
@@ -60,6 +62,7 @@ public record Headroom(
 
     public Headroom {
         guests = List.copyOf(guests);
+        targets = Map.copyOf(targets);
         stranded = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(stranded));
         reasons = List.copyOf(reasons);
         steps = List.copyOf(steps);
@@ -91,7 +94,7 @@ public record Headroom(
             }
         }
         if (guests.isEmpty()) {
-            return new Headroom(Decision.GO, List.of(), 0, 0, Map.of(), List.of(), List.of());
+            return new Headroom(Decision.GO, List.of(), 0, 0, Map.of(), Map.of(), List.of(), List.of());
         }
         Map<String, Capacity> rooms = new TreeMap<>();
         List<String> unknownCapacity = new ArrayList<>();
@@ -108,6 +111,7 @@ public record Headroom(
                 rooms.put(
                         member.getKey(),
                         new Capacity(
+                                member.getKey(),
                                 load,
                                 free,
                                 new HashSet<>(
@@ -124,7 +128,8 @@ public record Headroom(
         if (placement.isEmpty() && unknownCapacity.isEmpty() && !exclusions.isEmpty()) {
             Map<String, String> stranded = new TreeMap<>();
             guests.forEach(guest -> stranded.put(guest.id(), "an available member"));
-            return new Headroom(Decision.NO_GO, List.copyOf(stranded.keySet()), 0, 0, stranded, exclusions, List.of());
+            return new Headroom(
+                    Decision.NO_GO, List.copyOf(stranded.keySet()), 0, 0, Map.of(), stranded, exclusions, List.of());
         }
         if (placement.isEmpty()) {
             return unknown(
@@ -133,7 +138,16 @@ public record Headroom(
                             ? "no other member responded"
                             : "the other members did not report their free capacity");
         }
-        Headroom found = new Packing(placement.get(), rooms).place(from, guests, exclusions);
+        Comparator<Capacity> tightest = Comparator.comparingLong(room -> room.free);
+        Map<String, Capacity> copies = new TreeMap<>();
+        rooms.forEach(
+                (name, room) -> copies.put(name, new Capacity(name, room.load, room.free, new HashSet<>(room.guests))));
+        Headroom spread = new Packing(placement.get(), copies, tightest.reversed()).place(from, guests, exclusions);
+        Headroom packed = new Packing(placement.get(), rooms, tightest).place(from, guests, exclusions);
+        Headroom found = spread.stranded().keySet().equals(packed.stranded().keySet())
+                        || spread.stranded().isEmpty()
+                ? spread
+                : packed;
         // A member with unknown capacity may have the room that the others lack.
         return found.decision() == Decision.NO_GO && !unknownCapacity.isEmpty()
                 ? unknown(
@@ -150,30 +164,34 @@ public record Headroom(
                 0,
                 0,
                 Map.of(),
+                Map.of(),
                 List.of("could not determine whether the guests on %s can run elsewhere: %s".formatted(from, why)),
                 List.of());
     }
 
     /** A member's remaining capacity while guests are placed on it. */
     private static final class Capacity {
+        private final String name;
         private final MemberLoad load;
         private final Set<String> guests;
         private long free;
 
-        Capacity(MemberLoad load, long free, Set<String> guests) {
+        Capacity(String name, MemberLoad load, long free, Set<String> guests) {
+            this.name = name;
             this.load = load;
             this.free = free;
             this.guests = guests;
         }
     }
 
-    private record Packing(GuestPlacement placement, Map<String, Capacity> rooms) {
+    private record Packing(GuestPlacement placement, Map<String, Capacity> rooms, Comparator<Capacity> preference) {
 
         Headroom place(String from, List<GuestConfig> guests, List<String> exclusions) {
             long available =
                     rooms.values().stream().mapToLong(room -> room.free).sum();
             String free = gibibytes(available);
             Map<String, String> stranded = new LinkedHashMap<>();
+            Map<String, String> targets = new TreeMap<>();
             Set<String> steps = new LinkedHashSet<>();
             long needed = 0;
             long least = 0;
@@ -199,11 +217,12 @@ public record Headroom(
                 least += guest.leastMemory();
                 possible.stream()
                         .filter(room -> room.free >= guest.memory())
-                        .min(Comparator.comparingLong(room -> room.free))
+                        .min(preference)
                         .ifPresentOrElse(
                                 room -> {
                                     room.free -= guest.memory();
                                     room.guests.add(guest.id());
+                                    targets.put(guest.id(), room.name);
                                 },
                                 () -> stranded.put(guest.id(), MEMORY));
             }
@@ -238,6 +257,7 @@ public record Headroom(
                     guests.stream().map(GuestConfig::id).sorted().toList(),
                     needed,
                     available,
+                    targets,
                     stranded,
                     reasons,
                     List.copyOf(steps));

@@ -145,8 +145,7 @@ public final class Running implements Check.OfNode<Running.Facts> {
     }
 
     private static List<String> advice(boolean isOtherKernel, List<String> services, List<String> vms) {
-        String reboot =
-                "migrate or shut down the guests and reboot the node, after checking the cluster: holdfast quorum";
+        String reboot = "move the guests away and reboot the node: holdfast maintain --reboot if-needed";
         if (isOtherKernel) {
             return List.of(reboot);
         }

@@ -104,8 +104,7 @@ public final class Security implements Check.OfNode<Security.Facts> {
                                                 Plural.count(facts.age(update).toDays(), "day")))
                         .toList())
                 .advice(
-                        "an upgrade restarts cluster services, so check the cluster first: holdfast quorum",
-                        "upgrade one node at a time: apt update && apt dist-upgrade",
+                        "an upgrade restarts cluster services, so upgrade one node at a time: holdfast maintain --upgrade --reboot if-needed",
                         "if packages are kept back, list those on hold: apt-mark showhold");
     }
 

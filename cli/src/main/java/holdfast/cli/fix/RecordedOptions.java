@@ -22,10 +22,10 @@ import picocli.CommandLine.ParseResult;
 /**
  * The options of a recorded run. Its connection and policy options also apply to its undo, from any working directory.
  */
-final class RecordedOptions {
+public final class RecordedOptions {
 
     /** No recorded run. */
-    static final RecordedOptions NONE = new RecordedOptions();
+    public static final RecordedOptions NONE = new RecordedOptions();
 
     /** The commands that change nodes and can be undone. */
     private static final List<Class<?>> CHANGING = List.of(FixCommand.class, UndoCommand.class, TokenCommand.class);
@@ -36,7 +36,7 @@ final class RecordedOptions {
     private RecordedOptions() {}
 
     /** Reads the recorded options. If the command line can no longer be parsed, none are used. */
-    static RecordedOptions of(Entry.Started started) {
+    public static RecordedOptions of(Entry.Started started) {
         RecordedOptions options = new RecordedOptions();
         if (started.options().isPresent()) {
             List<String> words = new ArrayList<>(List.of("fix"));
@@ -108,23 +108,23 @@ final class RecordedOptions {
     }
 
     /** Returns the base directory for relative paths in the inventory. */
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
     /** Resolves the target's private key against the run's working directory. */
-    Target resolveKey(Target target) {
+    public Target resolveKey(Target target) {
         return target.withPrivateKey(target.privateKey().map(directory::resolve));
     }
 
     /** Applies the recorded connection options that the command line does not set. */
-    void applyTo(SshOptionGroup ssh) {
+    public void applyTo(SshOptionGroup ssh) {
         ssh.startedIn(Path.of("").toAbsolutePath());
         group(SshOptionGroup.class).ifPresent(ssh::unlessGiven);
     }
 
     /** Applies the recorded policy options. */
-    void applyTo(InventoryOptions inventory) {
+    public void applyTo(InventoryOptions inventory) {
         if (!inventory.sources.isEmpty()) {
             // Paths in a different inventory are relative to the current directory.
             directory = Path.of("").toAbsolutePath();
@@ -141,7 +141,7 @@ final class RecordedOptions {
     }
 
     /** Applies the recorded directories of check files. */
-    void applyTo(CheckSources sources) {
+    public void applyTo(CheckSources sources) {
         group(CheckSources.class).ifPresent(sources::unlessGiven);
     }
 

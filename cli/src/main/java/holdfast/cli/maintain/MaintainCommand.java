@@ -1,0 +1,307 @@
+package holdfast.cli.maintain;
+
+import holdfast.check.CheckRegistry;
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.ExitCode;
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.Operator;
+import holdfast.cli.console.Terminal;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.console.Version;
+import holdfast.cli.fix.RecordedOptions;
+import holdfast.cli.history.Archive;
+import holdfast.cli.notify.NotifyOptions;
+import holdfast.cli.options.CheckSelection;
+import holdfast.cli.options.CheckSources;
+import holdfast.cli.options.ForksOption;
+import holdfast.cli.options.FormatOption;
+import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.ScreenOptions;
+import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.options.StoreOptions;
+import holdfast.cli.options.TemplatesOption;
+import holdfast.inventory.Assignment;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
+import holdfast.journal.Entry;
+import holdfast.journal.JournalException;
+import holdfast.journal.RecordedRun;
+import holdfast.maintenance.ClusterReader;
+import holdfast.maintenance.Controller;
+import holdfast.maintenance.MaintainedNode;
+import holdfast.maintenance.Maintenance;
+import holdfast.maintenance.MaintenanceRequest;
+import holdfast.maintenance.MaintenanceState;
+import holdfast.maintenance.NodeOutcome;
+import holdfast.maintenance.NodePlan;
+import holdfast.maintenance.Operations;
+import holdfast.maintenance.SshOperations;
+import holdfast.result.Run;
+import holdfast.session.Sessions;
+import holdfast.text.Plural;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Drains, upgrades and reboots nodes, one member of a cluster at a time. */
+@Command(
+        name = "maintain",
+        description = {
+            "Upgrade and reboot nodes, one cluster member at a time.",
+            "For each node, holdfast checks the cluster, moves the guests away, sets noout, does the work, waits until the cluster is complete again, and moves the guests back. The first failure stops that cluster. An upgrade cannot be undone."
+        },
+        mixinStandardHelpOptions = true,
+        versionProvider = Version.class,
+        sortOptions = false,
+        exitCodeListHeading = ExitCode.HEADING,
+        exitCodeList = {
+            "0:all nodes were maintained or needed nothing",
+            "1:a node was refused or the plan was declined; nothing is left set",
+            "2:usage, inventory or policy error; no node was changed",
+            "3:the run could not be stored, or a notification could not be delivered",
+            "4:a step failed; resume or abort the run",
+            "130:interrupted; resume or abort the run"
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  holdfast maintain -i fleet.yml --upgrade --reboot if-needed --check",
+            "  holdfast maintain -i fleet.yml --reboot always",
+            "  holdfast maintain -i fleet.yml --run './firmware.sh'",
+            "  holdfast maintain --resume RUN"
+        })
+public final class MaintainCommand implements Callable<Integer> {
+
+    @Mixin
+    private InventoryOptions inventory;
+
+    @Mixin
+    private MaintainOptions options = new MaintainOptions();
+
+    @Option(
+            names = {"-C", "--check"},
+            description = "Dry run: show the plan without changing anything")
+    private boolean check;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Skip the confirmation prompt")
+    private boolean yes;
+
+    @Option(names = "--resume", paramLabel = "RUN", description = "Continue a run that stopped or was interrupted")
+    private @Nullable String resume;
+
+    @Option(
+            names = "--abort",
+            paramLabel = "RUN",
+            description = "End such a run: clear its flags, return its guests and release its lock")
+    private @Nullable String abort;
+
+    @Option(
+            names = {"-v", "--verbose"},
+            description = "List every package")
+    private boolean verbose;
+
+    @Mixin
+    private ForksOption forks = new ForksOption();
+
+    @Mixin
+    private FormatOption format = new FormatOption();
+
+    @Mixin
+    private ScreenOptions view = new ScreenOptions();
+
+    @Mixin
+    private CheckSources sources;
+
+    @Mixin
+    private NotifyOptions notify = new NotifyOptions();
+
+    @Mixin
+    private StoreOptions store;
+
+    @Mixin
+    private SshOptionGroup ssh;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private CommandSpec spec;
+
+    private final Environment environment;
+    private RecordedOptions recorded = RecordedOptions.NONE;
+
+    MaintainCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Instant started = environment.now();
+        String id = RunOptions.runId(started);
+        if (resume != null && abort != null) {
+            throw new UsageError("--resume and --abort cannot be combined");
+        }
+        String earlier = resume == null ? abort : resume;
+        if (earlier == null) {
+            MaintenanceRequest request = options.request();
+            try (RunGuard guard = RunGuard.of(environment, id)) {
+                return maintain(id, started, request, Optional.empty(), guard);
+            }
+        }
+        if (inventory.limit != null) {
+            throw new UsageError(
+                    "--limit cannot be changed for an existing run; omit it, or abort the run and start a new one");
+        }
+        try {
+            RecordedRun run = environment.runs().read(earlier);
+            try (RunGuard guard = RunGuard.of(
+                    environment, MaintenanceState.read(environment.runs(), run).origin())) {
+                // The state is read again under the guard, because another process may just have ended.
+                guard.acquire();
+                MaintenanceState state = MaintenanceState.read(environment.runs(), run);
+                if (resume != null && state.wasAborted()) {
+                    throw new UsageError("run %s was aborted; start a new run".formatted(run.id()));
+                }
+                inherit(run.started());
+                MaintenanceRequest request = options.resumed(state.request());
+                return maintain(id, started, request, Optional.of(state.continued(request, abort != null)), guard);
+            }
+        } catch (JournalException e) {
+            throw new UsageError(e.why());
+        }
+    }
+
+    private void inherit(Entry.Started run) {
+        recorded = RecordedOptions.of(run);
+        recorded.applyTo(ssh);
+        recorded.applyTo(inventory);
+        recorded.applyTo(sources);
+        if (inventory.sources.isEmpty()) {
+            inventory.sources = run.inventory();
+        }
+    }
+
+    private int maintain(
+            String id, Instant started, MaintenanceRequest request, Optional<MaintenanceState> earlier, RunGuard guard)
+            throws InterruptedException {
+        Terminal screen = view.on(environment.terminal());
+        if (!check && !yes && !screen.canPrompt()) {
+            throw new UsageError(
+                    "cannot prompt for confirmation: standard input is not a terminal; use --check to preview or --yes to start");
+        }
+        ssh.validate();
+        Notices notices = new Notices(environment, view.quiet);
+        MaintainNotifier notifier = new MaintainNotifier(notify.channels(), notify.topics(), notices);
+        CheckRegistry registry = sources.load();
+        Inventory loaded = inventory.load();
+        List<Host> hosts = inventory.select(loaded).stream()
+                .filter(host -> !host.access().foreign())
+                .toList();
+        inventory.chosen().forEach(notices);
+        sources.validate(hosts, notices);
+        List<Assignment> all = ssh
+                .assignments(
+                        loaded.select().stream()
+                                .filter(host -> !host.access().foreign())
+                                .toList(),
+                        notices,
+                        notices.once(false))
+                .stream()
+                .map(node -> new Assignment(recorded.resolveKey(node.target()), node.policy()))
+                .toList();
+        List<String> names = hosts.stream().map(Host::name).toList();
+        String origin = earlier.map(MaintenanceState::origin).orElse(id);
+        MaintainView console = new MaintainView(screen, format.json(), verbose, request);
+        try (Sessions sessions = ssh.sessions(notices)) {
+            ClusterReader clusters = new ClusterReader(sessions, all);
+            Operations operations = new SshOperations(
+                    sessions,
+                    clusters,
+                    new SshOperations.Settings(
+                            origin,
+                            Operator.name() + " on " + Operator.machine(),
+                            Controller.local(),
+                            new CheckSelection().checks(registry),
+                            new TemplatesOption().load(),
+                            recorded.directory()));
+            List<NodePlan> plans = new ArrayList<>();
+            if (earlier.isEmpty()) {
+                notices.accept("checking %s%s"
+                        .formatted(
+                                Plural.count(names.size(), "node"),
+                                request.upgrade() ? " and simulating the upgrade" : ""));
+                ClusterReader.Selection selection = clusters.select(names);
+                plans.addAll(Maintenance.plan(selection.nodes(), request, operations));
+                plans.addAll(selection.refused());
+            }
+            MaintenanceState state =
+                    earlier.orElseGet(() -> MaintenanceState.of(id, request, Maintenance.possible(plans)));
+            earlier.ifPresentOrElse(console::remaining, () -> console.plan(plans));
+            int code = plans.stream().anyMatch(plan -> !plan.refusals().isEmpty()) ? 1 : 0;
+            if (check || state.nodes().isEmpty()) {
+                console.result(Optional.empty(), plans, List.of(), code);
+                return code;
+            }
+            if (!yes
+                    && !screen.readLine("Type 'yes' to %s: ".formatted(abort == null ? "continue" : "abort the run"))
+                            .equals("yes")) {
+                console.result(Optional.empty(), plans, List.of(), 1);
+                return 1;
+            }
+            guard.acquire();
+            Run.Context context = new RunOptions().context(inventory, hosts, registry, "");
+            try (Archive archive = Archive.open(store, false, notices);
+                    MaintainRun run = new MaintainRun(notices, view.quiet, notifier, context.series())) {
+                List<NodeOutcome> outcomes = run.execute(start(id, started, state), state, operations, forks.changes());
+                code = run.finish(outcomes, code);
+                archive.saveOperation(
+                        new Run(
+                                id,
+                                MaintenanceState.COMMAND,
+                                started,
+                                environment.now(),
+                                context,
+                                List.of(),
+                                List.of(),
+                                List.of()),
+                        id);
+                code = archive.broken() ? Math.max(code, 3) : code;
+                console.result(Optional.of(id), plans, outcomes, code);
+                console.next(state, outcomes);
+                return code;
+            }
+        }
+    }
+
+    private Entry.Started start(String id, Instant started, MaintenanceState state) {
+        return new Entry.Started(
+                started,
+                id,
+                MaintenanceState.COMMAND,
+                false,
+                Operator.name(),
+                Operator.machine(),
+                Version.number(),
+                spec.root().commandLine().getParseResult().originalArgs(),
+                RunOptions.absolute(inventory.sources),
+                Objects.toString(inventory.limit, ""),
+                List.of(),
+                state.nodes().stream().map(MaintainedNode::name).toList(),
+                Optional.empty(),
+                Optional.of(Stream.of(ssh.arguments(), inventory.arguments(), sources.arguments())
+                        .flatMap(List::stream)
+                        .toList()),
+                Optional.of(recorded.directory().toString()));
+    }
+}

@@ -1,0 +1,78 @@
+package holdfast.cli.maintain;
+
+import holdfast.maintenance.GuestMove;
+import holdfast.maintenance.MaintainedNode;
+import holdfast.maintenance.MaintenanceRequest;
+import holdfast.maintenance.NodeOutcome;
+import holdfast.maintenance.NodePlan;
+import holdfast.maintenance.PackageChange;
+import holdfast.text.Clean;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Renders {@code holdfast.maintenance/1}. */
+final class MaintainJson {
+
+    private static final JsonMapper MAPPER = JsonMapper.builder().build();
+
+    private MaintainJson() {}
+
+    static String render(Optional<String> run, List<NodePlan> plans, List<NodeOutcome> outcomes, int exitCode) {
+        ObjectNode root = MAPPER.createObjectNode()
+                .put("schema", "holdfast.maintenance/1")
+                .put("run", run.orElse(null))
+                .put("exitCode", exitCode);
+        ArrayNode planned = root.putArray("plan");
+        for (NodePlan plan : plans) {
+            ObjectNode json = node(planned, plan.node())
+                    .put("hasWork", plan.hasWork())
+                    .put("rebootReason", plan.rebootReason().map(Clean::line).orElse(null));
+            ArrayNode guests = json.putArray("guests");
+            for (GuestMove move : plan.guests()) {
+                boolean stays = move.action() == GuestMove.Action.SHUTDOWN;
+                guests.addObject()
+                        .put("guest", Clean.line(move.guest()))
+                        .put("action", MaintenanceRequest.label(move.action()))
+                        .put("ha", move.managed())
+                        .put("target", stays || move.managed() ? null : Clean.line(move.detail()))
+                        .put("lacking", stays ? Clean.line(move.detail()) : null);
+            }
+            texts(json, "osds", plan.osds());
+            packages(json, plan.packages());
+            texts(json, "refusals", plan.refusals());
+        }
+        ArrayNode nodes = root.putArray("nodes");
+        for (NodeOutcome outcome : outcomes) {
+            ObjectNode json = node(nodes, outcome.node())
+                    .put("status", MaintenanceRequest.label(outcome.status()))
+                    .put("step", outcome.step().label())
+                    .put("rebooted", outcome.rebooted());
+            packages(json, outcome.packages());
+            texts(json, "reasons", outcome.reasons());
+            texts(json, "stillSet", outcome.stillSet());
+        }
+        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root);
+    }
+
+    private static ObjectNode node(ArrayNode array, MaintainedNode node) {
+        return array.addObject()
+                .put("node", Clean.line(node.name()))
+                .put("cluster", node.cluster().isEmpty() ? null : Clean.line(node.cluster()));
+    }
+
+    private static void packages(ObjectNode json, List<PackageChange> changes) {
+        ArrayNode array = json.putArray("packages");
+        changes.forEach(change -> array.addObject()
+                .put("name", Clean.line(change.name()))
+                .put("before", change.before().isEmpty() ? null : Clean.line(change.before()))
+                .put("after", change.after().isEmpty() ? null : Clean.line(change.after())));
+    }
+
+    private static void texts(ObjectNode json, String name, List<String> texts) {
+        ArrayNode array = json.putArray(name);
+        texts.forEach(text -> array.add(Clean.line(text, 2000)));
+    }
+}

@@ -1,0 +1,88 @@
+package holdfast.cli.maintain;
+
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.Operator;
+import holdfast.maintenance.NodeOutcome;
+import holdfast.notify.Channel;
+import holdfast.notify.Condition;
+import holdfast.notify.Notice;
+import holdfast.notify.Notification;
+import holdfast.notify.NotifyException;
+import holdfast.notify.Topic;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reports each stopped node and the completion of a run. Unlike those of a scan, these events are not sent again. */
+final class MaintainNotifier {
+
+    private final List<Channel> channels;
+    private final Set<Topic> topics;
+    private final Notices notices;
+    private volatile boolean failed;
+
+    MaintainNotifier(List<Channel> channels, Set<Topic> topics, Notices notices) {
+        this.channels = channels;
+        this.topics = topics;
+        this.notices = notices;
+    }
+
+    void stopped(String series, String run, NodeOutcome outcome) {
+        send(
+                series,
+                Notification.Change.BEGAN,
+                new Condition.Scope("node", outcome.node().name()),
+                Topic.FAILURE,
+                "run %s at step %s: %s%s"
+                        .formatted(
+                                run,
+                                outcome.step().label(),
+                                String.join("; ", outcome.reasons()),
+                                outcome.stillSet().isEmpty()
+                                        ? ""
+                                        : "; still set: " + String.join("; ", outcome.stillSet())));
+    }
+
+    void completed(String series, String run, List<NodeOutcome> outcomes) {
+        send(
+                series,
+                Notification.Change.ENDED,
+                new Condition.Scope("run", run),
+                Topic.DRIFT,
+                MaintainView.totals(outcomes));
+    }
+
+    boolean hasFailed() {
+        return failed;
+    }
+
+    private void send(String series, Notification.Change change, Condition.Scope subject, Topic topic, String message) {
+        if (!topics.contains(topic)) {
+            return;
+        }
+        Instant now = notices.environment().now();
+        Notification.Event event = new Notification.Event(
+                change, Condition.Kind.MAINTENANCE, subject, "", Optional.empty(), Set.of(topic), message);
+        // The time gives a repeated failure its own notice ID.
+        Notice notice = Notice.of(
+                series,
+                Optional.empty(),
+                Operator.machine(),
+                Optional.empty(),
+                new Notification(List.of(event), Map.of("at", now.toString())),
+                now);
+        for (Channel channel : channels) {
+            try {
+                channel.send(notice);
+            } catch (NotifyException e) {
+                failed = true;
+                notices.error("failed to deliver the notification: " + e.why());
+            } catch (InterruptedException e) {
+                failed = true;
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package holdfast.cli.maintain;
+
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.OnInterrupt;
+import holdfast.cli.console.UsageError;
+import holdfast.journal.Entry;
+import holdfast.journal.Journal;
+import holdfast.journal.JournalException;
+import holdfast.maintenance.Maintenance;
+import holdfast.maintenance.MaintenanceState;
+import holdfast.maintenance.NodeOutcome;
+import holdfast.maintenance.Operations;
+import holdfast.maintenance.Pacing;
+import holdfast.maintenance.Step;
+import holdfast.text.Clean;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** One process's part of a maintenance: its journal, its progress lines, and its reaction to Ctrl-C. */
+final class MaintainRun implements Maintenance.Listener, Pacing, AutoCloseable {
+
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("HH:mm:ss").withZone(ZoneId.systemDefault());
+
+    private final Notices notices;
+    private final boolean quiet;
+    private final MaintainNotifier notifier;
+    private final String series;
+    private final CountDownLatch interrupted = new CountDownLatch(1);
+    private String origin = "";
+    private boolean aborting;
+    private @Nullable Journal journal;
+    private @Nullable OnInterrupt hook;
+
+    MaintainRun(Notices notices, boolean quiet, MaintainNotifier notifier, String series) {
+        this.notices = notices;
+        this.quiet = quiet;
+        this.notifier = notifier;
+        this.series = series;
+    }
+
+    List<NodeOutcome> execute(Entry.Started started, MaintenanceState state, Operations operations, int forks) {
+        origin = state.origin();
+        aborting = state.wasAborted();
+        try {
+            Journal open = notices.environment().runs().create(started.run());
+            journal = open;
+            open.add(started);
+            // Printed first, because a killed process prints nothing.
+            notices.progress()
+                    .interrupt("if this run is interrupted: "
+                            + MaintainView.command(aborting ? "--abort" : "--resume", origin));
+            hook = new OnInterrupt(
+                    () -> {
+                        interrupted.countDown();
+                        notices.error(
+                                "interrupted; upgrades, migrations and reboots that have begun continue on the nodes");
+                    },
+                    Duration.ofSeconds(60),
+                    () -> notices.error("to continue: " + MaintainView.command("--resume", origin)));
+            return new Maintenance(state, operations, open::add, this, this, forks).run();
+        } catch (JournalException e) {
+            throw new UsageError(e.why() + "; nothing was changed");
+        }
+    }
+
+    /** Ends the journal, and returns the exit code. */
+    int finish(List<NodeOutcome> outcomes, int ofPlan) {
+        int code = interrupted.getCount() == 0
+                ? 130
+                : outcomes.stream().anyMatch(MaintainView::isUnfinished)
+                        ? 4
+                        : outcomes.stream().anyMatch(NodeOutcome::failed) ? 1 : ofPlan;
+        if (code == ofPlan && !aborting && outcomes.stream().noneMatch(NodeOutcome::failed)) {
+            notifier.completed(series, origin, outcomes);
+        }
+        code = notifier.hasFailed() ? Math.max(code, 3) : code;
+        try (Journal open = Objects.requireNonNull(journal)) {
+            open.add(new Entry.Ended(now(), code));
+        } catch (JournalException e) {
+            notices.error(e.why());
+        }
+        return code;
+    }
+
+    @Override
+    public void progress(String node, Step step, String message) {
+        if (!quiet) {
+            notices.progress()
+                    .interrupt("%s  %s  %-9s  %s"
+                            .formatted(
+                                    TIME.format(now()), Clean.line(node, 60), step.label(), Clean.line(message, 300)));
+        }
+    }
+
+    @Override
+    public void finished(NodeOutcome outcome) {
+        if (outcome.failed()) {
+            progress(
+                    outcome.node().name(),
+                    outcome.step(),
+                    "stopped: " + outcome.reasons().stream().findFirst().orElse(""));
+            // Other clusters may take hours.
+            notifier.stopped(series, origin, outcome);
+        }
+    }
+
+    @Override
+    public Instant now() {
+        return notices.environment().now();
+    }
+
+    @Override
+    public void pause() throws InterruptedException {
+        if (interrupted.await(notices.environment().limits().quorumInterval().toMillis(), TimeUnit.MILLISECONDS)) {
+            throw new InterruptedException();
+        }
+    }
+
+    @Override
+    public void checkInterrupt() throws InterruptedException {
+        if (interrupted.getCount() == 0) {
+            throw new InterruptedException();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (hook != null) {
+            hook.close();
+        }
+    }
+}

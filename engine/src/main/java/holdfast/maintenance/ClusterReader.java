@@ -1,0 +1,227 @@
+package holdfast.maintenance;
+
+import holdfast.inventory.Assignment;
+import holdfast.node.NodeException;
+import holdfast.node.Phase;
+import holdfast.poll.CephPoll;
+import holdfast.poll.QuorumPoll;
+import holdfast.poll.QuorumRun;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.proxmox.HighAvailability;
+import holdfast.proxmox.MemberLoad;
+import holdfast.quorum.ClusterState;
+import holdfast.quorum.Headroom;
+import holdfast.quorum.MaintenanceOrder;
+import holdfast.quorum.QuorumDecision;
+import holdfast.run.Progress;
+import holdfast.session.RootSession;
+import holdfast.session.Sessions;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Queries clusters for maintenance, with the same rules as {@code holdfast quorum}. */
+public final class ClusterReader {
+
+    private static final HighAvailability NO_HA =
+            new HighAvailability(Optional.empty(), Map.of(), List.of(), Map.of(), false, 0);
+    private static final int FORKS = 100;
+
+    private final Sessions sessions;
+    private final Map<String, Assignment> inventory = new LinkedHashMap<>();
+
+    /**
+     * Creates a reader.
+     *
+     * @param inventory all hosts, because the members that are not maintained must also be queried
+     */
+    public ClusterReader(Sessions sessions, List<Assignment> inventory) {
+        this.sessions = sessions;
+        inventory.forEach(node -> this.inventory.put(node.target().name(), node));
+    }
+
+    /**
+     * The selected hosts, by cluster.
+     *
+     * @param nodes in the order of maintenance
+     * @param refused the hosts that cannot be maintained
+     */
+    public record Selection(List<MaintainedNode> nodes, List<NodePlan> refused) {}
+
+    /** Finds the clusters of the selected hosts. */
+    public Selection select(List<String> names) throws InterruptedException {
+        QuorumPoll.Result polled = poll(names.stream().map(inventory::get).toList());
+        if (names.size() < inventory.size()
+                && polled.clusters().stream()
+                        .anyMatch(cluster -> !unlisted(cluster.state()).isEmpty())) {
+            polled = poll(List.copyOf(inventory.values()));
+        }
+        List<MaintainedNode> nodes = new ArrayList<>();
+        List<NodePlan> refused = new ArrayList<>();
+        for (QuorumPoll.Polled cluster : polled.clusters()) {
+            ClusterState state = cluster.state();
+            List<String> unlisted = unlisted(state);
+            for (String member : order(state)) {
+                state.queried(state.idOf(member).orElse(-1))
+                        .filter(view -> names.stream()
+                                .anyMatch(name -> name.equals(view.node())
+                                        || view.aliases().contains(name)))
+                        .ifPresent(view -> {
+                            MaintainedNode node = new MaintainedNode(
+                                    view.node(),
+                                    member,
+                                    cluster.name(),
+                                    state.queried().stream()
+                                            .map(ClusterState.MemberView::node)
+                                            .filter(name -> !name.equals(view.node()))
+                                            .toList());
+                            if (unlisted.isEmpty()) {
+                                nodes.add(node);
+                            } else {
+                                refused.add(NodePlan.refused(
+                                        node,
+                                        "every member must be reachable and in the inventory; missing: "
+                                                + String.join(", ", unlisted)));
+                            }
+                        });
+            }
+            state.former().stream()
+                    .filter(former -> names.contains(former.node()))
+                    .forEach(former -> refused.add(NodePlan.refused(standalone(former.node()), former.describe())));
+        }
+        polled.standalone().stream().filter(names::contains).forEach(name -> nodes.add(standalone(name)));
+        polled.unplaced().stream()
+                .filter(node -> names.contains(node.node()))
+                .forEach(node -> refused.add(NodePlan.refused(standalone(node.node()), node.why())));
+        return new Selection(nodes, refused);
+    }
+
+    private static MaintainedNode standalone(String name) {
+        return new MaintainedNode(name, name, "", List.of());
+    }
+
+    private static List<String> unlisted(ClusterState state) {
+        return state.names().entrySet().stream()
+                .filter(member -> state.queried(member.getKey()).isEmpty())
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    private static List<String> order(ClusterState state) {
+        return MaintenanceOrder.of(state) instanceof Reading.Known<MaintenanceOrder>(var order)
+                ? order.steps().stream().map(MaintenanceOrder.Step::name).toList()
+                : List.copyOf(state.names().values());
+    }
+
+    Assignment assignment(String name) throws NodeException {
+        Assignment found = inventory.get(name);
+        if (found == null) {
+            throw new NodeException(Phase.CONNECT, "%s is no longer in the inventory", name);
+        }
+        return found;
+    }
+
+    List<Assignment> members(MaintainedNode node) throws NodeException {
+        List<Assignment> members = new ArrayList<>();
+        for (String name : node.members()) {
+            members.add(assignment(name));
+        }
+        return members;
+    }
+
+    <T> T read(String node, Probe<T> probe) throws NodeException {
+        try (RootSession session = sessions.open(assignment(node).target())) {
+            return known(node, probe.read(session.read(probe.commands().toList())));
+        }
+    }
+
+    private static <T> T known(String node, Reading<T> reading) throws NodeException {
+        return switch (reading) {
+            case Reading.Known<T>(var value) -> value;
+            case Reading.Unknown<T>(var why) ->
+                throw new NodeException(Phase.PROBE, "%s could not be read: %s", node, why);
+        };
+    }
+
+    private QuorumPoll.Result poll(List<Assignment> nodes) throws InterruptedException {
+        return new QuorumPoll(sessions, FORKS, false, Progress.NONE).query(nodes);
+    }
+
+    private QuorumRun evaluate(QuorumPoll.Result polled, List<String> without) {
+        return QuorumRun.of(sessions.time().instant(), 0, new QuorumRun.Request(without, true, false, false), polled);
+    }
+
+    /** Returns the reasons for anything but a GO for exactly one cluster. */
+    private static List<String> reasons(QuorumRun run) {
+        List<String> reasons = new ArrayList<>(run.unknown());
+        run.unplaced().forEach(node -> reasons.add("%s: %s".formatted(node.node(), node.why())));
+        run.clusters().stream()
+                .filter(cluster -> cluster.decision() != QuorumDecision.Decision.GO)
+                .forEach(cluster -> reasons.addAll(cluster.answer().reasons()));
+        if (reasons.isEmpty()
+                && (run.clusters().size() != 1 || !run.standalone().isEmpty())) {
+            reasons.add("the members no longer form one cluster");
+        }
+        return reasons;
+    }
+
+    List<String> obstacles(MaintainedNode node) throws NodeException, InterruptedException {
+        if (node.peers().isEmpty()) {
+            return List.of();
+        }
+        List<Assignment> members = members(node);
+        return reasons(new CephPoll(sessions, members).query(evaluate(poll(members), List.of(node.name()))));
+    }
+
+    /** Returns the status of a node without other members, whose guests cannot move. */
+    static ClusterStatus alone(MaintainedNode node, Set<String> guests) {
+        return new ClusterStatus(
+                List.of(),
+                Map.of(),
+                Map.of(),
+                guests.stream().collect(Collectors.toMap(guest -> guest, guest -> node.name())),
+                NO_HA,
+                Set.of());
+    }
+
+    ClusterStatus status(MaintainedNode node) throws NodeException, InterruptedException {
+        QuorumPoll.Result polled = poll(members(node));
+        List<String> faults = reasons(evaluate(polled, List.of()));
+        List<QuorumRun.ClusterQuorum> without =
+                evaluate(polled, List.of(node.name())).clusters();
+        if (!faults.isEmpty() || without.size() != 1) {
+            throw new NodeException(
+                    Phase.PROBE, "%s", faults.isEmpty() ? "the node is no longer a member" : String.join("; ", faults));
+        }
+        QuorumPoll.Polled cluster = without.getFirst().cluster();
+        Map<String, String> running = new TreeMap<>();
+        Optional<String> cephNode = Optional.empty();
+        for (Map.Entry<Integer, Reading<MemberLoad>> member : new TreeMap<>(cluster.loads()).entrySet()) {
+            String name = cluster.state().queried(member.getKey()).orElseThrow().node();
+            MemberLoad load = known(name, member.getValue());
+            known(name, load.guests()).forEach(guest -> running.put(guest.id(), name));
+            if (!load.cephDaemons().isEmpty()
+                    && (cephNode.isEmpty() || node.peers().contains(name))) {
+                cephNode = Optional.of(name);
+            }
+        }
+        CephRecovery ceph = cephNode.isEmpty() ? CephRecovery.ABSENT : read(cephNode.get(), CephRecovery.PROBE);
+        Headroom headroom = without.getFirst().headroom().orElseThrow();
+        if (headroom.decision() == QuorumDecision.Decision.CANNOT_TELL) {
+            throw new NodeException(Phase.PROBE, "%s", String.join("; ", headroom.reasons()));
+        }
+        return new ClusterStatus(
+                ceph.faults(),
+                headroom.targets(),
+                headroom.stranded(),
+                running,
+                known("the HA status", cluster.state().highAvailability()),
+                ceph.noout());
+    }
+}

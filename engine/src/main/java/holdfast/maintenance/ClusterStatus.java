@@ -1,0 +1,35 @@
+package holdfast.maintenance;
+
+import holdfast.proxmox.HighAvailability;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The current state of a node's cluster.
+ *
+ * @param faults why the cluster is not complete: absent members, missing votes, or a Ceph that is not clean
+ * @param targets a destination for each running guest of the node that can move
+ * @param stranded what the other members lack for each guest that cannot move
+ * @param running the inventory name of the member on which each guest runs
+ * @param noout the OSDs that have their own {@code noout} flag
+ */
+public record ClusterStatus(
+        List<String> faults,
+        Map<String, String> targets,
+        Map<String, String> stranded,
+        Map<String, String> running,
+        HighAvailability ha,
+        Set<String> noout) {
+
+    /** The states in which HA has no pending work for a resource (pve-ha-manager, Manager.pm). */
+    private static final Set<String> SETTLED = Set.of("started", "stopped", "error");
+
+    /** Describes the HA resources that are being moved, started, stopped or recovered. */
+    List<String> haActivity() {
+        return ha.services().stream()
+                .filter(service -> !SETTLED.contains(service.state()))
+                .map(service -> "HA resource %s is in state %s".formatted(service.id(), service.state()))
+                .toList();
+    }
+}

@@ -1,0 +1,73 @@
+package holdfast.maintenance;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What happens to a running guest while its node is maintained.
+ *
+ * @param guest such as {@code vm:100}
+ * @param managed whether HA manages it, and so chooses its destination
+ * @param detail the destination, or what the other members lack if it cannot move
+ */
+public record GuestMove(String guest, Action action, boolean managed, String detail) {
+
+    /** How a guest leaves its node. */
+    public enum Action {
+        MIGRATE,
+        /** A container cannot be migrated while it runs. */
+        RESTART,
+        SHUTDOWN
+    }
+
+    /** Decides for every running guest of a node. */
+    static List<GuestMove> of(Set<String> running, ClusterStatus cluster) {
+        return running.stream()
+                .sorted()
+                .map(guest -> {
+                    boolean managed = cluster.ha().services().stream()
+                            .anyMatch(service -> service.id().equals(guest));
+                    String target = cluster.targets().get(guest);
+                    return target == null
+                            ? new GuestMove(
+                                    guest,
+                                    Action.SHUTDOWN,
+                                    managed,
+                                    cluster.stranded().getOrDefault(guest, "room"))
+                            : new GuestMove(
+                                    guest, guest.startsWith("ct:") ? Action.RESTART : Action.MIGRATE, managed, target);
+                })
+                .toList();
+    }
+
+    /** Whether the guest's users will notice. */
+    boolean interrupts() {
+        return action != Action.MIGRATE;
+    }
+
+    /** Returns why the request does not permit this move. */
+    Optional<String> refusal(MaintenanceRequest request) {
+        if (action == Action.RESTART && !request.restartContainers()) {
+            return Optional.of(
+                    "%s is a running container, which moves only by a restart; allow that with --restart-containers"
+                            .formatted(guest));
+        }
+        if (action == Action.SHUTDOWN && request.unmovable() == MaintenanceRequest.Unmovable.REFUSE) {
+            return Optional.of(
+                    "%s cannot move: no other member has %s for it; shut it down, or use --unmovable shutdown"
+                            .formatted(guest, detail));
+        }
+        return Optional.empty();
+    }
+
+    String text() {
+        return String.join(" ", guest, MaintenanceRequest.label(action), managed ? "ha" : "-", detail);
+    }
+
+    static GuestMove parse(String text) {
+        String[] words = text.split(" ", 4);
+        return new GuestMove(
+                words[0], MaintenanceRequest.constant(Action.class, words[1]), words[2].equals("ha"), words[3]);
+    }
+}

@@ -1,0 +1,82 @@
+package holdfast.maintenance;
+
+import holdfast.text.Shell;
+import java.time.Duration;
+
+/** A long command that runs detached from the SSH session, so that it survives the loss of the controller. */
+public sealed interface Job {
+
+    /** Identifies the job on its node. */
+    String name();
+
+    String command();
+
+    /** Upgrades all packages, and keeps modified configuration files. */
+    record Upgrade() implements Job {
+        @Override
+        public String name() {
+            return "upgrade";
+        }
+
+        @Override
+        public String command() {
+            return "DEBIAN_FRONTEND=noninteractive APT_LISTCHANGES_FRONTEND=none NEEDRESTART_MODE=l apt-get -q -y"
+                    + " -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold dist-upgrade";
+        }
+    }
+
+    /** Migrates a VM online, or a container by a restart. */
+    record Migrate(String guest, String member, Duration shutdownLimit) implements Job {
+        @Override
+        public String name() {
+            return "migrate-" + id(guest);
+        }
+
+        @Override
+        public String command() {
+            // Replicated disks are local, and only guests with shared or replicated disks are migrated.
+            return "%s %s %s"
+                    .formatted(
+                            tool(guest, "migrate"),
+                            Shell.quote(member),
+                            guest.startsWith("ct:")
+                                    ? "--restart 1 --timeout " + shutdownLimit.toSeconds()
+                                    : "--online 1 --with-local-disks 1");
+        }
+    }
+
+    /** Shuts down a guest; with {@code force}, it is powered off after the limit. */
+    record Shutdown(String guest, Duration limit, boolean force) implements Job {
+        @Override
+        public String name() {
+            return "shutdown-" + id(guest);
+        }
+
+        @Override
+        public String command() {
+            return "%s --timeout %d --forceStop %d"
+                    .formatted(tool(guest, "shutdown"), limit.toSeconds(), force ? 1 : 0);
+        }
+    }
+
+    /** Starts a guest. */
+    record Start(String guest) implements Job {
+        @Override
+        public String name() {
+            return "start-" + id(guest);
+        }
+
+        @Override
+        public String command() {
+            return tool(guest, "start");
+        }
+    }
+
+    private static String tool(String guest, String action) {
+        return "%s %s %d".formatted(guest.startsWith("ct:") ? "pct" : "qm", action, id(guest));
+    }
+
+    private static long id(String guest) {
+        return Long.parseLong(guest.substring(guest.indexOf(':') + 1));
+    }
+}

@@ -1,0 +1,72 @@
+package holdfast.maintenance;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * What to do on each node, and what may happen to its guests.
+ *
+ * @param command a shell command to run on the controller for each drained node
+ * @param waitLimit how long any one condition may take
+ * @param shutdownLimit how long a guest may take to shut down
+ */
+public record MaintenanceRequest(
+        boolean upgrade,
+        Reboot reboot,
+        Optional<String> command,
+        boolean restartContainers,
+        Unmovable unmovable,
+        Duration waitLimit,
+        Duration shutdownLimit) {
+
+    /** When a node is rebooted. */
+    public enum Reboot {
+        NEVER,
+        IF_NEEDED,
+        ALWAYS
+    }
+
+    /** What happens to a running guest that no other member can take. */
+    public enum Unmovable {
+        REFUSE,
+        SHUTDOWN,
+        /** Shut it down, and power it off if it is still running after the time limit. */
+        STOP
+    }
+
+    /** Returns a constant as it is spelled in options, journals and reports. */
+    public static String label(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    static <T extends Enum<T>> T constant(Class<T> type, String label) {
+        return Enum.valueOf(type, label.toUpperCase(Locale.ROOT).replace('-', '_'));
+    }
+
+    Checkpoint addTo(Checkpoint saved) {
+        return saved.with(
+                Checkpoint.Key.REQUEST,
+                List.of(
+                        String.valueOf(upgrade),
+                        label(reboot),
+                        command.orElse(""),
+                        String.valueOf(restartContainers),
+                        label(unmovable),
+                        waitLimit.toString(),
+                        shutdownLimit.toString()));
+    }
+
+    static MaintenanceRequest of(Checkpoint saved) {
+        List<String> values = saved.get(Checkpoint.Key.REQUEST);
+        return new MaintenanceRequest(
+                Boolean.parseBoolean(values.get(0)),
+                constant(Reboot.class, values.get(1)),
+                Optional.of(values.get(2)).filter(text -> !text.isEmpty()),
+                Boolean.parseBoolean(values.get(3)),
+                constant(Unmovable.class, values.get(4)),
+                Duration.parse(values.get(5)),
+                Duration.parse(values.get(6)));
+    }
+}

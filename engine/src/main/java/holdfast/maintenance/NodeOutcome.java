@@ -1,0 +1,81 @@
+package holdfast.maintenance;
+
+import holdfast.journal.Entry;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The result of a run for one node.
+ *
+ * @param step the step at which it stopped, or {@link Step#DONE}
+ * @param reasons why it stopped
+ * @param stillSet what holdfast has set and not cleared
+ * @param packages the packages that changed
+ */
+public record NodeOutcome(
+        MaintainedNode node,
+        Status status,
+        Step step,
+        List<String> reasons,
+        List<String> stillSet,
+        List<PackageChange> packages,
+        boolean rebooted) {
+
+    /** How far a node got. */
+    public enum Status {
+        DONE,
+        /** There was nothing to do. */
+        UNCHANGED,
+        /** The gate was not passed, so the node was not changed. */
+        REFUSED,
+        /** A step failed or was interrupted. */
+        STOPPED,
+        NOT_STARTED,
+        /** Everything that holdfast had set was cleared. */
+        ABORTED
+    }
+
+    static NodeOutcome of(MaintainedNode node, Status status, Checkpoint state, List<String> reasons) {
+        return new NodeOutcome(
+                node,
+                status,
+                state.step(),
+                reasons,
+                state.stillSet(),
+                state.get(Checkpoint.Key.PACKAGES).stream()
+                        .map(PackageChange::parse)
+                        .toList(),
+                state.has(Checkpoint.Key.BOOT_ID) && state.step().compareTo(Step.REBOOT) > 0);
+    }
+
+    public boolean failed() {
+        return status == Status.REFUSED || status == Status.STOPPED;
+    }
+
+    NodeOutcome alsoSet(String what) {
+        return new NodeOutcome(
+                node,
+                status,
+                step,
+                reasons,
+                Stream.concat(stillSet.stream(), Stream.of(what)).toList(),
+                packages,
+                rebooted);
+    }
+
+    /** A node that stopped gets no outcome in the journal, so the history lists its run as interrupted. */
+    Entry entry(Instant at) {
+        String changed = packages.stream().map(PackageChange::describe).collect(Collectors.joining(", "));
+        String why = String.join("; ", reasons);
+        return switch (status) {
+            case DONE -> new Entry.Finished(at, node.name(), Entry.State.APPLIED, changed);
+            case ABORTED -> new Entry.Finished(at, node.name(), Entry.State.APPLIED, "aborted");
+            case UNCHANGED -> new Entry.Finished(at, node.name(), Entry.State.UNCHANGED, "");
+            case REFUSED -> new Entry.Finished(at, node.name(), Entry.State.REFUSED, why);
+            case NOT_STARTED -> new Entry.Finished(at, node.name(), Entry.State.NOT_TOUCHED, "");
+            case STOPPED -> new Entry.Step(at, node.name(), "stopped", why);
+        };
+    }
+}

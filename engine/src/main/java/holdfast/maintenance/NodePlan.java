@@ -1,0 +1,48 @@
+package holdfast.maintenance;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What maintenance would do to one node now.
+ *
+ * @param packages the changes that apt simulates
+ * @param rebootReason why the node already needs a reboot
+ * @param osds its running OSDs
+ * @param refusals why it cannot be maintained
+ * @param hasWork whether there is any reason to drain it
+ */
+public record NodePlan(
+        MaintainedNode node,
+        List<GuestMove> guests,
+        List<PackageChange> packages,
+        Optional<String> rebootReason,
+        List<String> osds,
+        List<String> refusals,
+        boolean hasWork) {
+
+    /** A node that cannot be planned. */
+    static NodePlan refused(MaintainedNode node, String reason) {
+        return new NodePlan(node, List.of(), List.of(), Optional.empty(), List.of(), List.of(reason), true);
+    }
+
+    NodePlan refusing(List<String> more) {
+        return new NodePlan(
+                node,
+                guests,
+                packages,
+                rebootReason,
+                osds,
+                Stream.concat(more.stream(), refusals.stream()).distinct().toList(),
+                hasWork);
+    }
+
+    /** The guests that are restarted or shut down. */
+    List<String> interrupted() {
+        return guests.stream()
+                .filter(GuestMove::interrupts)
+                .map(GuestMove::guest)
+                .toList();
+    }
+}

@@ -1,0 +1,65 @@
+package holdfast.maintenance;
+
+import holdfast.node.NodeException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Everything that maintenance reads from and does to nodes. Every change can safely be repeated. */
+public interface Operations {
+
+    NodeStatus status(String node) throws NodeException;
+
+    ClusterStatus cluster(MaintainedNode node) throws NodeException, InterruptedException;
+
+    /** Returns why quorum or Ceph would not survive without the node. Another absent member is also a reason. */
+    List<String> obstacles(MaintainedNode node) throws NodeException, InterruptedException;
+
+    /** Describes the fixes, backups and migrations on any member, and all other tasks on the node itself. */
+    List<String> tasks(MaintainedNode node) throws NodeException;
+
+    /** Runs the selected checks on the node and its cluster. */
+    List<OpenFinding> scan(MaintainedNode node, Predicate<String> checks) throws NodeException, InterruptedException;
+
+    /**
+     * Downloads the package lists and simulates an upgrade.
+     *
+     * @param readOnly whether to download into a temporary directory, which leaves the node unchanged
+     */
+    List<PackageChange> simulate(String node, boolean readOnly) throws NodeException;
+
+    /** Returns the packages that have changed since this maintenance first started an upgrade on the node. */
+    List<PackageChange> upgraded(String node) throws NodeException;
+
+    /** Takes the cluster's lock through any member. Returns the other run that holds it, if any. */
+    Optional<String> lock(MaintainedNode node) throws NodeException;
+
+    /** Releases the cluster's lock if this maintenance holds it. */
+    void unlock(MaintainedNode node) throws NodeException;
+
+    /** Writes to {@code /etc/pve} on the node. */
+    void testWrite(String node) throws NodeException;
+
+    void setHaMaintenance(MaintainedNode node, boolean enabled) throws NodeException;
+
+    void setNoout(MaintainedNode node, List<String> osds, boolean enabled) throws NodeException;
+
+    /** Starts a job, unless it is running. */
+    void start(String node, Job job) throws NodeException;
+
+    /** Returns how a job ended; empty while it runs. */
+    Optional<JobResult> result(String node, Job job) throws NodeException;
+
+    /** Runs the operator's command on the controller, and returns its exit status. */
+    int runCommand(MaintainedNode node, String command) throws NodeException, InterruptedException;
+
+    /** Reboots the node, unless its boot ID has already changed. */
+    void reboot(String node, String bootId) throws NodeException;
+
+    /**
+     * How a job ended.
+     *
+     * @param output the end of its output, and where to find the rest
+     */
+    record JobResult(boolean succeeded, String output) {}
+}

@@ -1,0 +1,101 @@
+# The maintenance commands on a node, one function each; $RUN is the ID of the run that began the maintenance.
+# shellcheck shell=sh
+export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin
+BASE=/var/lib/holdfast
+S=$BASE/maintenance/$RUN
+# The cluster file system lets only one member create a directory.
+if [ -d /etc/pve ]; then LOCK=/etc/pve/priv/holdfast-maintenance; else LOCK=$BASE/maintenance/lock; fi
+
+die() {
+    printf '%s\n' "$1"
+    exit 1
+}
+
+directories() { (umask 077 && mkdir -p "$S") || exit 1; }
+
+mounted() { if [ -d /etc/pve ] && ! timeout 10 test -L /etc/pve/local; then die '/etc/pve is not available'; fi; }
+
+# lock DESCRIPTION: prints the holder and exits with 3 if another run has the lock.
+lock() {
+    mounted
+    [ -d /etc/pve ] || directories
+    if ! [ -d "$LOCK" ] && error=$(timeout 20 mkdir "$LOCK" 2>&1); then
+        printf '%s\n%s\n' "$RUN" "$1" >"$LOCK/holder" || exit 1
+    elif [ ! -d "$LOCK" ]; then
+        die "the lock cannot be created; does the node have quorum? $error"
+    elif [ "$(head -n 1 "$LOCK/holder")" != "$RUN" ]; then
+        printf '%s\n' "$LOCK"
+        cat "$LOCK/holder"
+        exit 3
+    fi
+}
+
+unlock() {
+    mounted
+    if [ -d "$LOCK" ] && [ "$(head -n 1 "$LOCK/holder")" = "$RUN" ]; then timeout 20 rm -r "$LOCK"; fi
+}
+
+test_write() {
+    mounted
+    timeout 20 touch "$LOCK/written" && timeout 20 rm "$LOCK/written"
+}
+
+# Prints the node's active tasks as JSON, preceded by the run of a fix that holds the node's lock.
+tasks() {
+    if [ -e "$BASE/lock" ]; then printf 'fix %s\n' "$(sed -n 's/^run=//p' "$BASE/lock")"; fi
+    if [ -d /etc/pve ]; then
+        name=$(uname -n)
+        timeout 40 pvesh get "/nodes/${name%%.*}/tasks" --source active --limit 1000 --output-format json 2>/dev/null || die 'pvesh cannot list the active tasks'
+    else
+        echo '[]'
+    fi
+}
+
+# simulate [read-only]
+simulate() {
+    if [ $# -gt 0 ]; then
+        copy=$(mktemp -d /var/tmp/holdfast.XXXXXX) || exit 1
+        trap 'rm -rf "$copy"' EXIT
+        chmod 0755 "$copy" && cp -a /var/lib/apt/lists "$copy/" || exit 1
+        # The hooks would record that the real lists were updated.
+        printf '#clear APT::Update;\nDir::State::Lists "%s/lists";\nDir::Cache::pkgcache "";\nDir::Cache::srcpkgcache "";\n' "$copy" >"$copy/apt.conf"
+        set -- -c "$copy/apt.conf"
+    fi
+    # By default, an unreachable repository is only a warning.
+    error=$(apt-get "$@" -qq -o APT::Update::Error-Mode=any update 2>&1) || die "apt-get update failed (see the check updates.possible): $error"
+    apt-get "$@" --simulate dist-upgrade
+}
+
+packages() {
+    # shellcheck disable=SC2016 # dpkg's variables
+    dpkg-query -W -f '${db:Status-Status} ${binary:Package} ${Version}\n' | sed -n '/^config-files /d; /^not-installed /d; s/^[^ ]* //p'
+}
+
+# start NAME COMMAND: runs the command as a transient unit, which outlives the SSH session.
+start() {
+    if systemctl is-active --quiet "holdfast-job-$1.service"; then return 0; fi
+    directories
+    if [ "$1" = upgrade ] && [ ! -s "$S/packages" ]; then packages >"$S/packages.new" && mv "$S/packages.new" "$S/packages" || exit 1; fi
+    rm -f "$S/$1.status"
+    printf 'export LC_ALL=C.UTF-8\n{ %s; } >>%s.log 2>&1 </dev/null\necho $? >%s.status\n' "$2" "$S/$1" "$S/$1" >"$S/$1.sh" || exit 1
+    systemd-run --quiet --collect --unit="holdfast-job-$1" --description="holdfast: $1 for run $RUN" --property=KillMode=process /bin/sh "$S/$1.sh"
+}
+
+# result NAME: prints "running", or the exit status and the end of the output.
+result() {
+    units=$(systemctl list-units --plain --no-legend "holdfast-job-$1.service") || exit 1
+    if [ -n "$units" ]; then
+        echo running
+    else
+        if [ -s "$S/$1.status" ]; then cat "$S/$1.status"; else printf 'lost\nthe job ended without a result, as after a reboot\n'; fi
+        tail -n 8 "$S/$1.log" | tr -d '\r' | cut -c 1-300
+        printf 'the complete output is in %s on the node\n' "$S/$1.log"
+    fi
+}
+
+# reboot_from BOOT_ID: the delay lets this session end first.
+reboot_from() {
+    if [ "$(cat /proc/sys/kernel/random/boot_id)" = "$1" ]; then
+        systemd-run --quiet --collect --on-active=2 --timer-property=AccuracySec=100ms systemctl reboot
+    fi
+}

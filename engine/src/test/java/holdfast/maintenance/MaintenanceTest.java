@@ -1,0 +1,301 @@
+package holdfast.maintenance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.journal.JournalException;
+import holdfast.maintenance.MaintenanceRequest.Reboot;
+import holdfast.maintenance.MaintenanceRequest.Unmovable;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MaintenanceTest {
+
+    private static final MaintenanceRequest EVERYTHING = request(Reboot.IF_NEEDED, "true", true, Unmovable.SHUTDOWN);
+
+    private static final Maintenance.Listener NONE = new Maintenance.Listener() {
+        @Override
+        public void progress(String node, Step step, String message) {}
+
+        @Override
+        public void finished(NodeOutcome outcome) {}
+    };
+
+    private SimulatedFleet fleet = new SimulatedFleet().withCluster("a");
+
+    private static MaintenanceRequest request(Reboot reboot, String command, boolean containers, Unmovable unmovable) {
+        return new MaintenanceRequest(
+                true,
+                reboot,
+                Optional.ofNullable(command),
+                containers,
+                unmovable,
+                Duration.ofMinutes(30),
+                Duration.ofMinutes(3));
+    }
+
+    private static MaintenanceRequest plain() {
+        return request(Reboot.IF_NEEDED, null, false, Unmovable.REFUSE);
+    }
+
+    private List<NodePlan> plan(MaintenanceRequest request) throws InterruptedException {
+        return Maintenance.plan(fleet.all(), request, fleet);
+    }
+
+    private MaintenanceState confirmed(MaintenanceRequest request) throws InterruptedException {
+        return MaintenanceState.of("run", request, Maintenance.possible(plan(request)));
+    }
+
+    /** Returns no outcomes if the controller was killed, or could not write its plan. */
+    private List<NodeOutcome> run(MaintenanceState state) {
+        try {
+            return new Maintenance(state, fleet, fleet, NONE, fleet, 4).run();
+        } catch (SimulatedFleet.Killed | JournalException e) {
+            return List.of();
+        } catch (IllegalStateException e) {
+            assertThat(e).hasRootCauseInstanceOf(SimulatedFleet.Killed.class);
+            return List.of();
+        }
+    }
+
+    private List<NodeOutcome> start(MaintenanceRequest request) throws InterruptedException {
+        return run(confirmed(request));
+    }
+
+    private List<NodeOutcome> resume(MaintenanceRequest request, boolean abort) {
+        return run(MaintenanceState.replay(fleet.journal).continued(request, abort));
+    }
+
+    private static List<String> statuses(List<NodeOutcome> outcomes) {
+        return outcomes.stream()
+                .map(outcome -> outcome.status() + (outcome.failed() ? " " + outcome.step() : ""))
+                .toList();
+    }
+
+    private void busyCluster() {
+        fleet = new SimulatedFleet().withCluster("a");
+        fleet.addGuest("vm:100", "a1", true);
+        fleet.addGuest("vm:101", "a1", false);
+        fleet.addGuest("vm:102", "a2", false).movable = false;
+        fleet.addGuest("ct:200", "a3", false);
+    }
+
+    private void assertRestored(String scenario) {
+        fleet.restart(Duration.ofMinutes(15));
+        assertThat(fleet.violations).as(scenario).isEmpty();
+        assertThat(fleet.locks).as(scenario).isEmpty();
+        assertThat(fleet.nodes.values()).as(scenario).noneMatch(node -> node.noout || node.haMaintenance);
+        assertThat(fleet.guests.values())
+                .as(scenario)
+                .allMatch(guest -> guest.running && guest.node.equals(guest.home));
+        assertThat(fleet.guests.values())
+                .as(scenario)
+                .noneMatch(guest -> guest.movable && guest.id.startsWith("vm:") && guest.stops > 0);
+    }
+
+    /** Starts a run with faults, and resumes or aborts it until nothing is left to do. */
+    private void survive(Map<Integer, SimulatedFleet.Fault> faults, boolean abort, Random random)
+            throws InterruptedException {
+        busyCluster();
+        MaintenanceState state = confirmed(EVERYTHING);
+        fleet.operations = 0;
+        fleet.faults.putAll(faults);
+        String scenario = faults + (abort ? " abort" : " resume");
+        List<NodeOutcome> outcomes = run(state);
+        for (int attempt = 0;
+                outcomes.isEmpty()
+                        || outcomes.stream()
+                                .anyMatch(outcome ->
+                                        outcome.failed() || !outcome.stillSet().isEmpty());
+                attempt++) {
+            assertThat(attempt).as("%s: %s", scenario, outcomes).isLessThan(faults.size() + 30);
+            fleet.restart(Duration.ofSeconds(random.nextBoolean() ? attempt * 10L : random.nextInt(300)));
+            boolean recorded = MaintenanceState.replay(fleet.journal)
+                    .checkpoint(MaintenanceState.RUN)
+                    .has(Checkpoint.Key.ORIGIN);
+            outcomes = recorded ? resume(EVERYTHING, abort) : run(state);
+        }
+        assertRestored(scenario);
+        if (!abort) {
+            assertThat(fleet.reboots).as(scenario).containsExactly("a1", "a2", "a3");
+            assertThat(fleet.nodes.values()).as(scenario).allMatch(node -> node.upgraded && node.commands > 0);
+        }
+    }
+
+    private int operationsOfOneRun() throws InterruptedException {
+        survive(Map.of(), false, new Random(0));
+        return fleet.operations;
+    }
+
+    @ParameterizedTest
+    @EnumSource(SimulatedFleet.Fault.class)
+    void invariantsHoldWithThisFaultAtEveryOperation(SimulatedFleet.Fault fault) throws InterruptedException {
+        Random random = new Random(fault.ordinal());
+        for (int operation = operationsOfOneRun(); operation >= 0; operation--) {
+            survive(Map.of(operation, fault), false, random);
+            survive(Map.of(operation, fault), true, random);
+        }
+    }
+
+    @Test
+    void invariantsHoldWithManyRandomFaults() throws InterruptedException {
+        int operations = operationsOfOneRun();
+        Random random = new Random(42);
+        for (int round = 0; round < 500; round++) {
+            Map<Integer, SimulatedFleet.Fault> faults = new TreeMap<>();
+            for (int i = 0; i < 8; i++) {
+                faults.put(
+                        random.nextInt(operations),
+                        SimulatedFleet.Fault.values()[random.nextInt(SimulatedFleet.Fault.values().length)]);
+            }
+            survive(faults, round % 4 == 0, random);
+        }
+    }
+
+    @Test
+    void secondRunHasNothingToDo() throws InterruptedException {
+        List<NodeOutcome> outcomes = start(plain());
+        assertThat(outcomes)
+                .allMatch(outcome -> outcome.rebooted() && outcome.packages().equals(fleet.updates));
+        assertThat(plan(plain())).hasSize(3).noneMatch(NodePlan::hasWork);
+    }
+
+    @Test
+    void containersAndUnmovableGuestsNeedPermission() throws InterruptedException {
+        busyCluster();
+        List<NodePlan> plans = plan(plain());
+        assertThat(plans.get(1).refusals())
+                .singleElement()
+                .asString()
+                .contains("vm:102", "the disks in local", "--unmovable shutdown");
+        assertThat(plans.get(2).refusals()).singleElement().asString().contains("ct:200", "--restart-containers");
+        assertThat(Maintenance.possible(plans)).isEmpty();
+    }
+
+    @Test
+    void guestThatBecameUnmovableAfterConfirmationIsNotShutDown() throws InterruptedException {
+        SimulatedFleet.Guest guest = fleet.addGuest("vm:100", "a2", false);
+        MaintenanceState state = confirmed(EVERYTHING);
+        guest.movable = false;
+        assertThat(statuses(run(state))).containsExactly("DONE", "REFUSED GATE", "NOT_STARTED");
+        assertThat(guest.stops).isZero();
+        assertRestored("");
+    }
+
+    @Test
+    void guestThatIgnoresShutdownIsPoweredOffOnlyOnRequest() throws InterruptedException {
+        busyCluster();
+        fleet.guests.get("vm:102").ignoresShutdown = true;
+        List<NodeOutcome> outcomes = start(EVERYTHING);
+        assertThat(statuses(outcomes)).containsExactly("DONE", "STOPPED DRAIN", "NOT_STARTED");
+        assertThat(outcomes.get(1).reasons().getFirst()).contains("--unmovable stop");
+        assertThat(fleet.guests.get("vm:102").stops).isZero();
+
+        assertThat(statuses(resume(request(Reboot.IF_NEEDED, "true", true, Unmovable.STOP), false)))
+                .containsOnly("DONE");
+        assertRestored("");
+    }
+
+    @Test
+    void guestStartedOnDrainedNodePreventsReboot() throws InterruptedException {
+        start(request(Reboot.ALWAYS, "false", false, Unmovable.SHUTDOWN));
+        fleet.addGuest("vm:999", "a1", false);
+        List<NodeOutcome> outcomes = resume(EVERYTHING, false);
+        assertThat(outcomes.getFirst().reasons())
+                .singleElement()
+                .asString()
+                .contains("vm:999 was started on this node");
+        assertThat(fleet.reboots).isEmpty();
+    }
+
+    @Test
+    void flagsOfOperatorStaySet() throws InterruptedException {
+        fleet.addGuest("vm:100", "a2", true);
+        fleet.nodes.get("a1").noout = true;
+        fleet.nodes.get("a1").haMaintenance = true;
+        assertThat(statuses(start(plain()))).containsOnly("DONE");
+        fleet.restart(Duration.ofMinutes(1));
+        assertThat(fleet.nodes.values())
+                .filteredOn(node -> node.noout || node.haMaintenance)
+                .singleElement()
+                .matches(node -> node.name.equals("a1") && node.noout && node.haMaintenance);
+    }
+
+    @Test
+    void failedCanaryStopsAllClustersAndReportsWhatIsSet() throws InterruptedException {
+        busyCluster();
+        fleet.withCluster("b").nodes.get("a1").neverReturns = true;
+        List<NodeOutcome> outcomes = start(EVERYTHING);
+        assertThat(statuses(outcomes)).startsWith("STOPPED REBOOT").containsOnly("STOPPED REBOOT", "NOT_STARTED");
+        assertThat(String.join("; ", outcomes.getFirst().stillSet()))
+                .contains("HA maintenance mode", "noout on osd.1", "vm:101", "lock");
+
+        assertThat(resume(EVERYTHING, true).getFirst().stillSet())
+                .singleElement()
+                .asString()
+                .contains("vm:100, vm:101");
+        assertThat(fleet.locks).isEmpty();
+        assertThat(fleet.nodes.get("a1").noout).isFalse();
+    }
+
+    @Test
+    void failureAfterCanaryStopsOnlyItsCluster() throws InterruptedException {
+        SimulatedFleet.Node second = fleet.withCluster("b").nodes.get("a2");
+        second.failedUnits.add("old.service");
+        second.afterBoot = () -> second.failedUnits.add("new.service");
+        List<NodeOutcome> outcomes = start(plain());
+        assertThat(statuses(outcomes)).containsExactly("DONE", "STOPPED REJOIN", "NOT_STARTED", "DONE", "DONE", "DONE");
+        assertThat(outcomes.get(1).reasons()).singleElement().asString().contains("new.service");
+        assertThat(fleet.violations).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void newSevereFindingStopsRunAndReleasesLock(boolean failed) throws InterruptedException {
+        SimulatedFleet.Node first = fleet.nodes.get("a1");
+        first.findings.add(new OpenFinding("sshd.root-login", true, true, "as before"));
+        first.afterBoot = () -> first.findings.addAll(List.of(
+                new OpenFinding("firewall.enabled", failed, true, "off"),
+                new OpenFinding("sshd.crypto", true, false, "minor")));
+        List<NodeOutcome> outcomes = start(plain());
+        assertThat(statuses(outcomes)).containsExactly("STOPPED SCAN", "NOT_STARTED", "NOT_STARTED");
+        assertThat(outcomes.getFirst().reasons()).singleElement().asString().contains("firewall.enabled");
+        assertRestored("");
+    }
+
+    @Test
+    void backupOrForeignLockKeepsNodeUnchanged() throws InterruptedException {
+        fleet.withCluster("b").withCluster("c").locks.put("a", "another run");
+        fleet.nodes.get("b1").tasks.add("vzdump");
+        List<NodeOutcome> outcomes = start(plain());
+        assertThat(outcomes.get(0).reasons()).containsExactly("another run");
+        assertThat(outcomes.get(3).reasons()).containsExactly("timed out after 30 min: vzdump");
+        assertThat(fleet.reboots).containsExactly("c1", "c2", "c3");
+        assertThat(fleet.locks).containsOnlyKeys("a");
+    }
+
+    @Test
+    void nodeThatMayNotBootIsRefused() throws InterruptedException {
+        fleet.nodes.get("a3").findings.add(new OpenFinding("host.boots", true, true, "no initrd"));
+        assertThat(plan(plain()).get(2).refusals()).containsExactly("host.boots fails: no initrd");
+        assertThat(plan(request(Reboot.NEVER, null, false, Unmovable.REFUSE))
+                        .get(2)
+                        .refusals())
+                .isEmpty();
+    }
+
+    @Test
+    void releaseUpgradePublishedAfterConfirmationIsRefused() throws InterruptedException {
+        MaintenanceState state = confirmed(plain());
+        fleet.updates = List.of(new PackageChange("pve-manager", "8.4.1", "9.0.3"));
+        assertThat(run(state).getFirst().reasons()).singleElement().asString().contains("major release");
+        assertThat(fleet.nodes.values()).noneMatch(node -> node.upgraded);
+    }
+}
