@@ -1,0 +1,77 @@
+package holdfast.cli.maintain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+import holdfast.process.Subprocess;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import holdfast.cli.Program;
+import java.net.InetAddress;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import holdfast.cli.Invocation;
+import holdfast.probe.ScriptFile;
+import java.net.ServerSocket;
+
+/** A real reboot, of a QEMU guest in software emulation. */
+@Tag("containers")
+@Tag("qemu")
+@Tag("exhaustive")
+class RebootRealTest {
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void nodeIsUpgradedAndRebootedOnce() throws Exception {
+        assertThat(shell(Path.of("../lab/image/vm").toAbsolutePath() + " . 2>&1", "").exitStatus()).isZero();
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        Files.writeString(directory.resolve("known_hosts"), "[127.0.0.1]:%d %s".formatted(port, Files.readString(directory.resolve("hostkey.pub"))));
+        Path config = Files.writeString(directory.resolve("ssh_config"), """
+                Host vm
+                  HostName 127.0.0.1
+                  Port %d
+                  User root
+                  IdentityFile %2$s/key
+                  UserKnownHostsFile %2$s/known_hosts
+                  IdentityAgent none
+                  ConnectTimeout 30
+                """.formatted(port, directory));
+        ProcessBuilder qemu = new ProcessBuilder("sh", "-c", """
+                exec qemu-system-x86_64 -accel tcg -m 1024 -display none -serial file:console.log -kernel vmlinuz -initrd initrd \\
+                  -append 'console=ttyS0 net.ifnames=0 rw quiet' -drive file=disk.raw,format=raw,if=virtio \\
+                  -netdev user,id=n,restrict=on,hostfwd=tcp:127.0.0.1:%d-:22 -device virtio-net-pci,netdev=n,romfile=
+                """.formatted(port)).directory(directory.toFile());
+        try (Subprocess guest = Subprocess.start(qemu)) {
+            Subprocess.Capture errors = guest.captureErrors();
+            assertThat(shell("for i in $(seq 100); do ssh -F ssh_config vm 'systemctl is-system-running --wait; true' && exit; sleep 3; done; false", "").exitStatus())
+                    .as(errors.text()).isZero();
+            String bootId = onGuest(ScriptFile.beside(RebootRealTest.class, "publish.sh")
+                    + "install_example; publish example 2 '' 'touch /run/reboot-required'; cat /proc/sys/kernel/random/boot_id");
+            String[] maintain = {"maintain", "-i", "vm,", "-F", config.toString(), "--upgrade", "--reboot", "if-needed", "--yes"};
+
+            Invocation first = Program.in(directory.resolve("state")).run(maintain);
+
+            assertThat(first.code()).as(first.out() + first.err()).isZero();
+            assertThat(first.out()).contains("vm: done, rebooted", "1 package: example");
+            assertThat(onGuest("cat /proc/sys/kernel/random/boot_id")).isNotEqualTo(bootId);
+            assertThat(first.program().run(maintain).out()).contains("vm: nothing to do");
+        }
+    }
+
+    private String onGuest(String script) throws Exception {
+        Subprocess.Result result = shell("ssh -F ssh_config vm sh", script);
+        assertThat(result.exitStatus()).as(new String(result.errors(), StandardCharsets.UTF_8)).isZero();
+        return new String(result.output(), StandardCharsets.UTF_8);
+    }
+
+    private Subprocess.Result shell(String command, String input) throws Exception {
+        Path file = Files.writeString(directory.resolve("input"), input);
+        return Subprocess.run(new ProcessBuilder("sh", "-c", command).directory(directory.toFile()).redirectInput(file.toFile()), Duration.ofMinutes(15), 1 << 20, 1 << 20);
+    }
+}
