@@ -181,13 +181,9 @@ public final class ClusterReader {
 
     /** Returns the status of a node without other members, whose guests cannot move. */
     static ClusterStatus alone(MaintainedNode node, Set<String> guests) {
-        return new ClusterStatus(
-                List.of(),
-                Map.of(),
-                Map.of(),
-                guests.stream().collect(Collectors.toMap(guest -> guest, guest -> node.name())),
-                NO_HA,
-                Set.of());
+        Map<String, String> stranded = guests.stream().collect(Collectors.toMap(guest -> guest, guest -> "there is no other member"));
+        Map<String, String> running = guests.stream().collect(Collectors.toMap(guest -> guest, guest -> node.name()));
+        return new ClusterStatus(List.of(), Map.of(), stranded, running, NO_HA, Set.of());
     }
 
     ClusterStatus status(MaintainedNode node) throws NodeException, InterruptedException {
@@ -219,7 +215,7 @@ public final class ClusterReader {
         return new ClusterStatus(
                 ceph.faults(),
                 headroom.targets(),
-                headroom.stranded(),
+                headroom.stranded().entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, lack -> "no other member has %s for it".formatted(lack.getValue()))),
                 running,
                 known("the HA status", cluster.state().highAvailability()),
                 ceph.noout());

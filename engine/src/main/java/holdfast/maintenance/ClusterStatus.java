@@ -10,7 +10,7 @@ import java.util.Set;
  *
  * @param faults why the cluster is not complete: absent members, missing votes, or a Ceph that is not clean
  * @param targets a destination for each running guest of the node that can move
- * @param stranded what the other members lack for each guest that cannot move
+ * @param stranded the reason for each running guest of the node that cannot move
  * @param running the inventory name of the member on which each guest runs
  * @param noout the OSDs that have their own {@code noout} flag
  */

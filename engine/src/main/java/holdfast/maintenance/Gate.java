@@ -43,7 +43,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
             return new NodePlan(node, List.of(), packages, reboot, List.of(), List.of(), false);
         }
         ClusterStatus cluster = operations.cluster(node);
-        List<GuestMove> guests = GuestMove.of(status.guests(), cluster);
+        List<GuestMove> guests = GuestMove.of(cluster);
         List<String> refusals = new ArrayList<>();
         if (status.isController()) {
             refusals.add(

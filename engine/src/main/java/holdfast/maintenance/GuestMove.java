@@ -1,5 +1,9 @@
 package holdfast.maintenance;
 
+import java.util.TreeMap;
+import java.util.Map;
+import holdfast.proxmox.HighAvailability;
+import java.util.stream.Collectors;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -9,7 +13,7 @@ import java.util.Set;
  *
  * @param guest such as {@code vm:100}
  * @param managed whether HA manages it, and so chooses its destination
- * @param detail the destination, or what the other members lack if it cannot move
+ * @param detail the destination, or why it cannot move
  */
 public record GuestMove(String guest, Action action, boolean managed, String detail) {
 
@@ -22,23 +26,13 @@ public record GuestMove(String guest, Action action, boolean managed, String det
     }
 
     /** Decides for every running guest of a node. */
-    static List<GuestMove> of(Set<String> running, ClusterStatus cluster) {
-        return running.stream()
-                .sorted()
-                .map(guest -> {
-                    boolean managed = cluster.ha().services().stream()
-                            .anyMatch(service -> service.id().equals(guest));
-                    String target = cluster.targets().get(guest);
-                    return target == null
-                            ? new GuestMove(
-                                    guest,
-                                    Action.SHUTDOWN,
-                                    managed,
-                                    cluster.stranded().getOrDefault(guest, "room"))
-                            : new GuestMove(
-                                    guest, guest.startsWith("ct:") ? Action.RESTART : Action.MIGRATE, managed, target);
-                })
-                .toList();
+    static List<GuestMove> of(ClusterStatus cluster) {
+        Set<String> managed = cluster.ha().services().stream().map(HighAvailability.Service::id).collect(Collectors.toSet());
+        Map<String, GuestMove> moves = new TreeMap<>();
+        cluster.targets().forEach((guest, target) -> moves.put(guest,
+                new GuestMove(guest, guest.startsWith("ct:") ? Action.RESTART : Action.MIGRATE, managed.contains(guest), target)));
+        cluster.stranded().forEach((guest, obstacle) -> moves.put(guest, new GuestMove(guest, Action.SHUTDOWN, managed.contains(guest), obstacle)));
+        return List.copyOf(moves.values());
     }
 
     /** Whether the guest's users will notice. */
@@ -55,7 +49,7 @@ public record GuestMove(String guest, Action action, boolean managed, String det
         }
         if (action == Action.SHUTDOWN && request.unmovable() == MaintenanceRequest.Unmovable.REFUSE) {
             return Optional.of(
-                    "%s cannot move: no other member has %s for it; shut it down, or use --unmovable shutdown"
+                    "%s cannot move: %s; shut it down, or use --unmovable shutdown"
                             .formatted(guest, detail));
         }
         return Optional.empty();

@@ -38,7 +38,7 @@ final class MaintainJson {
                         .put("action", MaintenanceRequest.label(move.action()))
                         .put("ha", move.managed())
                         .put("target", stays || move.managed() ? null : Clean.line(move.detail()))
-                        .put("lacking", stays ? Clean.line(move.detail()) : null);
+                        .put("obstacle", stays ? Clean.line(move.detail()) : null);
             }
             texts(json, "osds", plan.osds());
             packages(json, plan.packages());

@@ -88,7 +88,7 @@ final class MaintainView {
             case MIGRATE -> "migrate to %s, and back".formatted(where);
             case RESTART -> "RESTART on %s, and restart again to return".formatted(where);
             case SHUTDOWN ->
-                "SHUT DOWN%s, and start afterward: no other member has %s for it"
+                "SHUT DOWN%s, and start afterward: %s"
                         .formatted(
                                 move.managed() || request.unmovable() == MaintenanceRequest.Unmovable.STOP
                                         ? " or power off after %d s"
