@@ -26,7 +26,7 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         ABORTED,
         /** The member name, the cluster name, and the peers. */
         NODE,
-        /** The guests that the confirmed plan restarts or shuts down. */
+        /** The restarts and shutdowns in the confirmed plan. */
         APPROVED,
         /** Present if the gate found nothing to do. */
         UNCHANGED,

@@ -8,6 +8,7 @@ import holdfast.poll.QuorumPoll;
 import holdfast.poll.QuorumRun;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
+import holdfast.proxmox.ClusterFiles;
 import holdfast.proxmox.HighAvailability;
 import holdfast.proxmox.MemberLoad;
 import holdfast.quorum.ClusterState;
@@ -180,10 +181,17 @@ public final class ClusterReader {
     }
 
     /** Returns the status of a node without other members, whose guests cannot move. */
-    static ClusterStatus alone(MaintainedNode node, Set<String> guests) {
-        Map<String, String> stranded = guests.stream().collect(Collectors.toMap(guest -> guest, guest -> "there is no other member"));
+    ClusterStatus alone(MaintainedNode node, NodeStatus status) throws NodeException {
+        Set<String> guests = status.guests();
+        CephRecovery ceph =
+                status.cephDaemons().isEmpty() ? CephRecovery.ABSENT : read(node.name(), CephRecovery.PROBE);
+        HighAvailability ha = guests.isEmpty()
+                ? NO_HA
+                : known(node.name(), read(node.name(), ClusterFiles.PROBE).highAvailability());
+        Map<String, String> stranded =
+                guests.stream().collect(Collectors.toMap(guest -> guest, guest -> "there is no other member"));
         Map<String, String> running = guests.stream().collect(Collectors.toMap(guest -> guest, guest -> node.name()));
-        return new ClusterStatus(List.of(), Map.of(), stranded, running, NO_HA, Set.of());
+        return new ClusterStatus(ceph.faults(), Map.of(), stranded, running, ha, ceph.noout());
     }
 
     ClusterStatus status(MaintainedNode node) throws NodeException, InterruptedException {
@@ -215,7 +223,9 @@ public final class ClusterReader {
         return new ClusterStatus(
                 ceph.faults(),
                 headroom.targets(),
-                headroom.stranded().entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, lack -> "no other member has %s for it".formatted(lack.getValue()))),
+                headroom.stranded().entrySet().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, lack -> "no other member has %s for it".formatted(lack.getValue()))),
                 running,
                 known("the HA status", cluster.state().highAvailability()),
                 ceph.noout());

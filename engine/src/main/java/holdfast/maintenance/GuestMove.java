@@ -1,12 +1,12 @@
 package holdfast.maintenance;
 
-import java.util.TreeMap;
-import java.util.Map;
 import holdfast.proxmox.HighAvailability;
-import java.util.stream.Collectors;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * What happens to a running guest while its node is maintained.
@@ -27,11 +27,21 @@ public record GuestMove(String guest, Action action, boolean managed, String det
 
     /** Decides for every running guest of a node. */
     static List<GuestMove> of(ClusterStatus cluster) {
-        Set<String> managed = cluster.ha().services().stream().map(HighAvailability.Service::id).collect(Collectors.toSet());
+        Set<String> managed = cluster.ha().services().stream()
+                .map(HighAvailability.Service::id)
+                .collect(Collectors.toSet());
         Map<String, GuestMove> moves = new TreeMap<>();
-        cluster.targets().forEach((guest, target) -> moves.put(guest,
-                new GuestMove(guest, guest.startsWith("ct:") ? Action.RESTART : Action.MIGRATE, managed.contains(guest), target)));
-        cluster.stranded().forEach((guest, obstacle) -> moves.put(guest, new GuestMove(guest, Action.SHUTDOWN, managed.contains(guest), obstacle)));
+        cluster.targets()
+                .forEach((guest, target) -> moves.put(
+                        guest,
+                        new GuestMove(
+                                guest,
+                                guest.startsWith("ct:") ? Action.RESTART : Action.MIGRATE,
+                                managed.contains(guest),
+                                target)));
+        cluster.stranded()
+                .forEach((guest, obstacle) ->
+                        moves.put(guest, new GuestMove(guest, Action.SHUTDOWN, managed.contains(guest), obstacle)));
         return List.copyOf(moves.values());
     }
 
@@ -49,8 +59,7 @@ public record GuestMove(String guest, Action action, boolean managed, String det
         }
         if (action == Action.SHUTDOWN && request.unmovable() == MaintenanceRequest.Unmovable.REFUSE) {
             return Optional.of(
-                    "%s cannot move: %s; shut it down, or use --unmovable shutdown"
-                            .formatted(guest, detail));
+                    "%s cannot move: %s; shut it down, or use --unmovable shutdown".formatted(guest, detail));
         }
         return Optional.empty();
     }

@@ -92,7 +92,7 @@ record GuestMover(MaintainedNode node, MaintenanceRequest request, Operations op
     /** Also needed without local HA guests, so that HA does not place any here. */
     private void enterHaMaintenance() throws StopException, InterruptedException, NodeException {
         HighAvailability ha = tracker.retry(() -> operations.cluster(node)).ha();
-        if (ha.services().isEmpty() || ha.inMaintenance(node.member())) {
+        if (node.peers().isEmpty() || ha.services().isEmpty() || ha.inMaintenance(node.member())) {
             return;
         }
         running();
@@ -156,6 +156,18 @@ record GuestMover(MaintainedNode node, MaintenanceRequest request, Operations op
         }
         awaitJobs(node.members());
         return tracker.retry(() -> operations.cluster(node)).running().getOrDefault(guest, "");
+    }
+
+    /** An interrupted run may have queued a request to stop an HA guest, which shows only once HA has read it. */
+    void awaitQueuedRequests() throws StopException, InterruptedException {
+        if (tracker.state().step() == Step.DRAIN
+                && tracker.state().guests().stream()
+                        .anyMatch(move -> move.managed() && move.action() == GuestMove.Action.SHUTDOWN)) {
+            Instant read = tracker.now().plus(HA_REACTION);
+            tracker.await(() -> tracker.now().isBefore(read)
+                    ? List.of("HA may still have a request to stop a guest")
+                    : operations.cluster(node).haActivity());
+        }
     }
 
     /** Waits for the jobs that an interrupted run has left running. */

@@ -3,6 +3,7 @@ package holdfast.maintenance;
 import holdfast.node.NodeException;
 import holdfast.text.Plural;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,11 @@ final class NodeMaintenance {
 
     /** How long a node may take after its return to pass its checks, such as to synchronize its clock. */
     private static final Duration SETTLING = Duration.ofMinutes(3);
+
+    private static final Duration RESTARTING = Duration.ofMinutes(1);
+
+    /** An older simulation is repeated, because a timer may have updated the package lists. */
+    private static final Duration SIMULATION_AGE = Duration.ofMinutes(2);
 
     private final MaintainedNode node;
     private final MaintenanceRequest request;
@@ -32,8 +38,7 @@ final class NodeMaintenance {
 
     /** Performs the remaining steps. */
     void run() throws StopException, InterruptedException, NodeException {
-        Optional<String> holder = tracker.retry(() -> operations.lock(node));
-        StopException.throwIfAny(holder.stream().toList());
+        lock();
         while (tracker.state().step() != Step.DONE) {
             Step step = tracker.state().step();
             switch (step) {
@@ -51,7 +56,7 @@ final class NodeMaintenance {
                 case RUN -> runCommand();
                 case REBOOT -> reboot();
                 case REJOIN -> rejoin();
-                case CLEAR -> clear();
+                case CLEAR -> clear(true);
                 case MOVE_BACK -> guests.moveBack();
                 case SCAN -> scan();
                 case DONE -> throw new IllegalStateException();
@@ -65,17 +70,14 @@ final class NodeMaintenance {
         if (!tracker.state().step().holdsNode()) {
             return;
         }
-        boolean reachable;
-        try {
-            reachable = operations.status(node.name()).notUp().isEmpty();
-        } catch (NodeException e) {
-            reachable = false;
-        }
+        lock();
+        boolean reachable = isUp();
         if (reachable) {
             guests.awaitJobs(List.of(node.name()));
+            guests.awaitQueuedRequests();
         }
         tracker.save(tracker.state().at(Step.CLEAR));
-        clear();
+        clear(reachable);
         tracker.save(tracker.state().at(Step.MOVE_BACK));
         if (tracker.state().has(Checkpoint.Key.GUESTS)) {
             if (!reachable) {
@@ -88,8 +90,24 @@ final class NodeMaintenance {
         tracker.save(tracker.state().at(Step.GATE));
     }
 
+    private void lock() throws StopException, InterruptedException {
+        StopException.throwIfAny(
+                tracker.retry(() -> operations.lock(node)).stream().toList());
+    }
+
+    /** An upgrade restarts sshd and the cluster file system, so one failed query does not show that the node is down. */
+    private boolean isUp() throws InterruptedException {
+        try {
+            tracker.await(RESTARTING, () -> operations.status(node.name()).notUp());
+            return true;
+        } catch (StopException e) {
+            return false;
+        }
+    }
+
     private boolean passGate() throws StopException, InterruptedException, NodeException {
         tracker.announce("check the node and its cluster");
+        guests.awaitJobs(node.members());
         List<PackageChange> packages = request.upgrade() ? operations.simulate(node.name(), false) : List.of();
         if (!tracker.retry(() -> gate.plan(node, packages)).hasWork()) {
             return false;
@@ -104,7 +122,7 @@ final class NodeMaintenance {
         StopException.throwIfAny(plan.interrupted().stream()
                 .filter(guest -> !tracker.state().get(Checkpoint.Key.APPROVED).contains(guest))
                 .map(
-                        "%s would now be restarted or shut down, which the confirmed plan did not include; start a new run"
+                        "the confirmed plan did not include this action, which is now needed: %s; start a new run"
                                 ::formatted)
                 .toList());
         NodeStatus status = status();
@@ -133,9 +151,10 @@ final class NodeMaintenance {
         if (!status().guests().isEmpty()) {
             guests.drain();
         }
-        // One condition, so that no pause separates these two queries from each other or from the action.
+        // One condition, so that no pause separates these queries from each other or from the action.
         tracker.await(() -> {
-            List<String> obstacles = operations.obstacles(node);
+            List<String> faults = operations.cluster(node).faults();
+            List<String> obstacles = faults.isEmpty() ? operations.obstacles(node) : faults;
             GuestMover.refuseStarted(operations.status(node.name()).guests());
             return obstacles;
         });
@@ -162,10 +181,17 @@ final class NodeMaintenance {
             return;
         }
         guests.awaitJobs(List.of(node.name()));
-        List<PackageChange> packages = operations.simulate(node.name(), false);
-        StopException.throwIfAny(
-                packages.stream().flatMap(change -> change.refusal().stream()).toList());
-        awaitSafe();
+        List<PackageChange> packages;
+        Instant simulated;
+        do {
+            packages = operations.simulate(node.name(), false);
+            simulated = tracker.now();
+            StopException.throwIfAny(packages.stream()
+                    .flatMap(change -> change.refusal().stream())
+                    .toList());
+            awaitSafe();
+        } while (tracker.now().isAfter(simulated.plus(SIMULATION_AGE))
+                && !packages.equals(operations.simulate(node.name(), false)));
         tracker.announce("upgrade " + Plural.count(packages.size(), "package"));
         try {
             guests.finish(node.name(), new Job.Upgrade());
@@ -230,7 +256,7 @@ final class NodeMaintenance {
                         ? List.of("the node is shutting down")
                         : List.of();
             } catch (NodeException e) {
-                throw new NodeException(e, e.phase(), "the node is not back yet: %s", e.why());
+                throw new NodeException(e, e.phase(), "the node is not back yet\n%s", e.why());
             }
         });
     }
@@ -268,7 +294,7 @@ final class NodeMaintenance {
         });
     }
 
-    private void clear() throws StopException, InterruptedException, NodeException {
+    private void clear(boolean isUp) throws StopException, InterruptedException, NodeException {
         List<String> osds = tracker.state().get(Checkpoint.Key.NOOUT);
         if (!osds.isEmpty()) {
             tracker.announce("clear noout on " + String.join(", ", osds));
@@ -278,6 +304,11 @@ final class NodeMaintenance {
         if (tracker.state().has(Checkpoint.Key.HA_MAINTENANCE)) {
             tracker.announce("disable HA maintenance mode");
             operations.setHaMaintenance(node, false);
+            if (isUp) {
+                tracker.await(() -> operations.cluster(node).ha().inMaintenance(node.member())
+                        ? List.of("HA has not processed the request yet")
+                        : List.of());
+            }
             tracker.save(Checkpoint.Key.HA_MAINTENANCE, List.of());
         }
     }

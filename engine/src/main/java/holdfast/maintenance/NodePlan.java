@@ -38,11 +38,11 @@ public record NodePlan(
                 hasWork);
     }
 
-    /** The guests that are restarted or shut down. */
+    /** The restarts and shutdowns, such as {@code restart ct:200}. */
     List<String> interrupted() {
         return guests.stream()
                 .filter(GuestMove::interrupts)
-                .map(GuestMove::guest)
+                .map(move -> MaintenanceRequest.label(move.action()) + " " + move.guest())
                 .toList();
     }
 }

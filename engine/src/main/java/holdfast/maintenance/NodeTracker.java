@@ -108,9 +108,10 @@ final class NodeTracker {
                 throw new StopException("timed out after %s: %s".formatted(duration(atMost), String.join("\n", unmet)));
             }
             // A changed count is not worth another line.
-            String kind = unmet.getFirst().replaceAll(" \\d+ |^\\d+ ", " ");
+            String first = unmet.getFirst().lines().findFirst().orElse("");
+            String kind = first.replaceAll(" \\d+ |^\\d+ ", " ");
             if (!kind.equals(reported)) {
-                listener.progress(node, state.step(), "waiting: " + unmet.getFirst());
+                listener.progress(node, state.step(), "waiting: " + first);
                 reported = kind;
             }
             for (int i = 0; i < pauses; i++) {

@@ -80,9 +80,7 @@ public final class SshOperations implements Operations {
 
     @Override
     public ClusterStatus cluster(MaintainedNode node) throws NodeException, InterruptedException {
-        return node.peers().isEmpty()
-                ? ClusterReader.alone(node, status(node.name()).guests())
-                : clusters.status(node);
+        return node.peers().isEmpty() ? clusters.alone(node, status(node.name())) : clusters.status(node);
     }
 
     @Override

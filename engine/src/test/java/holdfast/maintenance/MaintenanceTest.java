@@ -181,7 +181,7 @@ class MaintenanceTest {
 
     @Test
     void guestThatBecameUnmovableAfterConfirmationIsNotShutDown() throws InterruptedException {
-        SimulatedFleet.Guest guest = fleet.addGuest("vm:100", "a2", false);
+        SimulatedFleet.Guest guest = fleet.addGuest("ct:100", "a2", false);
         MaintenanceState state = confirmed(EVERYTHING);
         guest.movable = false;
         assertThat(statuses(run(state))).containsExactly("DONE", "REFUSED GATE", "NOT_STARTED");
@@ -213,6 +213,15 @@ class MaintenanceTest {
                 .asString()
                 .contains("vm:999 was started on this node");
         assertThat(fleet.reboots).isEmpty();
+    }
+
+    @Test
+    void abortDoesNotInterfereWithAnotherRun() throws InterruptedException {
+        busyCluster();
+        start(request(Reboot.NEVER, "false", true, Unmovable.SHUTDOWN));
+        fleet.locks.put("a", "another run");
+        assertThat(resume(EVERYTHING, true).getFirst().reasons()).containsExactly("another run");
+        assertThat(fleet.guests.get("vm:101").node).isEqualTo("a2");
     }
 
     @Test

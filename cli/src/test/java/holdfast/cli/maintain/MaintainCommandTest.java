@@ -1,9 +1,10 @@
 package holdfast.cli.maintain;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import holdfast.cli.Invocation;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MaintainCommandTest {
 

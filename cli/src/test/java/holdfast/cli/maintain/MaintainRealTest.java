@@ -1,21 +1,22 @@
 package holdfast.cli.maintain;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import holdfast.lab.container.Release;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.Program;
 import holdfast.lab.container.RealCluster;
+import holdfast.lab.container.RealNode;
+import holdfast.lab.container.Release;
+import holdfast.lab.container.SharedCluster;
+import holdfast.probe.ScriptFile;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import holdfast.cli.Program;
 import java.util.ArrayList;
-import holdfast.lab.container.SharedCluster;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
-import holdfast.cli.Invocation;
-import holdfast.probe.ScriptFile;
-import holdfast.lab.container.RealNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Maintenance with the real apt, systemd and corosync. */
 @Tag("containers")
@@ -29,10 +30,13 @@ class MaintainRealTest {
 
     private Invocation run(RealCluster cluster, String command, String... more) throws IOException {
         Path inventory = Files.writeString(directory.resolve("fleet.yml"), cluster.inventory("ops"));
-        Path config = Files.writeString(directory.resolve("ssh_config"), "Host *\n  UserKnownHostsFile %s\n  IdentityAgent none\n".formatted(cluster.knownHosts()));
+        Path config = Files.writeString(
+                directory.resolve("ssh_config"),
+                "Host *\n  UserKnownHostsFile %s\n  IdentityAgent none\n".formatted(cluster.knownHosts()));
         // Clock measurements are imprecise under load.
         Path policy = Files.writeString(directory.resolve("policy.yml"), "time: { max_skew_ms: 20000 }\n");
-        List<String> words = new ArrayList<>(List.of(command, "-i", inventory.toString(), "-F", config.toString(), "--policy", policy.toString()));
+        List<String> words = new ArrayList<>(
+                List.of(command, "-i", inventory.toString(), "-F", config.toString(), "--policy", policy.toString()));
         words.addAll(List.of(more));
         return Program.in(directory.resolve("state")).run(words);
     }
@@ -46,27 +50,53 @@ class MaintainRealTest {
     void failedUpgradeKeepsFixesOutUntilItIsResumed() throws IOException {
         try (RealCluster cluster = RealCluster.standalone(1, Release.BOOKWORM)) {
             RealNode node = cluster.nodes().getFirst();
-            node.sh(PUBLISH + "install_example; publish example 2 '' '[ -e /run/repaired ] || { echo broken script; exit 1; }'");
+            node.sh(
+                    PUBLISH
+                            + "install_example; publish example 2 '' '[ -e /run/repaired ] || { echo broken script; exit 1; }'");
             String state = "find /var/lib/apt /var/lib/holdfast /var/tmp -type f 2>&1 | sort";
             String before = node.sh(state);
-            assertThat(expect(0, run(cluster, "maintain", "--upgrade", "--check")).out()).contains("1 package: example", "An upgrade cannot be undone");
+            assertThat(expect(0, run(cluster, "maintain", "--upgrade", "--check"))
+                            .out())
+                    .contains("1 package: example", "An upgrade cannot be undone");
             assertThat(node.sh(state)).isEqualTo(before);
 
             Path notice = directory.resolve("notice.json");
             Path receiver = Files.writeString(directory.resolve("receiver"), "#!/bin/sh\ncat >" + notice + "\n");
             assertThat(receiver.toFile().setExecutable(true)).isTrue();
-            Invocation failed = expect(4, run(cluster, "maintain", "--upgrade", "--yes", "--format", "json", "--notify", "command=" + receiver));
+            Invocation failed = expect(
+                    4,
+                    run(
+                            cluster,
+                            "maintain",
+                            "--upgrade",
+                            "--yes",
+                            "--format",
+                            "json",
+                            "--notify",
+                            "command=" + receiver));
             String id = failed.json().get("run").asString();
-            assertThat(failed.err()).contains("stopped at step upgrade", "the maintenance lock", "maintain --resume " + id);
+            assertThat(failed.err())
+                    .contains("stopped at step upgrade", "the maintenance lock", "maintain --resume " + id);
             assertThat(notice).content().contains("holdfast: maintenance stopped", id);
-            assertThat(expect(1, run(cluster, "fix", "--checks", "sshd.crypto", "--yes")).out()).contains("holds the maintenance lock");
-            assertThat(expect(1, run(cluster, "maintain", "--run", "true", "--yes")).out()).contains("run " + id, "holds the maintenance lock");
+            assertThat(expect(1, run(cluster, "fix", "--checks", "sshd.crypto", "--yes"))
+                            .out())
+                    .contains("holds the maintenance lock");
+            assertThat(expect(1, run(cluster, "maintain", "--run", "true", "--yes"))
+                            .out())
+                    .contains("run " + id, "holds the maintenance lock");
 
             node.sh("touch /run/repaired");
-            assertThat(expect(0, failed.program().run("maintain", "--resume", id, "--yes", "-v")).out()).contains("example 1 -> 2");
-            assertThat(node.sh("dpkg-query -W -f '${Status} ${Version} ' example; cat /etc/example.conf; [ ! -e %s ]".formatted(LOCK)).strip()).isEqualTo("install ok installed 2 modified");
-            assertThat(expect(0, run(cluster, "maintain", "--upgrade", "--yes")).out()).contains("nothing to do");
-            assertThat(expect(0, failed.program().run("history", id)).out()).contains("upgrade 1 package", "nothing to undo");
+            assertThat(expect(0, failed.program().run("maintain", "--resume", id, "--yes", "-v"))
+                            .out())
+                    .contains("example 1 -> 2");
+            assertThat(node.sh("dpkg-query -W -f '${Status} ${Version} ' example; cat /etc/example.conf; [ ! -e %s ]"
+                                    .formatted(LOCK))
+                            .strip())
+                    .isEqualTo("install ok installed 2 modified");
+            assertThat(expect(0, run(cluster, "maintain", "--upgrade", "--yes")).out())
+                    .contains("nothing to do");
+            assertThat(expect(0, failed.program().run("history", id)).out())
+                    .contains("upgrade 1 package", "nothing to undo");
             expect(0, failed.program().run("history", "verify"));
         }
     }
@@ -77,11 +107,14 @@ class MaintainRealTest {
         try (RealCluster cluster = RealCluster.standalone(1, Release.TRIXIE)) {
             RealNode node = cluster.nodes().getFirst();
             node.sh(PUBLISH + "install_example; publish pve-manager 10.0.1");
-            assertThat(expect(1, run(cluster, "maintain", "--upgrade", "--yes")).out()).contains("major release of pve-manager");
+            assertThat(expect(1, run(cluster, "maintain", "--upgrade", "--yes")).out())
+                    .contains("major release of pve-manager");
             node.sh(PUBLISH + "publish example 2 'Conflicts: sudo'; apt-mark auto sudo");
-            assertThat(expect(1, run(cluster, "maintain", "--upgrade", "--yes")).out()).contains("would remove sudo");
+            assertThat(expect(1, run(cluster, "maintain", "--upgrade", "--yes")).out())
+                    .contains("would remove sudo");
             node.sh("echo 'deb [trusted=yes] http://127.0.0.1:9/ ./' >/etc/apt/sources.list.d/updates.list");
-            assertThat(expect(1, run(cluster, "maintain", "--upgrade", "--yes")).out()).contains("apt-get update failed");
+            assertThat(expect(1, run(cluster, "maintain", "--upgrade", "--yes")).out())
+                    .contains("apt-get update failed");
         }
     }
 
@@ -98,10 +131,14 @@ class MaintainRealTest {
         String id = failed.json().get("run").asString();
         expect(0, failed.program().run("maintain", "--abort", id, "--yes"));
         cluster.node("pve3").sh("test ! -e " + LOCK);
-        assertThat(expect(2, failed.program().run("maintain", "--resume", id, "--yes")).err()).contains("was aborted");
+        assertThat(expect(2, failed.program().run("maintain", "--resume", id, "--yes"))
+                        .err())
+                .contains("was aborted");
 
         cluster.node("pve3").stopCorosync();
-        assertThat(expect(1, run(cluster, "maintain", "-l", "pve1", "--run", command, "--yes")).out()).contains("pve3");
+        assertThat(expect(1, run(cluster, "maintain", "-l", "pve1", "--run", command, "--yes"))
+                        .out())
+                .contains("pve3");
         assertThat(Files.readAllLines(log)).hasSize(2);
     }
 }

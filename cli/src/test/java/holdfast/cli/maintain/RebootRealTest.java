@@ -1,19 +1,20 @@
 package holdfast.cli.maintain;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.Program;
+import holdfast.probe.ScriptFile;
 import holdfast.process.Subprocess;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import holdfast.cli.Program;
-import java.net.InetAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
-import holdfast.cli.Invocation;
-import holdfast.probe.ScriptFile;
-import java.net.ServerSocket;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A real reboot, of a QEMU guest in software emulation. */
 @Tag("containers")
@@ -26,12 +27,16 @@ class RebootRealTest {
 
     @Test
     void nodeIsUpgradedAndRebootedOnce() throws Exception {
-        assertThat(shell(Path.of("../lab/image/vm").toAbsolutePath() + " . 2>&1", "").exitStatus()).isZero();
+        assertThat(shell(Path.of("../lab/image/vm").toAbsolutePath() + " . 2>&1", "")
+                        .exitStatus())
+                .isZero();
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-        Files.writeString(directory.resolve("known_hosts"), "[127.0.0.1]:%d %s".formatted(port, Files.readString(directory.resolve("hostkey.pub"))));
+        Files.writeString(
+                directory.resolve("known_hosts"),
+                "[127.0.0.1]:%d %s".formatted(port, Files.readString(directory.resolve("hostkey.pub"))));
         Path config = Files.writeString(directory.resolve("ssh_config"), """
                 Host vm
                   HostName 127.0.0.1
@@ -49,11 +54,18 @@ class RebootRealTest {
                 """.formatted(port)).directory(directory.toFile());
         try (Subprocess guest = Subprocess.start(qemu)) {
             Subprocess.Capture errors = guest.captureErrors();
-            assertThat(shell("for i in $(seq 100); do ssh -F ssh_config vm 'systemctl is-system-running --wait; true' && exit; sleep 3; done; false", "").exitStatus())
-                    .as(errors.text()).isZero();
-            String bootId = onGuest(ScriptFile.beside(RebootRealTest.class, "publish.sh")
-                    + "install_example; publish example 2 '' 'touch /run/reboot-required'; cat /proc/sys/kernel/random/boot_id");
-            String[] maintain = {"maintain", "-i", "vm,", "-F", config.toString(), "--upgrade", "--reboot", "if-needed", "--yes"};
+            assertThat(shell(
+                                    "for i in $(seq 100); do ssh -F ssh_config vm 'systemctl is-system-running --wait; true' && exit; sleep 3; done; false",
+                                    "")
+                            .exitStatus())
+                    .as(errors.text())
+                    .isZero();
+            String bootId = onGuest(
+                    ScriptFile.beside(RebootRealTest.class, "publish.sh")
+                            + "install_example; publish example 2 '' 'touch /run/reboot-required'; cat /proc/sys/kernel/random/boot_id");
+            String[] maintain = {
+                "maintain", "-i", "vm,", "-F", config.toString(), "--upgrade", "--reboot", "if-needed", "--yes"
+            };
 
             Invocation first = Program.in(directory.resolve("state")).run(maintain);
 
@@ -66,12 +78,20 @@ class RebootRealTest {
 
     private String onGuest(String script) throws Exception {
         Subprocess.Result result = shell("ssh -F ssh_config vm sh", script);
-        assertThat(result.exitStatus()).as(new String(result.errors(), StandardCharsets.UTF_8)).isZero();
+        assertThat(result.exitStatus())
+                .as(new String(result.errors(), StandardCharsets.UTF_8))
+                .isZero();
         return new String(result.output(), StandardCharsets.UTF_8);
     }
 
     private Subprocess.Result shell(String command, String input) throws Exception {
         Path file = Files.writeString(directory.resolve("input"), input);
-        return Subprocess.run(new ProcessBuilder("sh", "-c", command).directory(directory.toFile()).redirectInput(file.toFile()), Duration.ofMinutes(15), 1 << 20, 1 << 20);
+        return Subprocess.run(
+                new ProcessBuilder("sh", "-c", command)
+                        .directory(directory.toFile())
+                        .redirectInput(file.toFile()),
+                Duration.ofMinutes(15),
+                1 << 20,
+                1 << 20);
     }
 }

@@ -1,0 +1,94 @@
+package holdfast.maintenance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import holdfast.node.NodeException;
+import holdfast.probe.ScriptFile;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The parsers, on output that was recorded on Proxmox VE 9.2 with Ceph 18. */
+class NodeOutputTest {
+
+    private static final String CEPH = ScriptFile.beside(NodeOutputTest.class, "ceph-status.json");
+    private static final String OSDS = ScriptFile.beside(NodeOutputTest.class, "osds.txt");
+    private static final String SIMULATION = ScriptFile.beside(NodeOutputTest.class, "simulation.txt");
+    private static final String TASKS =
+            "[{\"id\":\"103\",\"node\":\"pve3\",\"starttime\":1798326077,\"status\":\"RUNNING\",\"type\":\"qmigrate\"}]";
+
+    @Test
+    void cephIsCleanDespiteNoout() {
+        assertThat(CephRecovery.parse(CEPH, OSDS)).isEqualTo(new CephRecovery(List.of(), Set.of("osd.2")));
+        assertThat(CephRecovery.parse(CEPH.replace("active+clean", "active+clean+scrubbing+deep"), OSDS)
+                        .faults())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            active+clean     | active+undersized+degraded | 17 placement groups
+            active+clean     | stale+active+clean         | 17 placement groups
+            pgs_by_state     | renamed                    | 17 placement groups
+            "available":true | "available":false          | no active manager
+            "num_mons":3     | "num_mons":4               | out of quorum
+            HEALTH_WARN      | HEALTH_ERR                 | HEALTH_ERR
+            osd.1 up         | osd.1 down                 | osd.1 is down
+            """)
+    void cephIsNotClean(String recorded, String changed, String fault) {
+        assertThat(CephRecovery.parse(CEPH.replace(recorded, changed), OSDS.replace(recorded, changed))
+                        .faults())
+                .singleElement()
+                .asString()
+                .contains(fault);
+    }
+
+    @Test
+    void incompleteOutputIsRejected() {
+        assertThatThrownBy(() -> CephRecovery.parse(CEPH, "")).hasMessageContaining("different numbers");
+        assertThatThrownBy(() -> CephRecovery.parse(CEPH, OSDS.replace("exists", "other")))
+                .hasMessageContaining("unrecognized");
+        assertThatThrownBy(() -> PackageChange.simulated("")).hasMessageContaining("no summary");
+        assertThatThrownBy(() -> PackageChange.simulated(SIMULATION + "Remv ?\n"))
+                .hasMessageContaining("unrecognized");
+        assertThatThrownBy(() -> SshOperations.tasks("pve3", true, "")).hasMessageContaining("not a JSON array");
+    }
+
+    @Test
+    void simulationListsChanges() {
+        assertThat(PackageChange.simulated(SIMULATION))
+                .hasSize(3)
+                .startsWith(new PackageChange("pve-cluster", "9.1.6+roll1", "9.1.6+roll3"))
+                .allMatch(change -> change.refusal().isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Remv proxmox-ve [9.0.0]                                      | would remove proxmox-ve
+            Inst base-files [12.4+deb12u5] (13.8 Debian:13/stable [all]) | major release of base-files
+            Inst ceph-base [18.2.4-pve3] (19.2.0-pve2 Proxmox [amd64])   | major release of ceph-base
+            """)
+    void harmfulChangeIsRefused(String line, String reason) {
+        assertThat(PackageChange.simulated(SIMULATION + line).getLast().refusal())
+                .get()
+                .asString()
+                .contains(reason);
+    }
+
+    @Test
+    void consolesAndOtherMembersWorkDoNotBlock() throws NodeException {
+        assertThat(SshOperations.tasks("pve3", false, TASKS))
+                .containsExactly("the task qmigrate 103 is running on pve3");
+        assertThat(SshOperations.tasks("pve3", true, TASKS.replace("qmigrate", "qmclone")))
+                .hasSize(1);
+        assertThat(SshOperations.tasks("pve3", false, TASKS.replace("qmigrate", "qmclone")))
+                .isEmpty();
+        assertThat(SshOperations.tasks("pve3", true, TASKS.replace("qmigrate", "vncproxy")))
+                .isEmpty();
+        assertThat(SshOperations.tasks("pve3", false, "fix run-1\n[]"))
+                .containsExactly("run run-1 holds the lock on pve3");
+    }
+}
