@@ -77,7 +77,7 @@ public final class Maintenance {
             for (MaintainedNode node : lane) {
                 if (!outcomes.containsKey(node.name())) {
                     finish(
-                            mayProceed && !hasFailed(node) || state.step(node) == Step.DONE
+                            (mayProceed && !hasFailed(node)) || state.step(node) == Step.DONE
                                     ? maintain(node)
                                     : notStarted(node));
                 }

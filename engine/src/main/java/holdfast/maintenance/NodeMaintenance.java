@@ -61,7 +61,7 @@ final class NodeMaintenance {
                 case SCAN -> scan();
                 case DONE -> throw new IllegalStateException();
             }
-            tracker.save(tracker.state().at(Step.values()[step.ordinal() + 1]));
+            tracker.save(tracker.state().at(step.next()));
         }
     }
 

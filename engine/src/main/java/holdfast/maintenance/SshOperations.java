@@ -164,7 +164,8 @@ public final class SshOperations implements Operations {
             return PackageChange.simulated(
                     output(node, execute(node, APT_LIMIT, readOnly ? "simulate read-only" : "simulate")));
         } catch (IllegalArgumentException e) {
-            throw new NodeException(e, Phase.PROBE, "the upgrade could not be simulated: %s", e.getMessage());
+            throw new NodeException(
+                    e, Phase.PROBE, "the upgrade could not be simulated: %s", String.valueOf(e.getMessage()));
         }
     }
 

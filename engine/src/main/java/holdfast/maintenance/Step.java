@@ -1,5 +1,7 @@
 package holdfast.maintenance;
 
+import java.util.List;
+
 /** The steps for one node, in order. Journals store their names. Each step can be repeated after an interruption. */
 public enum Step {
     GATE,
@@ -17,6 +19,11 @@ public enum Step {
     /** Whether a node at this step may have flags set or guests elsewhere. */
     boolean holdsNode() {
         return this != GATE && compareTo(SCAN) < 0;
+    }
+
+    Step next() {
+        List<Step> all = List.of(values());
+        return all.get(all.indexOf(this) + 1);
     }
 
     public String label() {

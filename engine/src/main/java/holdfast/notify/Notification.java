@@ -214,7 +214,7 @@ public record Notification(List<Event> events, Map<String, String> conditions) {
                 switch (condition.kind()) {
                     case PRESENT -> present.add(condition.subject());
                     case UNTOLD -> unknown.add(condition.subject() + "\n" + condition.check());
-                    case FAILING, LOST, WAIVER_EXPIRED, RUN_FAILED -> {}
+                    case FAILING, LOST, WAIVER_EXPIRED, RUN_FAILED, MAINTENANCE -> {}
                 }
             }
             return new RunCoverage(unreachable, present, unknown, run);

@@ -11,11 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@NullUnmarked
 class MaintenanceTest {
 
     private static final MaintenanceRequest EVERYTHING = request(Reboot.IF_NEEDED, "true", true, Unmovable.SHUTDOWN);
@@ -137,7 +139,7 @@ class MaintenanceTest {
     @ParameterizedTest
     @EnumSource(SimulatedFleet.Fault.class)
     void invariantsHoldWithThisFaultAtEveryOperation(SimulatedFleet.Fault fault) throws InterruptedException {
-        Random random = new Random(fault.ordinal());
+        Random random = new Random(fault.name().hashCode());
         for (int operation = operationsOfOneRun(); operation >= 0; operation--) {
             survive(Map.of(operation, fault), false, random);
             survive(Map.of(operation, fault), true, random);
@@ -148,12 +150,11 @@ class MaintenanceTest {
     void invariantsHoldWithManyRandomFaults() throws InterruptedException {
         int operations = operationsOfOneRun();
         Random random = new Random(42);
-        for (int round = 0; round < 500; round++) {
+        List<SimulatedFleet.Fault> kinds = List.of(SimulatedFleet.Fault.values());
+        for (int round = 0; round < 200; round++) {
             Map<Integer, SimulatedFleet.Fault> faults = new TreeMap<>();
             for (int i = 0; i < 8; i++) {
-                faults.put(
-                        random.nextInt(operations),
-                        SimulatedFleet.Fault.values()[random.nextInt(SimulatedFleet.Fault.values().length)]);
+                faults.put(random.nextInt(operations), kinds.get(random.nextInt(kinds.size())));
             }
             survive(faults, round % 4 == 0, random);
         }

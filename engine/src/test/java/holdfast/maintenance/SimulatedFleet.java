@@ -20,15 +20,19 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.NullUnmarked;
 
 /**
  * Clusters with HA, Ceph and guests, in which every operation takes simulated time. It records each violation of the
  * invariants, and can kill the controller or inject a fault at any operation.
  */
+@NullUnmarked
 final class SimulatedFleet implements Operations, Pacing, Recorder {
 
     /** The controller's process ends here. Nothing may catch this. */
-    static final class Killed extends Error {}
+    static final class Killed extends Error {
+        private static final long serialVersionUID = 1L;
+    }
 
     enum Fault {
         /** The controller is killed before the operation. */
@@ -393,7 +397,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                     () -> node.jobs.put(
                             job.name(),
                             Optional.of(new JobResult(
-                                    fault == null || (job instanceof Job.Upgrade && fault == Fault.JOB_DOES_NOTHING)
+                                    (fault == null || (job instanceof Job.Upgrade && fault == Fault.JOB_DOES_NOTHING))
                                             ? perform(node, job)
                                             : fault == Fault.JOB_DOES_NOTHING,
                                     "output"))));
