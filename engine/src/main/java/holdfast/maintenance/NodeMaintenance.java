@@ -1,6 +1,7 @@
 package holdfast.maintenance;
 
 import holdfast.node.NodeException;
+import holdfast.node.Phase;
 import holdfast.text.Plural;
 import java.time.Duration;
 import java.time.Instant;
@@ -256,7 +257,11 @@ final class NodeMaintenance {
                         ? List.of("the node is shutting down")
                         : List.of();
             } catch (NodeException e) {
-                throw new NodeException(e, e.phase(), "the node is not back yet\n%s", e.why());
+                // The details of a refused connection would mislead here, but not those of a node that is up and
+                // broken.
+                throw e.phase() == Phase.PROBE
+                        ? e
+                        : new NodeException(e, e.phase(), "the node is not back yet\n%s", e.why());
             }
         });
     }
