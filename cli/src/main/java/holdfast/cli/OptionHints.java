@@ -33,7 +33,9 @@ final class OptionHints {
             Map.entry("--list-tags", "run 'holdfast checks' to list the checks; -t with an unknown tag lists the tags"),
             Map.entry("--list-tasks", "run 'holdfast checks' to list the checks"),
             Map.entry("--syntax-check", "run 'holdfast inventory list --strict' to validate without connecting"),
-            Map.entry("--dry-run", "run 'holdfast fix --check' to show the plan without changing anything"),
+            Map.entry(
+                    "--dry-run",
+                    "run 'holdfast fix --check' or 'holdfast maintain --check' to show the plan without changing anything"),
             Map.entry("-auto-approve", "use --yes to skip the confirmation prompt"),
             Map.entry("--auto-approve", "use --yes to skip the confirmation prompt"),
             Map.entry("--force-yes", "use --yes to skip the confirmation prompt"),
@@ -50,6 +52,7 @@ final class OptionHints {
 
     private static final Map<String, String> COMMANDS = Map.ofEntries(
             Map.entry("plan", "fix --check --diff"),
+            Map.entry("upgrade", "maintain --upgrade"),
             Map.entry("apply", "fix"),
             Map.entry("harden", "fix"),
             Map.entry("remediate", "fix"),

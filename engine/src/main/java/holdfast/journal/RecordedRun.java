@@ -111,7 +111,8 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
             return Outcome.DRY_RUN;
         }
         if (targets.stream().anyMatch(target -> stateOf(target).isEmpty())) {
-            return Outcome.INTERRUPTED;
+            // Maintenance records no outcome for a node that it stopped on.
+            return started().command().equals("maintain") ? Outcome.PARTLY_APPLIED : Outcome.INTERRUPTED;
         }
         if (states.contains(Entry.State.ROLLED_BACK)) {
             return Outcome.ROLLED_BACK;

@@ -54,7 +54,7 @@ public record GuestMove(String guest, Action action, boolean managed, String det
     Optional<String> refusal(MaintenanceRequest request) {
         if (action == Action.RESTART && !request.restartContainers()) {
             return Optional.of(
-                    "%s is a running container, which moves only by a restart; allow that with --restart-containers"
+                    "%s is a running container, which needs a restart migration; allow that with --restart-containers"
                             .formatted(guest));
         }
         if (action == Action.SHUTDOWN && request.unmovable() == MaintenanceRequest.Unmovable.REFUSE) {

@@ -65,7 +65,7 @@ public record NodeOutcome(
                 rebooted);
     }
 
-    /** A node that stopped gets no outcome in the journal, so the history lists its run as interrupted. */
+    /** A node that stopped gets no outcome in the journal, because it can be resumed. */
     Entry entry(Instant at) {
         String changed = packages.stream().map(PackageChange::describe).collect(Collectors.joining(", "));
         String why = String.join("; ", reasons);

@@ -67,7 +67,7 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:all nodes were maintained or needed nothing",
-            "1:a node was refused or the plan was declined; nothing is left set",
+            "1:a node was refused or the plan was declined; no flags or locks remain",
             "2:usage, inventory or policy error; no node was changed",
             "3:the run could not be stored, or a notification could not be delivered",
             "4:a step failed; resume or abort the run",
@@ -105,7 +105,7 @@ public final class MaintainCommand implements Callable<Integer> {
     @Option(
             names = "--abort",
             paramLabel = "RUN",
-            description = "End such a run: clear its flags, return its guests and release its lock")
+            description = "End a stopped or interrupted run: clear its flags, return its guests and release its lock")
     private @Nullable String abort;
 
     @Option(
@@ -278,7 +278,7 @@ public final class MaintainCommand implements Callable<Integer> {
                         id);
                 code = archive.broken() ? Math.max(code, 3) : code;
                 console.result(Optional.of(id), plans, outcomes, code);
-                console.next(state, outcomes);
+                console.next(state, outcomes, yes);
                 return code;
             }
         }

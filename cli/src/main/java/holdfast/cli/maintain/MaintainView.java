@@ -58,7 +58,7 @@ final class MaintainView {
             }
         }
         out.println();
-        out.println("Plan: %s to maintain, %d with nothing to do, %d blocked."
+        out.println("Plan: %s to maintain, %d with nothing to do, %d in clusters with a refused node."
                 .formatted(
                         Plural.count(possible.size(), "node"),
                         plans.stream().filter(plan -> !plan.hasWork()).count(),
@@ -142,7 +142,9 @@ final class MaintainView {
                             ? screen.paint(status + " at step " + outcome.step().label(), "31")
                             : status + (outcome.rebooted() ? ", rebooted" : ""));
             packages("changed", outcome.packages());
-            outcome.reasons().forEach(reason -> line("reason", reason));
+            for (int i = 0; i < outcome.reasons().size(); i++) {
+                line(i == 0 ? "reason" : "", outcome.reasons().get(i));
+            }
             outcome.stillSet().forEach(set -> line("still set", set));
         }
         if (!outcomes.isEmpty()) {
@@ -155,14 +157,15 @@ final class MaintainView {
         }
     }
 
-    void next(MaintenanceState state, List<NodeOutcome> outcomes) {
+    void next(MaintenanceState state, List<NodeOutcome> outcomes, boolean yes) {
+        String confirmed = yes ? " --yes" : "";
         if (!state.wasAborted()
                 && outcomes.stream()
                         .anyMatch(outcome -> outcome.failed() || outcome.status() == NodeOutcome.Status.NOT_STARTED)) {
-            out.println("to continue:  " + command("--resume", state.origin()));
+            out.println("to continue:  " + command("--resume", state.origin()) + confirmed);
         }
         if (outcomes.stream().anyMatch(outcome -> !outcome.stillSet().isEmpty())) {
-            out.println("to clear:     " + command("--abort", state.origin()));
+            out.println("to abort:     " + command("--abort", state.origin()) + confirmed);
         }
     }
 
