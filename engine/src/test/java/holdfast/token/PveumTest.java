@@ -47,7 +47,7 @@ final class PveumTest {
         assertThat(config.tokens()).containsKey("j\u00f8rn@pve!api");
         assertThat(words(Pveum.remove(own))).containsExactly("user", "token", "remove", "j\u00c3\u00b8rn@pve", "api");
         assertThat(new ApiCall("/version", "it").script(own, Secret.of("0123-4567-89ab".toCharArray()), 8006))
-                .contains("'j%C3%B8rn@pve!api=0123-4567-89ab'");
+                .contains("'j%C3%B8rn@pve!api=''0123-4567-89ab'");
         assertThat(config.nativeForm(Principal.token("ci@pve!api"))).isEqualTo(Principal.token("ci@pve!api"));
 
         Path there = Files.write(Files.createTempFile("user", ".cfg"), file);
