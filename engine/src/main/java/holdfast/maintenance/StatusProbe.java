@@ -46,7 +46,7 @@ final class StatusProbe {
                 (sections, load) -> status(sections, load, controller));
     }
 
-    private static NodeStatus status(Sections sections, Reading<MemberLoad> load, Controller controller) {
+    static NodeStatus status(Sections sections, Reading<MemberLoad> load, Controller controller) {
         boolean isProxmox = section(sections, "pve").ok();
         String bootId = sections.required("boot").strip();
         if (!bootId.matches("[0-9a-f-]{36}")) {

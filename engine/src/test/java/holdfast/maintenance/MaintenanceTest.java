@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;
@@ -223,6 +224,18 @@ class MaintenanceTest {
         fleet.locks.put("a", "another run");
         assertThat(resume(EVERYTHING, true).getFirst().reasons()).containsExactly("another run");
         assertThat(fleet.guests.get("vm:101").node).isEqualTo("a2");
+    }
+
+    @Test
+    void controllerIsNeverTakenDown() throws InterruptedException {
+        busyCluster();
+        fleet.nodes.get("a1").controllerGuests = Set.of("vm:101");
+        fleet.nodes.get("a2").isController = true;
+        fleet.nodes.get("a3").controllerGuests = Set.of("ct:200");
+        List<NodePlan> plans = plan(EVERYTHING);
+        assertThat(plans.get(0).refusals()).isEmpty();
+        assertThat(plans.get(1).refusals()).singleElement().asString().contains("running on this node");
+        assertThat(plans.get(2).refusals()).singleElement().asString().contains("running in ct:200");
     }
 
     @Test

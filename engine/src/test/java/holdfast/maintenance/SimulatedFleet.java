@@ -59,6 +59,8 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         boolean haMaintenance;
         boolean noout;
         boolean neverReturns;
+        boolean isController;
+        Set<String> controllerGuests = Set.of();
         int commands;
         final Set<String> failedUnits = new HashSet<>();
         final List<OpenFinding> findings = new ArrayList<>();
@@ -269,8 +271,8 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                             .collect(Collectors.toSet()),
                     Set.of(),
                     false,
-                    false,
-                    Set.of());
+                    node.isController,
+                    node.controllerGuests);
         });
     }
 
