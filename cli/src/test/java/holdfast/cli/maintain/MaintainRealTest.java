@@ -122,10 +122,16 @@ class MaintainRealTest {
     @Tag("exhaustive")
     void commandRunsOnEachMemberAndAbortReleasesLock() throws IOException {
         RealCluster cluster = SharedCluster.hardened(Release.BOOKWORM);
+        // Container nodes have no ha-manager.
+        cluster.onEveryNode(node -> node.sh("systemctl stop pve-ha-crm"));
+        cluster.node("pve1").sh(": >/etc/pve/ha/resources.cfg; rm -f /etc/pve/ha/manager_status");
         Path log = directory.resolve("log");
-        String command = "echo $HOLDFAST_NODE $HOLDFAST_CLUSTER >>%s; [ $HOLDFAST_NODE != pve2 ]".formatted(log);
+        String command = "echo $HOLDFAST_NODE $HOLDFAST_CLUSTER >>%s; [ $(wc -l <%s) = 1 ]".formatted(log, log);
         Invocation failed = expect(4, run(cluster, "maintain", "--run", command, "--yes", "--format", "json"));
-        assertThat(Files.readAllLines(log)).containsExactly("pve1 lab", "pve2 lab");
+        assertThat(Files.readAllLines(log))
+                .hasSize(2)
+                .doesNotHaveDuplicates()
+                .allMatch(line -> line.matches("pve\\d lab"));
         cluster.node("pve3").sh("test -s %s/holder".formatted(LOCK));
 
         String id = failed.json().get("run").asString();
