@@ -6,6 +6,7 @@ import holdfast.change.WithdrawnContent;
 import holdfast.text.Digests;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A file that a fix replaces, with its content at each stage. The diff is generated from the same content that is
@@ -36,6 +37,11 @@ public record PlannedFile(
 
     /** pmxcfs refuses larger files with EFBIG (pve-cluster, memdb.h). */
     static final int LIMIT = 1024 * 1024;
+
+    /** The URLs in these files can contain credentials, also in their paths. */
+    private static final Pattern WITH_URLS = Pattern.compile("/etc/apt/.*|/etc/pve/datacenter\\.cfg");
+
+    private static final Pattern USER_INFO = Pattern.compile("(?<=://)[^/\\s]*@");
 
     /** Whether the file is on the cluster file system, which has no per-file owners or modes. */
     boolean onClusterFileSystem() {
@@ -76,7 +82,10 @@ public record PlannedFile(
         return text.map(Digests::sha256).orElse(ABSENT);
     }
 
-    /** The unified diff with three lines of context, as {@code diff -u} prints it; empty when nothing changes. */
+    /**
+     * The unified diff as {@code diff -u} prints it; empty when nothing changes. It appears in reports, so it omits the
+     * credentials in URLs, and the unchanged lines of files that typically have them.
+     */
     public List<String> diff() {
         return keptOnNode ? List.of() : diff(named, before, after);
     }
@@ -88,7 +97,11 @@ public record PlannedFile(
         List<String> old = lines(before);
         String from = before.isPresent() ? name : "/dev/null";
         String to = after.isPresent() ? name : "/dev/null";
-        List<String> diff = UnifiedDiffUtils.generateUnifiedDiff(from, to, old, DiffUtils.diff(old, lines(after)), 3);
+        int context = WITH_URLS.matcher(name).matches() ? 0 : 3;
+        List<String> diff =
+                UnifiedDiffUtils.generateUnifiedDiff(from, to, old, DiffUtils.diff(old, lines(after)), context).stream()
+                        .map(line -> USER_INFO.matcher(line).replaceAll("***@"))
+                        .toList();
         // Creating or removing an empty file is a change with no lines to show.
         return diff.isEmpty() ? List.of("--- " + from, "+++ " + to) : diff;
     }

@@ -30,6 +30,23 @@ final class PlannedFileTest {
     }
 
     @Test
+    void diffOmitsCredentialsInUrls() {
+        String options = "http_proxy: http://me:SECRET@proxy\nmigration: ";
+        assertThat(PlannedFile.diff(
+                        "/etc/pve/datacenter.cfg",
+                        Optional.of(options + "insecure\n"),
+                        Optional.of(options + "secure\n")))
+                .endsWith("@@ -2,1 +2,1 @@", "-migration: insecure", "+migration: secure");
+        String vendor = "deb https://vendor.example/SECRET/ stable main\n";
+        assertThat(PlannedFile.diff(
+                        "/etc/apt/sources.list",
+                        Optional.of(vendor + "deb https://me:SECRET@mirror.example/ trixie main\n"),
+                        Optional.of(vendor)))
+                .contains("-deb https://***@mirror.example/ trixie main")
+                .noneMatch(line -> line.contains("SECRET"));
+    }
+
+    @Test
     void createdAndDeletedFilesAreComparedWithDevNull() {
         assertThat(PlannedFile.diff("/etc/x", Optional.empty(), Optional.of("a\nb\n")))
                 .containsExactly("--- /dev/null", "+++ /etc/x", "@@ -0,0 +1,2 @@", "+a", "+b");
