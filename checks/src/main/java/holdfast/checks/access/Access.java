@@ -9,6 +9,7 @@ import holdfast.access.Permissions;
 import holdfast.access.Principal;
 import holdfast.access.Realm;
 import holdfast.access.SecondFactors;
+import holdfast.access.TemporaryRole;
 import holdfast.access.UserConfig;
 import holdfast.access.UserConfig.Token;
 import holdfast.access.UserConfig.User;
@@ -490,14 +491,15 @@ final class Access {
 
     /**
      * Whether a usable administrator account exists: an active {@code root@pam}, or another administrator who can log
-     * in.
+     * in. A temporary grant does not count.
      */
     boolean hasAdministrator() {
+        Access permanent = with(TemporaryRole.without(config()));
         return config().user(UserConfig.ROOT)
                         .filter(root -> root.isActive(now()))
                         .isPresent()
                 || config().users().values().stream()
-                        .anyMatch(user -> isAdministrative(Principal.user(user.id())) && canLogIn(user));
+                        .anyMatch(user -> permanent.isAdministrative(Principal.user(user.id())) && canLogIn(user));
     }
 
     /** Whether evaluating this many users and tokens on every path would exceed the lookup limit. */

@@ -360,6 +360,27 @@ final class PveumFixTest {
                 .refusesToFix("no administrator would be able to log in after the fix");
     }
 
+    @Test
+    void temporaryAdministratorDoesNotReplaceTheLastPermanentOne() {
+        String anna = WITH_ADMINISTRATORS + "user:root@pam:0:0::::::\nuser:anna@pve:1:0::::::\n";
+        String granted = anna + "role:%1$s:Permissions.Modify,Sys.Modify:\nacl:1:/:anna@pve:%1$s:\n";
+        String policy = NARROW.replace("{ lists", "{ administrators: [anna@pve], lists");
+        assertThat(runs(bench(
+                                new Administrators(),
+                                with(granted.formatted("Admin2"))
+                                        .passwords("anna\n")
+                                        .source())
+                        .under(policy)))
+                .isNotEmpty();
+        bench(
+                        new Administrators(),
+                        with(granted.formatted("holdfast-until-20990101T000000Z-incident-1"))
+                                .passwords("anna\n")
+                                .source())
+                .under(policy)
+                .refusesToFix("no administrator would be able to log in after the fix");
+    }
+
     // ------------------------------------------------------------------ access list
 
     private static final String CHANGED = """
