@@ -161,9 +161,11 @@ public record LinuxRemoval(List<String> accounts, List<PublicKeyLine> keys) {
     }
 
     /** Omits the accounts to be expired: their keys stop working anyway, and their owner can replace the files. */
-    private List<String> keyFiles(Traces traces) {
+    static List<String> keyFiles(Traces traces) {
         return traces.keyFiles().stream()
-                .filter(file -> !accounts.contains(file.account()))
+                .filter(file -> traces.accounts().stream()
+                        .noneMatch(
+                                account -> account.isLocal() && account.name().equals(file.account())))
                 .map(Traces.KeyFile::path)
                 .distinct()
                 .sorted()
