@@ -26,8 +26,18 @@ sub open_files {
     return %open;
 }
 
+# A syslog daemon receives the journal's lines. Other forwarders open its files, or run journalctl.
+sub unread {
+    my %open = open_files();
+    my @children = map { split " ", needed("$_/children") } map { entries("/proc/$_->{MainPID}/task") } @running;
+    my $journal = grep({ $_->{Id} =~ /syslog/ } @running) || grep({ /[.]journal$/ } keys %open)
+        || grep { needed("/proc/$_/comm") eq "journalctl\n" } @children;
+    return grep({ -s && !$open{$_} } "/var/log/pveproxy/access.log", "/var/log/pve/tasks/index"),
+        @running && !$journal ? "/var/log/journal" : ();
+}
+
 my $config = active_lines($drop_in);
-my $named = $host ne "" && $config =~ /"\Q$host\E"/ && $config =~ /"$port"/;
+my $named = $host ne "" && $config =~ /\btarget="\Q$host\E"/ && $config =~ /\bport="$port"/;
 my %collector = $host eq "" || $named || !@running ? () : map { $_ => 1 } $host, (output("getent", "ahosts", $host))[0] =~ /^(\S+)/mg;
 
 my $written = (stat $stamp)[9] // 0;
@@ -74,7 +84,6 @@ for my $attempt (0 .. (@running ? $always && $config eq "" ? 1 : 6 : -1)) {
     last if $sent && $connections =~ / sending /;
 }
 
-my %open = open_files();
 my $others = join "", map { active_lines($_) } "/etc/rsyslog.conf", grep { /[.]conf$/ && $_ ne $drop_in } entries("/etc/rsyslog.d");
 my $driver = grep { -e "$_/rsyslog/lmnsd_ossl.so" } entries("/usr/lib");
 section("state", join "",
@@ -84,7 +93,7 @@ section("state", join "",
     $config eq "" ? () : $named ? "drop-in current\n" : "drop-in other\n",
     (map { "module $_\n" } grep { $others =~ /(?:load\s*=\s*"|ModLoad\s+)$_\b/i } qw(imfile imjournal)),
     (map { "running $_->{Id}\n" } @running),
-    (map { "unread $_\n" } grep { -s && !$open{$_} } "/var/log/pveproxy/access.log", "/var/log/pve/tasks/index"),
+    (map { "unread $_\n" } unread()),
     $connections,
     join(" ", "marker", $sent ? "sent" : "pending", $marker // ()) . "\n");
 section("ca", $config =~ /\Q$ca\E/ ? join "\n", needed($ca) =~ /-BEGIN CERTIFICATE-+\n([^-]+)\n/g : "");

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ForwardingTest {
 
@@ -87,6 +89,17 @@ final class ForwardingTest {
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"6514, current", "5000, other"})
+    void dropInIsComparedByItsTargetAndPort(String port, String state, @TempDir Path root) throws IOException {
+        new ScriptNode(root)
+                .moving("proc|var|usr")
+                .file(Rsyslog.DROP_IN, "action(target=\"logs\" port=\"6514\" queue.fullDelayMark=\"5000\")\n")
+                .program("systemctl", "printf 'Id=rsyslog.service\\nLoadState=loaded\\nActiveState=inactive\\n'")
+                .read(Forwarding.forwarder("logs", port, false));
+        assertThat(Files.readString(root.resolve("out"))).contains("drop-in " + state);
+    }
+
     @Test
     void ownForwarderPassesWithOneMarkedLineADay(@TempDir Path root) throws IOException {
         ScriptNode node = new ScriptNode(root)
@@ -107,7 +120,8 @@ final class ForwardingTest {
         Files.createSymbolicLink(root.resolve("proc/7/fd/5"), Path.of("socket:[42]"));
         Probe<?> probe = Forwarding.forwarder("", "", false);
 
-        node.read(probe);
+        CheckBench.bench(new Forwarding(), node.read(probe)).under(REQUIRED).fails("/var/log/journal");
+        node.file("/proc/7/task/9/children", "12 ").file("/proc/12/comm", "journalctl\n");
         CheckBench.bench(new Forwarding(), node.read(probe))
                 .under(REQUIRED)
                 .passes("vector.service sends the logs to [2001:db8::9]:514");
