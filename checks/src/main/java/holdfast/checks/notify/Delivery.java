@@ -148,7 +148,7 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                             "fix the relay in /etc/postfix/main.cf, then retry: postqueue -f");
         }
         return facts.complete()
-                ? pass("errors are sent to %s, and no mail is stuck", Plural.list(working, 5))
+                ? pass("errors are sent to %s, and no mail is stuck in Postfix", Plural.list(working, 5))
                 : unknown("the mail queue has more than 1,000 messages and was not read completely");
     }
 
