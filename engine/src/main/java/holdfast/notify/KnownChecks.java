@@ -1,10 +1,12 @@
 package holdfast.notify;
 
 import holdfast.check.CheckRegistry;
+import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -46,10 +48,22 @@ public final class KnownChecks {
         return new Notification(
                 all.events().stream()
                         .filter(event -> since(event.check())
-                                <= Integer.parseInt(notified.getOrDefault(
-                                        key(event.subject().name()), Integer.toString(seen))))
+                                <= nodes(event.subject(), run).stream()
+                                        .map(node -> notified.getOrDefault(key(node), Integer.toString(seen)))
+                                        .mapToInt(Integer::parseInt)
+                                        .max()
+                                        .orElse(seen))
                         .toList(),
                 conditions);
+    }
+
+    /** A cluster's checks have been seen once any of its members has been read. */
+    private static List<String> nodes(Condition.Scope subject, Run run) {
+        return run.clusters().stream()
+                .filter(cluster -> Condition.subject(cluster, run).equals(subject))
+                .map(ClusterResult::members)
+                .findFirst()
+                .orElse(List.of(subject.name()));
     }
 
     private static String key(String node) {

@@ -89,6 +89,19 @@ final class KnownChecksTest {
     }
 
     @Test
+    void aClusterThatWasUnreachableAtTheUpgradeGetsTheSameTreatmentLater() {
+        Finding failing = later(Status.FAIL, "too old");
+        notified(run(
+                0, List.of(node("pve1", OLD), node("pve2", OLD)), Runs.cluster("remote", "", List.of("pve2"), OLD)));
+        notified(run(1, List.of(node("pve1", OLD, failing), Runs.unreachable("pve2", "time.skew"))));
+        assertThat(notified(run(
+                        2,
+                        List.of(node("pve1", OLD, failing), node("pve2", OLD)),
+                        Runs.cluster("remote", "", List.of("pve2"), OLD, failing))))
+                .containsExactly(" ended");
+    }
+
+    @Test
     void aNewChannelIsNotifiedOfCriticalFailuresOfAllChecks() {
         assertThat(notified(OLD, later(Status.FAIL, "too old"))).containsExactly("updates.possible began");
     }
