@@ -79,6 +79,25 @@ final class HeadroomTest {
     }
 
     @Test
+    void guestsAreSpreadOverMembersWithMostFreeMemory() {
+        other("pve1", 8192);
+        other("pve3", 6144);
+        String guest = "memory: 3072\n" + NFS;
+        assertThat(without("vm:1", guest, "vm:2", guest, "vm:3", guest).targets())
+                .isEqualTo(Map.of("vm:1", "pve1", "vm:2", "pve3", "vm:3", "pve1"));
+    }
+
+    @Test
+    void guestsArePackedIfSpreadingWouldStrandOne() {
+        other("pve1", 6144);
+        other("pve3", 4096);
+        String small = "memory: 3072\n" + NFS;
+        Headroom packed = without("vm:1", "memory: 4096\n" + NFS, "vm:2", small, "vm:3", small);
+        assertThat(packed.decision()).isEqualTo(Decision.GO);
+        assertThat(packed.targets()).isEqualTo(Map.of("vm:1", "pve3", "vm:2", "pve1", "vm:3", "pve1"));
+    }
+
+    @Test
     void fragmentedMemoryCannotHostLargeGuest() {
         other("pve1", 8192);
         other("pve3", 8192);
