@@ -11,6 +11,9 @@ public final class ChecksVersion {
     /** The same for a check that has failed. */
     public static final String NEW_FAILURE = NEW + ", would fail";
 
+    /** The same for a check whose result is unknown. */
+    public static final String NEW_UNKNOWN = NEW + ", would be unknown";
+
     private ChecksVersion() {}
 
     /** Turns the result of a check that is later than the pinned version into a skip that mentions the result. */
@@ -23,7 +26,7 @@ public final class ChecksVersion {
         String result = switch (verdict) {
             case Verdict.Fail fail -> NEW_FAILURE;
             case Verdict.Pass pass -> NEW + ", would pass";
-            case Verdict.Unknown unknown -> NEW + ", would be unknown";
+            case Verdict.Unknown unknown -> NEW_UNKNOWN;
             case Verdict.NotApplicable skip -> NEW + ", would be skipped";
         };
         return new Verdict.NotApplicable(result + ": " + verdict.because());

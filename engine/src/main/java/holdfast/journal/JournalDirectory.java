@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -168,6 +169,21 @@ public final class JournalDirectory {
                         "all runs in %s have already been undone; to revert the last undo, run: holdfast undo %s",
                         directory, undo.get())
                 : new JournalException("no run in %s has changes that can be undone", directory);
+    }
+
+    /**
+     * Returns the newest run that matches.
+     *
+     * @throws JournalException if a newer journal is corrupt, since that might be the run
+     */
+    public Optional<RecordedRun> latest(Predicate<RecordedRun> matches) throws JournalException {
+        for (String id : ids().reversed()) {
+            Optional<RecordedRun> run = neverStarted(id) ? Optional.empty() : Optional.of(recorded(id));
+            if (run.filter(matches).isPresent()) {
+                return run;
+            }
+        }
+        return Optional.empty();
     }
 
     /**

@@ -28,6 +28,8 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         NODE,
         /** The restarts and shutdowns in the confirmed plan. */
         APPROVED,
+        /** Present if the node is a QDevice server. */
+        QUORUM_SERVER,
         /** Present if the gate found nothing to do. */
         UNCHANGED,
         GUESTS,
@@ -83,8 +85,8 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
             set.add("noout on " + String.join(", ", get(Key.NOOUT)));
         }
         if (step.holdsNode() && has(Key.GUESTS)) {
-            set.add("guests that may be on other members or shut down: "
-                    + Plural.list(guests().stream().map(GuestMove::guest).toList(), 20));
+            set.add("guests that may not be back: "
+                    + Plural.list(guests().stream().map(GuestMove::whereabouts).toList(), 20));
         }
         return set;
     }

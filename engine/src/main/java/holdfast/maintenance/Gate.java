@@ -14,7 +14,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
 
     static final String BOOTS = "host.boots";
     private static final String MEMBER_LOGIN = "cluster.member-login";
-    private static final String RUNNING = "updates.running";
+    static final String RUNNING = "updates.running";
 
     /** Returns the plan to show before a run. Tasks are not considered, because the run waits for them. */
     NodePlan preview(MaintainedNode node) throws InterruptedException {
@@ -30,7 +30,9 @@ record Gate(Operations operations, MaintenanceRequest request) {
     List<String> unready(MaintainedNode node) throws NodeException, InterruptedException {
         ClusterStatus cluster = operations.cluster(node);
         List<String> reasons = new ArrayList<>(cluster.faults());
-        reasons.addAll(operations.status(node.name()).notUp());
+        NodeStatus status = operations.status(node.name());
+        reasons.addAll(status.notUp());
+        reasons.addAll(status.neededElsewhere());
         reasons.addAll(cluster.haActivity());
         return reasons.isEmpty() ? operations.obstacles(node) : reasons;
     }
@@ -40,7 +42,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
         List<OpenFinding> findings = readiness(node);
         Optional<String> reboot = rebootReason(status, findings);
         if (packages.isEmpty() && reboot.isEmpty() && request.command().isEmpty()) {
-            return new NodePlan(node, List.of(), packages, reboot, List.of(), List.of(), false);
+            return new NodePlan(node, List.of(), packages, reboot, List.of(), List.of(), false, false);
         }
         ClusterStatus cluster = operations.cluster(node);
         List<GuestMove> guests = GuestMove.of(cluster);
@@ -66,7 +68,15 @@ record Gate(Operations operations, MaintenanceRequest request) {
                         || (mayReboot && finding.check().equals(BOOTS)))
                 .forEach(finding -> refusals.add(finding.describe()));
         packages.forEach(change -> change.refusal().ifPresent(refusals::add));
-        return new NodePlan(node, guests, packages, reboot, osds(status.cephDaemons()), refusals, true);
+        return new NodePlan(
+                node,
+                guests,
+                packages,
+                reboot,
+                osds(status.cephDaemons()),
+                refusals,
+                status.quorumServer().isPresent(),
+                true);
     }
 
     List<OpenFinding> readiness(MaintainedNode node) throws NodeException, InterruptedException {

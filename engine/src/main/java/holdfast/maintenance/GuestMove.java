@@ -50,12 +50,26 @@ public record GuestMove(String guest, Action action, boolean managed, String det
         return action != Action.MIGRATE;
     }
 
+    /** Names the guest and where the drain puts it. */
+    String whereabouts() {
+        return "%s (%s)"
+                .formatted(guest, action == Action.SHUTDOWN ? "shut down" : managed ? "moved by HA" : "on " + detail);
+    }
+
     /** Returns why the request does not permit this move. */
     Optional<String> refusal(MaintenanceRequest request) {
         if (action == Action.RESTART && !request.restartContainers()) {
             return Optional.of(
                     "%s is a running container, which needs a restart migration; allow that with --restart-containers"
                             .formatted(guest));
+        }
+        if (action == Action.SHUTDOWN
+                && managed
+                && guest.startsWith("vm:")
+                && request.unmovable() != MaintenanceRequest.Unmovable.STOP) {
+            return Optional.of(
+                    "%s cannot move: %s; HA powers off a VM that does not shut down in time, so shut it down, or use --unmovable stop"
+                            .formatted(guest, detail));
         }
         if (action == Action.SHUTDOWN && request.unmovable() == MaintenanceRequest.Unmovable.REFUSE) {
             return Optional.of(

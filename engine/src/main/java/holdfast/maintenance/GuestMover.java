@@ -17,6 +17,8 @@ record GuestMover(MaintainedNode node, MaintenanceRequest request, Operations op
     private static final Duration HA_REACTION = Duration.ofSeconds(60);
 
     void drain() throws StopException, InterruptedException, NodeException {
+        // A container is stopped during its migration, so the node can look empty to a resumed run.
+        awaitJobs(List.of(node.name()));
         Set<String> running = running();
         List<GuestMove> moves = tracker.state().guests().stream()
                 .filter(move -> running.contains(move.guest()))
@@ -164,9 +166,8 @@ record GuestMover(MaintainedNode node, MaintenanceRequest request, Operations op
                 && tracker.state().guests().stream()
                         .anyMatch(move -> move.managed() && move.action() == GuestMove.Action.SHUTDOWN)) {
             Instant read = tracker.now().plus(HA_REACTION);
-            tracker.await(() -> tracker.now().isBefore(read)
-                    ? List.of("HA may still have a request to stop a guest")
-                    : operations.cluster(node).haActivity());
+            tracker.await(() ->
+                    tracker.now().isBefore(read) ? List.of("HA may still have a request to stop a guest") : List.of());
         }
     }
 

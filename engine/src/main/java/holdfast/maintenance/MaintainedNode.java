@@ -23,6 +23,11 @@ public record MaintainedNode(String name, String member, String cluster, List<St
         return Stream.concat(Stream.of(name), peers.stream()).toList();
     }
 
+    /** The node alone, for queries that must not include the other members. */
+    MaintainedNode withoutPeers() {
+        return new MaintainedNode(name, member, cluster, List.of());
+    }
+
     /** Identifies the cluster. Names of clusters need not be unique. */
     Set<String> lane() {
         return Set.copyOf(members());

@@ -73,7 +73,21 @@ public final class Maintenance {
     public List<NodeOutcome> run() throws JournalException {
         state.record(journal, pacing.now());
         boolean mayProceed = state.wasAborted() || canary();
-        Lanes.run(forks, state.nodes(), MaintainedNode::lane, lane -> {
+        // A QDevice server and a member that it serves could each pass the gate just before the other goes down.
+        Map<Boolean, List<MaintainedNode>> serving =
+                state.nodes().stream().collect(Collectors.partitioningBy(this::clusterServesQuorum));
+        runLanes(forks, serving.getOrDefault(false, List.of()), mayProceed);
+        runLanes(1, serving.getOrDefault(true, List.of()), mayProceed);
+        return state.nodes().stream().map(this::outcome).toList();
+    }
+
+    private boolean clusterServesQuorum(MaintainedNode node) {
+        return node.members().stream()
+                .anyMatch(member -> state.checkpoint(member).has(Checkpoint.Key.QUORUM_SERVER));
+    }
+
+    private void runLanes(int parallel, List<MaintainedNode> nodes, boolean mayProceed) {
+        Lanes.run(parallel, nodes, MaintainedNode::lane, lane -> {
             for (MaintainedNode node : lane) {
                 if (!outcomes.containsKey(node.name())) {
                     finish(
@@ -85,7 +99,6 @@ public final class Maintenance {
             release(lane);
             return List.of();
         });
-        return state.nodes().stream().map(this::outcome).toList();
     }
 
     /** Maintains nodes alone until one has passed all steps. Returns false if one stopped. */

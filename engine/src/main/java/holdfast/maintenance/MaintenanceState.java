@@ -42,6 +42,7 @@ public final class MaintenanceState {
                                     Checkpoint.Key.NODE,
                                     Stream.concat(Stream.of(node.member(), node.cluster()), node.peers().stream())
                                             .toList())
+                            .with(Checkpoint.Key.QUORUM_SERVER, plan.servesQuorum() ? List.of("true") : List.of())
                             .with(Checkpoint.Key.APPROVED, plan.interrupted()));
         }
         return new MaintenanceState(checkpoints);
@@ -73,6 +74,22 @@ public final class MaintenanceState {
                     "a journal of maintenance %s is missing or corrupt; check with 'holdfast history verify'", origin);
         }
         return state;
+    }
+
+    /**
+     * Returns the latest run that started, resumed or aborted a maintenance.
+     *
+     * @throws JournalException if there is none, or if a newer journal is corrupt, since that might be the run
+     */
+    public static RecordedRun last(JournalDirectory runs) throws JournalException {
+        return runs.latest(run -> origin(run.entries()).isPresent())
+                .orElseThrow(() -> new JournalException(
+                        "no maintenance is recorded for this user on this machine (see 'holdfast history')"));
+    }
+
+    /** Returns the ID of the first run, if this run resumed or aborted a maintenance. */
+    public static Optional<String> continuedBy(RecordedRun run) {
+        return origin(run.entries()).filter(origin -> !origin.equals(run.id()));
     }
 
     /** Returns the state after these journal entries. */

@@ -57,7 +57,10 @@ final class NodeMaintenance {
                 case RUN -> runCommand();
                 case REBOOT -> reboot();
                 case REJOIN -> rejoin();
-                case CLEAR -> clear(true);
+                case CLEAR -> {
+                    clearNoout();
+                    clearHaMaintenance(true);
+                }
                 case MOVE_BACK -> guests.moveBack();
                 case SCAN -> scan();
                 case DONE -> throw new IllegalStateException();
@@ -72,20 +75,30 @@ final class NodeMaintenance {
             return;
         }
         lock();
+        tracker.announce("abort the maintenance at this step");
         boolean reachable = isUp();
         if (reachable) {
             guests.awaitJobs(List.of(node.name()));
             guests.awaitQueuedRequests();
         }
+        boolean hadHaMaintenance = tracker.state().has(Checkpoint.Key.HA_MAINTENANCE);
         tracker.save(tracker.state().at(Step.CLEAR));
-        clear(reachable);
+        clearNoout();
+        // The cluster's state cannot be read while any member is down, and that must not keep the lock.
+        clearHaMaintenance(false);
         tracker.save(tracker.state().at(Step.MOVE_BACK));
         if (tracker.state().has(Checkpoint.Key.GUESTS)) {
             if (!reachable) {
                 throw new StopException(
                         "the node is not up, so its guests were not returned; abort again when it is up");
             }
-            tracker.await(() -> operations.cluster(node).faults());
+            tracker.await(() -> {
+                ClusterStatus cluster = operations.cluster(node);
+                return cluster.faults().isEmpty() ? cluster.haActivity() : cluster.faults();
+            });
+            if (hadHaMaintenance) {
+                awaitEndOfHaMaintenance();
+            }
             guests.moveBack();
         }
         tracker.save(tracker.state().at(Step.GATE));
@@ -154,10 +167,15 @@ final class NodeMaintenance {
         }
         // One condition, so that no pause separates these queries from each other or from the action.
         tracker.await(() -> {
-            List<String> faults = operations.cluster(node).faults();
-            List<String> obstacles = faults.isEmpty() ? operations.obstacles(node) : faults;
-            GuestMover.refuseStarted(operations.status(node.name()).guests());
-            return obstacles;
+            List<String> unmet = new ArrayList<>(operations.tasks(node.withoutPeers()));
+            unmet.addAll(operations.cluster(node).faults());
+            if (unmet.isEmpty()) {
+                unmet.addAll(operations.obstacles(node));
+            }
+            NodeStatus status = operations.status(node.name());
+            GuestMover.refuseStarted(status.guests());
+            unmet.addAll(status.neededElsewhere());
+            return unmet;
         });
     }
 
@@ -299,23 +317,30 @@ final class NodeMaintenance {
         });
     }
 
-    private void clear(boolean isUp) throws StopException, InterruptedException, NodeException {
+    private void clearNoout() throws StopException, InterruptedException, NodeException {
         List<String> osds = tracker.state().get(Checkpoint.Key.NOOUT);
         if (!osds.isEmpty()) {
             tracker.announce("clear noout on " + String.join(", ", osds));
             operations.setNoout(node, osds, false);
             tracker.save(Checkpoint.Key.NOOUT, List.of());
         }
+    }
+
+    private void clearHaMaintenance(boolean confirm) throws StopException, InterruptedException, NodeException {
         if (tracker.state().has(Checkpoint.Key.HA_MAINTENANCE)) {
             tracker.announce("disable HA maintenance mode");
             operations.setHaMaintenance(node, false);
-            if (isUp) {
-                tracker.await(() -> operations.cluster(node).ha().inMaintenance(node.member())
-                        ? List.of("HA has not processed the request yet")
-                        : List.of());
+            if (confirm) {
+                awaitEndOfHaMaintenance();
             }
             tracker.save(Checkpoint.Key.HA_MAINTENANCE, List.of());
         }
+    }
+
+    private void awaitEndOfHaMaintenance() throws StopException, InterruptedException {
+        tracker.await(() -> operations.cluster(node).ha().inMaintenance(node.member())
+                ? List.of("HA has not processed the request yet")
+                : List.of());
     }
 
     private void scan() throws StopException, InterruptedException {

@@ -23,6 +23,8 @@ public record NodeOutcome(
         List<PackageChange> packages,
         boolean rebooted) {
 
+    private static final String STOP = "stopped";
+
     /** How far a node got. */
     public enum Status {
         DONE,
@@ -65,6 +67,11 @@ public record NodeOutcome(
                 rebooted);
     }
 
+    /** Whether a journal entry records that the maintenance stopped on its node. */
+    public static boolean isStop(Entry.Step entry) {
+        return entry.step().equals(STOP);
+    }
+
     /** A node that stopped gets no outcome in the journal, because it can be resumed. */
     Entry entry(Instant at) {
         String changed = packages.stream().map(PackageChange::describe).collect(Collectors.joining(", "));
@@ -75,7 +82,7 @@ public record NodeOutcome(
             case UNCHANGED -> new Entry.Finished(at, node.name(), Entry.State.UNCHANGED, "");
             case REFUSED -> new Entry.Finished(at, node.name(), Entry.State.REFUSED, why);
             case NOT_STARTED -> new Entry.Finished(at, node.name(), Entry.State.NOT_TOUCHED, "");
-            case STOPPED -> new Entry.Step(at, node.name(), "stopped", why);
+            case STOPPED -> new Entry.Step(at, node.name(), STOP, why);
         };
     }
 }

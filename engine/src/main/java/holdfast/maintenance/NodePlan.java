@@ -11,6 +11,7 @@ import java.util.stream.Stream;
  * @param rebootReason why the node already needs a reboot
  * @param osds its running OSDs
  * @param refusals why it cannot be maintained
+ * @param servesQuorum whether it is a QDevice server
  * @param hasWork whether there is any reason to drain it
  */
 public record NodePlan(
@@ -20,11 +21,12 @@ public record NodePlan(
         Optional<String> rebootReason,
         List<String> osds,
         List<String> refusals,
+        boolean servesQuorum,
         boolean hasWork) {
 
     /** A node that cannot be planned. */
     static NodePlan refused(MaintainedNode node, String reason) {
-        return new NodePlan(node, List.of(), List.of(), Optional.empty(), List.of(), List.of(reason), true);
+        return new NodePlan(node, List.of(), List.of(), Optional.empty(), List.of(), List.of(reason), false, true);
     }
 
     NodePlan refusing(List<String> more) {
@@ -35,6 +37,7 @@ public record NodePlan(
                 rebootReason,
                 osds,
                 Stream.concat(more.stream(), refusals.stream()).distinct().toList(),
+                servesQuorum,
                 hasWork);
     }
 

@@ -1,6 +1,7 @@
 package holdfast.maintenance;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -12,6 +13,7 @@ import java.util.Set;
  * @param jobs holdfast's running jobs
  * @param stoppedHaServices the HA daemons that are enabled but not running
  * @param rebootRequested whether a package has created {@code /run/reboot-required}
+ * @param quorumServer present if the node is a QDevice server
  * @param isController whether holdfast runs on this node
  * @param controllerGuests the guests that have one of the controller's MAC addresses
  */
@@ -24,8 +26,14 @@ public record NodeStatus(
         Set<String> jobs,
         Set<String> stoppedHaServices,
         boolean rebootRequested,
+        Optional<QuorumServer> quorumServer,
         boolean isController,
         Set<String> controllerGuests) {
+
+    /** Returns why another cluster needs this node now. */
+    List<String> neededElsewhere() {
+        return quorumServer.map(QuorumServer::obstacles).orElse(List.of());
+    }
 
     /** Returns why the node is not completely up. */
     List<String> notUp() {

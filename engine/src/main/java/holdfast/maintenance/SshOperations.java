@@ -1,7 +1,6 @@
 package holdfast.maintenance;
 
 import holdfast.check.Check;
-import holdfast.check.Severity;
 import holdfast.inventory.Assignment;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
@@ -147,15 +146,7 @@ public final class SshOperations implements Operations {
             }
             result.clusters().forEach(cluster -> findings.addAll(cluster.findings()));
         }
-        return findings.stream()
-                .filter(finding ->
-                        finding.status() == Finding.Status.FAIL || finding.status() == Finding.Status.UNKNOWN)
-                .map(finding -> new OpenFinding(
-                        finding.check(),
-                        finding.status() == Finding.Status.FAIL,
-                        finding.severity().compareTo(Severity.HIGH) >= 0,
-                        finding.message()))
-                .toList();
+        return findings.stream().map(OpenFinding::of).flatMap(Optional::stream).toList();
     }
 
     @Override

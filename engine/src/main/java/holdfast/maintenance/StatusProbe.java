@@ -25,12 +25,14 @@ final class StatusProbe {
                 units() { systemctl list-units --plain --no-legend "$@"; }
                 ha() { for unit in pve-ha-lrm pve-ha-crm; do systemctl is-active --quiet $unit || echo $unit; done; }
                 guests() { [ -z "$1" ] || grep -silE -e "$1" /etc/pve/local/qemu-server/*.conf /etc/pve/local/lxc/*.conf; }
+                qnetd() { if systemctl is-active --quiet corosync-qnetd; then echo active; timeout 10 corosync-qnetd-tool -l; fi; }
                 section boot cat /proc/sys/kernel/random/boot_id
                 section host uname -n
                 section system systemctl is-system-running
                 section failed units --state=failed
                 section jobs units 'holdfast-job-*'
                 section ha ha
+                section qnetd qnetd
                 section pve test -d /etc/pve
                 section reboot test -e /run/reboot-required
                 section controller guests %s
@@ -67,6 +69,7 @@ final class StatusProbe {
                         .collect(Collectors.toSet()),
                 firstWords(section(sections, "ha").text()),
                 section(sections, "reboot").ok(),
+                QuorumServer.parse(sections.required("qnetd")),
                 bootId.equals(controller.bootId())
                         && sections.required("host").strip().equals(controller.hostName()),
                 GUEST_FILE

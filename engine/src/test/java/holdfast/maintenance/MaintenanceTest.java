@@ -206,6 +206,56 @@ class MaintenanceTest {
     }
 
     @Test
+    void unmovableVmUnderHaNeedsPermissionToPowerOff() throws InterruptedException {
+        fleet.addGuest("vm:100", "a1", true).movable = false;
+        assertThat(plan(EVERYTHING).getFirst().refusals())
+                .singleElement()
+                .asString()
+                .contains("HA powers off", "--unmovable stop");
+        assertThat(statuses(start(request(Reboot.ALWAYS, null, false, Unmovable.STOP))))
+                .containsOnly("DONE");
+        assertRestored("");
+    }
+
+    @Test
+    void taskStartedOnDrainedNodeDelaysReboot() throws InterruptedException {
+        start(request(Reboot.ALWAYS, "false", false, Unmovable.REFUSE));
+        fleet.nodes.get("a1").tasks.add("qmrestore");
+        assertThat(resume(EVERYTHING, false).getFirst().reasons()).containsExactly("timed out after 30 min: qmrestore");
+        assertThat(fleet.reboots).isEmpty();
+    }
+
+    @Test
+    void abortReleasesLockWhileAnotherMemberIsDown() throws InterruptedException {
+        busyCluster();
+        start(request(Reboot.NEVER, "false", true, Unmovable.SHUTDOWN));
+        fleet.nodes.get("a3").system = "off";
+        assertThat(statuses(resume(EVERYTHING, true))).startsWith("STOPPED MOVE_BACK");
+        assertThat(fleet.locks).isEmpty();
+        assertThat(fleet.nodes.values()).noneMatch(node -> node.noout || node.haMaintenance);
+
+        fleet.nodes.get("a3").system = "running";
+        assertThat(statuses(resume(EVERYTHING, true))).startsWith("ABORTED");
+        assertRestored("");
+    }
+
+    @Test
+    void quorumServerIsMaintainedAfterTheOtherClusters() throws InterruptedException {
+        fleet.withCluster("b").nodes.get("a2").serves = "b";
+        assertThat(statuses(start(plain()))).containsOnly("DONE");
+        assertThat(fleet.reboots).containsExactly("a1", "b1", "b2", "b3", "a2", "a3");
+        assertRestored("");
+    }
+
+    @Test
+    void quorumServerStaysUpWhileAMemberThatItServesIsDown() throws InterruptedException {
+        fleet.withCluster("b").nodes.get("a2").serves = "b";
+        fleet.nodes.get("b1").neverReturns = true;
+        assertThat(start(plain()).get(1).reasons()).containsExactly("timed out after 30 min: b1 is absent");
+        assertThat(fleet.reboots).containsExactly("a1", "b1");
+    }
+
+    @Test
     void guestStartedOnDrainedNodePreventsReboot() throws InterruptedException {
         start(request(Reboot.ALWAYS, "false", false, Unmovable.SHUTDOWN));
         fleet.addGuest("vm:999", "a1", false);
@@ -263,7 +313,7 @@ class MaintenanceTest {
         assertThat(resume(EVERYTHING, true).getFirst().stillSet())
                 .singleElement()
                 .asString()
-                .contains("vm:100, vm:101");
+                .contains("vm:100 (moved by HA), vm:101 (on a2)");
         assertThat(fleet.locks).isEmpty();
         assertThat(fleet.nodes.get("a1").noout).isFalse();
     }

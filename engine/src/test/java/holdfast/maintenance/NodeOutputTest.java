@@ -1,12 +1,17 @@
 package holdfast.maintenance;
 
+import static holdfast.run.Runs.finding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.check.ChecksVersion;
+import holdfast.check.Severity;
 import holdfast.node.NodeException;
 import holdfast.probe.ScriptFile;
+import holdfast.result.Finding.Status;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,5 +95,20 @@ class NodeOutputTest {
                 .isEmpty();
         assertThat(SshOperations.tasks("pve3", false, "fix run-1\n[]"))
                 .containsExactly("run run-1 holds the lock on pve3");
+    }
+
+    @Test
+    void pendingRebootIsSeenDespiteWaiverOrPinnedChecks() {
+        String pinned = ChecksVersion.NEW_FAILURE + ": another kernel is selected";
+        assertThat(Stream.of(
+                                finding(Gate.RUNNING, Severity.HIGH, Status.WAIVED, "waived"),
+                                finding(Gate.RUNNING, Severity.HIGH, Status.SKIP, pinned),
+                                finding(Gate.RUNNING, Severity.HIGH, Status.SKIP, "does not apply"),
+                                finding(Gate.RUNNING, Severity.HIGH, Status.PASS, "current"),
+                                finding(Gate.BOOTS, Severity.HIGH, Status.WAIVED, "no initrd"))
+                        .flatMap(finding -> OpenFinding.of(finding).stream()))
+                .containsExactly(
+                        new OpenFinding(Gate.RUNNING, true, false, "waived"),
+                        new OpenFinding(Gate.RUNNING, true, false, pinned));
     }
 }

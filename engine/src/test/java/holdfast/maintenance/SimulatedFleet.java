@@ -60,6 +60,9 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         boolean noout;
         boolean neverReturns;
         boolean isController;
+        /** The cluster whose QDevice server this node is. */
+        String serves;
+
         Set<String> controllerGuests = Set.of();
         int commands;
         final Set<String> failedUnits = new HashSet<>();
@@ -190,7 +193,14 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     }
 
     private void takeDown(Node node, String what) {
-        peers(node)
+        if (!node.tasks.isEmpty() || node.jobs.containsValue(Optional.empty())) {
+            violations.add("%s of %s during a task or job".formatted(what, node.name));
+        }
+        Stream.concat(
+                        peers(node),
+                        nodes.values().stream()
+                                .filter(other ->
+                                        other.cluster.equals(node.serves) || node.cluster.equals(other.serves)))
                 .filter(peer -> !peer.available())
                 .forEach(peer ->
                         violations.add("%s of %s while %s is unavailable".formatted(what, node.name, peer.name)));
@@ -271,9 +281,17 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                             .collect(Collectors.toSet()),
                     Set.of(),
                     false,
+                    Optional.ofNullable(node.serves).map(this::quorumServer),
                     node.isController,
                     node.controllerGuests);
         });
+    }
+
+    private QuorumServer quorumServer(String cluster) {
+        return new QuorumServer(nodes.values().stream()
+                .filter(member -> member.cluster.equals(cluster) && member.system.equals("off"))
+                .map(member -> member.name + " is absent")
+                .toList());
     }
 
     private List<String> cephFaults(String cluster) {
@@ -394,6 +412,11 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
             Fault fault = nextJob;
             nextJob = null;
             node.jobs.put(job.name(), Optional.empty());
+            if (job instanceof Job.Migrate migrate && migrate.guest().startsWith("ct:")) {
+                Guest container = guests.get(migrate.guest());
+                container.running = false;
+                after(30, () -> container.running = true);
+            }
             after(
                     30,
                     () -> node.jobs.put(

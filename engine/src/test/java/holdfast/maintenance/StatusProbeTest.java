@@ -27,7 +27,7 @@ class StatusProbeTest {
                 .command()
                 .replace("/etc/pve/local", directory.toString())
                 .replace("test -d /etc/pve", "false");
-        Process shell = new ProcessBuilder("/bin/sh", "-c", "systemctl() { :; }\n" + script).start();
+        Process shell = new ProcessBuilder("/bin/sh", "-c", "systemctl() { [ $1 != is-active ]; }\n" + script).start();
         String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return StatusProbe.status(
                 Sections.parse(output.replace(directory.toString(), "/etc/pve/local")),

@@ -7,6 +7,8 @@ import holdfast.cli.options.RunOptions;
 import holdfast.journal.Entry;
 import holdfast.journal.JournalDirectory;
 import holdfast.journal.RecordedRun;
+import holdfast.maintenance.MaintenanceState;
+import holdfast.maintenance.NodeOutcome;
 import holdfast.result.Counts;
 import holdfast.result.Finding;
 import holdfast.result.TrendPoint;
@@ -211,9 +213,12 @@ final class HistoryView {
         if (!started.limit().isEmpty()) {
             field("limit", started.limit());
         }
-        field("checks", checks(builtIn, started.checks()));
+        if (!started.checks().isEmpty()) {
+            field("checks", checks(builtIn, started.checks()));
+        }
         field("nodes", String.join(", ", started.nodes()));
         started.undoes().ifPresent(undoneRun -> field("undoes", undoneRun));
+        MaintenanceState.continuedBy(run).ifPresent(origin -> field("continues", origin));
         undone.forEach((target, undoRecord) -> field("undone", "%s, by %s".formatted(target, undoRecord.undo())));
         stored.ifPresent(this::stored);
         run.targets().forEach(target -> target(run, target));
@@ -233,11 +238,20 @@ final class HistoryView {
         println(clean(target) + ": "
                 + finished.map(end ->
                                 end.state().label() + (end.message().isEmpty() ? "" : ", " + clean(end.message())))
-                        .orElse(run.started().check() ? "planned" : "interrupted, outcome not recorded"));
+                        .orElseGet(() -> unfinished(run, target)));
         Optional.ofNullable(run.planned().get(target)).ifPresent(plan -> plan(target, plan));
         for (Entry.Step step : run.steps(target)) {
             detail(time(step.at()), step.displayName() + (step.message().isEmpty() ? "" : ": " + step.message()));
         }
+    }
+
+    private static String unfinished(RecordedRun run, String target) {
+        if (run.started().check()) {
+            return "planned";
+        }
+        return run.steps(target).stream().anyMatch(NodeOutcome::isStop)
+                ? "stopped"
+                : "interrupted, outcome not recorded";
     }
 
     private void plan(String target, Entry.Planned plan) {

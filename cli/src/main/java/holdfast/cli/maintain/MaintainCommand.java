@@ -10,6 +10,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.fix.RecordedOptions;
 import holdfast.cli.history.Archive;
+import holdfast.cli.history.RunLookup;
 import holdfast.cli.notify.NotifyOptions;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
@@ -79,7 +80,7 @@ import picocli.CommandLine.Spec;
             "  holdfast maintain -i fleet.yml --upgrade --reboot if-needed --check",
             "  holdfast maintain -i fleet.yml --reboot always",
             "  holdfast maintain -i fleet.yml --run './firmware.sh'",
-            "  holdfast maintain --resume RUN"
+            "  holdfast maintain --resume last"
         })
 public final class MaintainCommand implements Callable<Integer> {
 
@@ -99,7 +100,10 @@ public final class MaintainCommand implements Callable<Integer> {
             description = "Skip the confirmation prompt")
     private boolean yes;
 
-    @Option(names = "--resume", paramLabel = "RUN", description = "Continue a run that stopped or was interrupted")
+    @Option(
+            names = "--resume",
+            paramLabel = "RUN",
+            description = "Continue a run that stopped or was interrupted; RUN can be 'last'")
     private @Nullable String resume;
 
     @Option(
@@ -164,7 +168,9 @@ public final class MaintainCommand implements Callable<Integer> {
                     "--limit cannot be changed for an existing run; omit it, or abort the run and start a new one");
         }
         try {
-            RecordedRun run = environment.runs().read(earlier);
+            RecordedRun run = earlier.equals(RunLookup.LAST)
+                    ? MaintenanceState.last(environment.runs())
+                    : environment.runs().read(earlier);
             try (RunGuard guard = RunGuard.of(
                     environment, MaintenanceState.read(environment.runs(), run).origin())) {
                 // The state is read again under the guard, because another process may just have ended.

@@ -90,9 +90,9 @@ final class MaintainView {
             case SHUTDOWN ->
                 "SHUT DOWN%s, and start afterward: %s"
                         .formatted(
-                                (move.managed()
-                                                ? move.guest().startsWith("vm:")
-                                                : request.unmovable() == MaintenanceRequest.Unmovable.STOP)
+                                request.unmovable() == MaintenanceRequest.Unmovable.STOP
+                                                && (!move.managed()
+                                                        || move.guest().startsWith("vm:"))
                                         ? " or power off after %d s"
                                                 .formatted(
                                                         request.shutdownLimit().toSeconds())

@@ -23,7 +23,7 @@ public final class NotifyOptions {
             names = "--notify",
             paramLabel = "TYPE=TARGET",
             description =
-                    "Report changes since the last notification to mail=ADDRESS, webhook=https://… (or webhook=@FILE containing the URL) or command=PROGRAM (JSON on standard input); repeatable. Test with 'holdfast notify test'")
+                    "Send notifications to mail=ADDRESS, webhook=https://… (or webhook=@FILE containing the URL) or command=PROGRAM (JSON on standard input); repeatable. A scan reports only changes. Test with 'holdfast notify test'")
     private List<String> channelSpecs = new ArrayList<>();
 
     @Option(

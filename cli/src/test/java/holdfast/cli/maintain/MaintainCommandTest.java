@@ -18,6 +18,7 @@ class MaintainCommandTest {
             --upgrade                          | cannot prompt for confirmation
             --resume a --abort a               | cannot be combined
             --resume 20260101T000000Z-abcdef   | not found
+            --abort last                       | no maintenance is recorded
             --resume a -l pve1                 | --limit cannot be changed
             """)
     void usageErrorsAreReportedBeforeAnyNodeIsContacted(String arguments, String message) {

@@ -86,9 +86,11 @@ class MaintainRealTest {
                     .contains("run " + id, "holds the maintenance lock");
 
             node.sh("touch /run/repaired");
-            assertThat(expect(0, failed.program().run("maintain", "--resume", id, "--yes", "-v"))
-                            .out())
-                    .contains("example 1 -> 2");
+            String resumed = expect(0, failed.program().run("maintain", "--resume", "last", "--yes", "-v"))
+                    .out();
+            assertThat(resumed).contains("example 1 -> 2");
+            String second = resumed.replaceFirst("(?s).*\\(run (\\S+)\\).*", "$1");
+            assertThat(expect(0, failed.program().run("history", second)).out()).contains("continues  " + id);
             assertThat(node.sh("dpkg-query -W -f '${Status} ${Version} ' example; cat /etc/example.conf; [ ! -e %s ]"
                                     .formatted(LOCK))
                             .strip())
@@ -96,7 +98,8 @@ class MaintainRealTest {
             assertThat(expect(0, run(cluster, "maintain", "--upgrade", "--yes")).out())
                     .contains("nothing to do");
             assertThat(expect(0, failed.program().run("history", id)).out())
-                    .contains("upgrade 1 package", "nothing to undo");
+                    .contains("pve1: stopped\n", "upgrade 1 package", "nothing to undo")
+                    .doesNotContain("continues", "\nchecks");
             expect(0, failed.program().run("history", "verify"));
         }
     }
