@@ -225,7 +225,7 @@ public final class ClusterReader {
                 headroom.targets(),
                 headroom.stranded().entrySet().stream()
                         .collect(Collectors.toMap(
-                                Map.Entry::getKey, lack -> "no other member has %s for it".formatted(lack.getValue()))),
+                                Map.Entry::getKey, lack -> "the other members lack " + lack.getValue())),
                 running,
                 known("the HA status", cluster.state().highAvailability()),
                 ceph.noout());

@@ -50,6 +50,11 @@ public record GuestMove(String guest, Action action, boolean managed, String det
         return action != Action.MIGRATE;
     }
 
+    /** Whether the guest is powered off if it ignores a shutdown. HA never powers off a container. */
+    public boolean mayPowerOff(MaintenanceRequest request) {
+        return request.unmovable() == MaintenanceRequest.Unmovable.STOP && (!managed || guest.startsWith("vm:"));
+    }
+
     /** Names the guest and where the drain puts it. */
     String whereabouts() {
         return "%s (%s)"

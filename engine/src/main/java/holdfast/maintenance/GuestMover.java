@@ -76,7 +76,10 @@ record GuestMover(MaintainedNode node, MaintenanceRequest request, Operations op
 
     private void shutDown(GuestMove move) throws StopException, InterruptedException, NodeException {
         StopException.throwIfAny(move.refusal(request).stream().toList());
-        tracker.announce("shut down " + move.guest());
+        tracker.announce("shut down " + move.guest()
+                + (move.mayPowerOff(request)
+                        ? ", or power it off after " + NodeTracker.duration(request.shutdownLimit())
+                        : ""));
         boolean force = request.unmovable() == MaintenanceRequest.Unmovable.STOP;
         Operations.JobResult result = run(node.name(), new Job.Shutdown(move.guest(), request.shutdownLimit(), force));
         if (move.managed() && result.succeeded()) {

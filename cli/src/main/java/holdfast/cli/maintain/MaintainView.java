@@ -58,7 +58,7 @@ final class MaintainView {
             }
         }
         out.println();
-        out.println("Plan: %s to maintain, %d with nothing to do, %d in clusters with a refused node."
+        out.println("Plan: %s to maintain, %d with nothing to do, %d blocked by a refusal."
                 .formatted(
                         Plural.count(possible.size(), "node"),
                         plans.stream().filter(plan -> !plan.hasWork()).count(),
@@ -90,9 +90,7 @@ final class MaintainView {
             case SHUTDOWN ->
                 "SHUT DOWN%s, and start afterward: %s"
                         .formatted(
-                                request.unmovable() == MaintenanceRequest.Unmovable.STOP
-                                                && (!move.managed()
-                                                        || move.guest().startsWith("vm:"))
+                                move.mayPowerOff(request)
                                         ? " or power off after %d s"
                                                 .formatted(
                                                         request.shutdownLimit().toSeconds())
