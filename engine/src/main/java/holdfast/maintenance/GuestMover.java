@@ -3,12 +3,14 @@ package holdfast.maintenance;
 import holdfast.node.NodeException;
 import holdfast.proxmox.HighAvailability;
 import holdfast.text.Plural;
+import holdfast.text.Shell;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Empties a node and returns its guests. Success is judged by where guests run, not by exit codes. */
 record GuestMover(MaintainedNode node, MaintenanceRequest request, Operations operations, NodeTracker tracker) {
@@ -84,13 +86,32 @@ record GuestMover(MaintainedNode node, MaintenanceRequest request, Operations op
         Operations.JobResult result = run(node.name(), new Job.Shutdown(move.guest(), request.shutdownLimit(), force));
         if (move.managed() && result.succeeded()) {
             // The command has only queued a request.
-            tracker.await(() -> operations.status(node.name()).guests().contains(move.guest())
-                    ? List.of("HA has not stopped %s yet".formatted(move.guest()))
-                    : List.of());
+            tracker.await(() -> {
+                refuseHaErrors(List.of(move));
+                return operations.status(node.name()).guests().contains(move.guest())
+                        ? List.of("HA has not stopped %s yet".formatted(move.guest()))
+                        : List.of();
+            });
         } else if (running().contains(move.guest())) {
+            refuseHaErrors(List.of(move));
             throw new StopException(
                     "%s did not shut down within %s; shut it down manually, or resume with --unmovable stop to power it off\n%s"
                             .formatted(move.guest(), NodeTracker.duration(request.shutdownLimit()), result.output()));
+        }
+    }
+
+    /** HA gives up on a container that ignores the shutdown. It keeps running, but HA no longer protects it. */
+    private void refuseHaErrors(List<GuestMove> moves) throws StopException, InterruptedException {
+        Set<String> managed =
+                moves.stream().filter(GuestMove::managed).map(GuestMove::guest).collect(Collectors.toSet());
+        if (!managed.isEmpty()) {
+            StopException.throwIfAny(tracker.retry(() -> operations.cluster(node)).ha().services().stream()
+                    .filter(service ->
+                            managed.contains(service.id()) && service.state().equals("error"))
+                    .map(service ->
+                            "HA resource %s is in state error; shut the guest down from inside, and reset its state before you resume or abort the run: ha-manager set %s --state disabled"
+                                    .formatted(service.id(), Shell.word(service.id())))
+                    .toList());
         }
     }
 
@@ -139,6 +160,7 @@ record GuestMover(MaintainedNode node, MaintenanceRequest request, Operations op
                             ? List.of()
                             : List.of(move.guest() + " is not running on this node yet"));
         }
+        refuseHaErrors(moves);
     }
 
     /** A guest that stopped after its migration may have crashed, so the run stops once for it. */

@@ -218,6 +218,23 @@ class MaintenanceTest {
     }
 
     @Test
+    void containerThatHaCannotStopIsReportedUntilItIsRepaired() throws InterruptedException {
+        SimulatedFleet.Guest container = fleet.addGuest("ct:200", "a1", true);
+        container.movable = false;
+        container.ignoresShutdown = true;
+        for (List<NodeOutcome> outcomes : List.of(start(EVERYTHING), resume(EVERYTHING, true))) {
+            assertThat(outcomes.getFirst().reasons())
+                    .singleElement()
+                    .asString()
+                    .startsWith("HA resource ct:200 is in state error");
+        }
+        container.haError = false;
+        container.running = false;
+        assertThat(statuses(resume(EVERYTHING, true))).startsWith("ABORTED");
+        assertRestored("");
+    }
+
+    @Test
     void taskStartedOnDrainedNodeDelaysReboot() throws InterruptedException {
         start(request(Reboot.ALWAYS, "false", false, Unmovable.REFUSE));
         fleet.nodes.get("a1").tasks.add("qmrestore");

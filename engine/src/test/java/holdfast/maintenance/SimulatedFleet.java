@@ -92,6 +92,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         boolean moving;
         boolean movable = true;
         boolean ignoresShutdown;
+        boolean haError;
         int stops;
 
         Guest(String id, String home, boolean managed) {
@@ -315,7 +316,9 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
             List<HighAvailability.Service> services = guests.values().stream()
                     .filter(guest -> guest.managed && node.members().contains(guest.node))
                     .map(guest -> new HighAvailability.Service(
-                            guest.id, guest.node, guest.moving ? "migrate" : guest.running ? "started" : "stopped"))
+                            guest.id,
+                            guest.node,
+                            guest.haError ? "error" : guest.moving ? "migrate" : guest.running ? "started" : "stopped"))
                     .toList();
             return new ClusterStatus(
                     cephFaults(node.cluster()),
@@ -444,6 +447,10 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
             }
             case Job.Shutdown shutdown -> {
                 Guest guest = guests.get(shutdown.guest());
+                if (guest.ignoresShutdown && guest.managed && guest.id.startsWith("ct:")) {
+                    guest.haError = true;
+                    return true;
+                }
                 if (guest.ignoresShutdown && !shutdown.force()) {
                     return false;
                 }
