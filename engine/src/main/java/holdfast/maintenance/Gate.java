@@ -19,6 +19,10 @@ record Gate(Operations operations, MaintenanceRequest request) {
     /** Returns the plan to show before a run. Tasks are not considered, because the run waits for them. */
     NodePlan preview(MaintainedNode node) throws InterruptedException {
         try {
+            Optional<String> holder = operations.lockHolder(node);
+            if (holder.isPresent()) {
+                return NodePlan.refused(node, holder.get());
+            }
             NodePlan plan = plan(node, request.upgrade() ? operations.simulate(node.name(), true) : List.of());
             return plan.hasWork() ? plan.refusing(unready(node)) : plan;
         } catch (NodeException e) {

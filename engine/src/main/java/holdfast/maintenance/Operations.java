@@ -31,6 +31,9 @@ public interface Operations {
     /** Returns the packages that have changed since this maintenance first started an upgrade on the node. */
     List<PackageChange> upgraded(String node) throws NodeException;
 
+    /** Returns the other run that holds the cluster's lock, if any. */
+    Optional<String> lockHolder(MaintainedNode node) throws NodeException;
+
     /** Takes the cluster's lock through any member. Returns the other run that holds it, if any. */
     Optional<String> lock(MaintainedNode node) throws NodeException;
 

@@ -166,8 +166,16 @@ public final class SshOperations implements Operations {
     }
 
     @Override
+    public Optional<String> lockHolder(MaintainedNode node) throws NodeException {
+        return otherRun(onAnyMember(node, "lock_holder"));
+    }
+
+    @Override
     public Optional<String> lock(MaintainedNode node) throws NodeException {
-        RootSession.ScriptResult result = onAnyMember(node, "lock " + Shell.quote(settings.holder()));
+        return otherRun(onAnyMember(node, "lock " + Shell.quote(settings.holder())));
+    }
+
+    private static Optional<String> otherRun(RootSession.ScriptResult result) {
         if (result.ok()) {
             return Optional.empty();
         }
@@ -259,7 +267,7 @@ public final class SshOperations implements Operations {
         for (String member : node.members().reversed()) {
             try {
                 RootSession.ScriptResult result = execute(member, LIMIT, command);
-                if (result.exit() != LOCKED || !command.startsWith("lock ")) {
+                if (result.exit() != LOCKED || !command.startsWith("lock")) {
                     output(member, result);
                 }
                 return result;

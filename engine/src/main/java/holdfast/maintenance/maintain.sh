@@ -15,7 +15,17 @@ directories() { (umask 077 && mkdir -p "$S") || exit 1; }
 
 mounted() { if [ -d /etc/pve ] && ! timeout 10 test -L /etc/pve/local; then die '/etc/pve is not available'; fi; }
 
-# lock DESCRIPTION: prints the holder and exits with 3 if another run has the lock.
+# Prints the holder and exits with 3 if another run has the lock.
+lock_holder() {
+    mounted
+    if [ -d "$LOCK" ] && [ "$(head -n 1 "$LOCK/holder")" != "$RUN" ]; then
+        printf '%s\n' "$LOCK"
+        cat "$LOCK/holder"
+        exit 3
+    fi
+}
+
+# lock DESCRIPTION: takes the lock, or fails like lock_holder.
 lock() {
     mounted
     [ -d /etc/pve ] || directories
@@ -23,10 +33,8 @@ lock() {
         printf '%s\n%s\n' "$RUN" "$1" >"$LOCK/holder" || exit 1
     elif [ ! -d "$LOCK" ]; then
         die "the lock cannot be created; does the node have quorum? $error"
-    elif [ "$(head -n 1 "$LOCK/holder")" != "$RUN" ]; then
-        printf '%s\n' "$LOCK"
-        cat "$LOCK/holder"
-        exit 3
+    else
+        lock_holder
     fi
 }
 

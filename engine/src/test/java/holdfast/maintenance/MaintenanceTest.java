@@ -362,9 +362,11 @@ class MaintenanceTest {
 
     @Test
     void backupOrForeignLockKeepsNodeUnchanged() throws InterruptedException {
-        fleet.withCluster("b").withCluster("c").locks.put("a", "another run");
-        fleet.nodes.get("b1").tasks.add("vzdump");
-        List<NodeOutcome> outcomes = start(plain());
+        fleet.withCluster("b").withCluster("c").nodes.get("b1").tasks.add("vzdump");
+        MaintenanceState state = confirmed(plain());
+        fleet.locks.put("a", "another run");
+        assertThat(plan(plain()).getFirst().refusals()).containsExactly("another run");
+        List<NodeOutcome> outcomes = run(state);
         assertThat(outcomes.get(0).reasons()).containsExactly("another run");
         assertThat(outcomes.get(3).reasons()).containsExactly("timed out after 30 min: vzdump");
         assertThat(fleet.reboots).containsExactly("c1", "c2", "c3");

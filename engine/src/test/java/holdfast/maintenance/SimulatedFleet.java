@@ -374,6 +374,11 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     }
 
     @Override
+    public Optional<String> lockHolder(MaintainedNode node) throws NodeException {
+        return operation(() -> Optional.ofNullable(locks.get(node.cluster())).filter(holder -> !holder.equals("own")));
+    }
+
+    @Override
     public Optional<String> lock(MaintainedNode node) throws NodeException {
         return operation(() -> Optional.of(locks.computeIfAbsent(node.cluster(), cluster -> "own"))
                 .filter(holder -> !holder.equals("own")));

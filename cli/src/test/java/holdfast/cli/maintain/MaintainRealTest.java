@@ -83,7 +83,8 @@ class MaintainRealTest {
                     .contains("holds the maintenance lock");
             assertThat(expect(1, run(cluster, "maintain", "--run", "true", "--yes"))
                             .out())
-                    .contains("run " + id, "holds the maintenance lock");
+                    .contains("run " + id, "holds the maintenance lock")
+                    .doesNotContain("to continue");
 
             node.sh("touch /run/repaired");
             String resumed = expect(0, failed.program().run("maintain", "--resume", "last", "--yes", "-v"))
