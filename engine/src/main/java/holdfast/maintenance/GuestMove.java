@@ -58,7 +58,9 @@ public record GuestMove(String guest, Action action, boolean managed, String det
     /** Names the guest and where the drain puts it. */
     String whereabouts() {
         return "%s (%s)"
-                .formatted(guest, action == Action.SHUTDOWN ? "shut down" : managed ? "moved by HA" : "on " + detail);
+                .formatted(
+                        guest,
+                        action == Action.SHUTDOWN ? "shutdown planned" : managed ? "moved by HA" : "on " + detail);
     }
 
     /** Returns why the request does not permit this move. */

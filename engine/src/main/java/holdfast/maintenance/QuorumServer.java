@@ -32,8 +32,9 @@ public record QuorumServer(List<String> obstacles) {
             Matcher name = CLUSTER.matcher(part);
             if (name.lookingAt()) {
                 if (!isComplete(part)) {
-                    obstacles.add("the node is the QDevice server of cluster %s, in which a member is absent"
-                            .formatted(name.group(1)));
+                    obstacles.add(
+                            "the node is the QDevice server of cluster %s, in which a member is absent; restore that member first ('pvecm nodes' lists the others)"
+                                    .formatted(name.group(1)));
                 }
             } else if (!part.isBlank()) {
                 throw new IllegalArgumentException("the output of corosync-qnetd-tool was not recognized");

@@ -98,6 +98,28 @@ class NodeOutputTest {
     }
 
     @Test
+    void quorumServerIsNeededWhileAMemberIsAbsent() {
+        String healthy = ScriptFile.beside(NodeOutputTest.class, "qnetd-healthy.txt");
+        String absent = ScriptFile.beside(NodeOutputTest.class, "qnetd-absent.txt");
+        assertThat(QuorumServer.parse("")).isEmpty();
+        assertThat(QuorumServer.parse("active\n")).contains(new QuorumServer(List.of()));
+        assertThat(QuorumServer.parse("active\n" + healthy)).contains(new QuorumServer(List.of()));
+        assertThat(QuorumServer.parse("active\n" + healthy.replace("g9", "other") + absent)
+                        .orElseThrow()
+                        .obstacles())
+                .singleElement()
+                .asString()
+                .contains("cluster g9, in which a member is absent");
+    }
+
+    @Test
+    void unrecognizedQuorumServerOutputIsNotSafe() {
+        assertThatThrownBy(() -> QuorumServer.parse("active\nCan't connect")).hasMessageContaining("not recognized");
+        assertThat(QuorumServer.parse("active\nCluster \"g9\":\n").orElseThrow().obstacles())
+                .hasSize(1);
+    }
+
+    @Test
     void pendingRebootIsSeenDespiteWaiverOrPinnedChecks() {
         String pinned = ChecksVersion.NEW_FAILURE + ": another kernel is selected";
         assertThat(Stream.of(
