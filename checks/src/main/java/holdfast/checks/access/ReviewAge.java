@@ -66,7 +66,7 @@ public final class ReviewAge implements Check.OfCluster<ReviewAge.Facts> {
         String last = facts.review()
                 .map(review -> "%s approved a run on %s"
                         .formatted(review.who(), Access.day(review.at().getEpochSecond())))
-                .orElse("the history has no approved run");
+                .orElse("no scan with this inventory and selection is approved");
         if (due.filter(facts.now()::isBefore).isPresent()) {
             return Verdict.pass(
                     "%s; the next review is due on %s",
@@ -85,7 +85,7 @@ public final class ReviewAge implements Check.OfCluster<ReviewAge.Facts> {
                 .actual(last)
                 .advice(
                         "review the permissions: holdfast access matrix",
-                        "then record the review after a complete scan: holdfast approve last --why 'access review' --for %dd"
+                        "then repeat this scan, and record the review: holdfast approve last --why 'access review' --for %dd"
                                 .formatted(days == 0 ? 90 : days));
     }
 }
