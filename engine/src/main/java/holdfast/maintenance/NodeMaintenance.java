@@ -92,6 +92,7 @@ final class NodeMaintenance {
                 throw new StopException(
                         "the node is not up, so its guests were not returned; abort again when it is up");
             }
+            awaitCompleteCluster();
             tracker.await(() -> {
                 ClusterStatus cluster = operations.cluster(node);
                 return cluster.faults().isEmpty() ? cluster.haActivity() : cluster.faults();
@@ -102,6 +103,16 @@ final class NodeMaintenance {
             guests.moveBack();
         }
         tracker.save(tracker.state().at(Step.GATE));
+    }
+
+    /** Waits only briefly, because the lock keeps out the fixes that the cluster may need. */
+    private void awaitCompleteCluster() throws StopException, InterruptedException {
+        try {
+            tracker.await(RESTARTING, () -> operations.cluster(node).faults());
+        } catch (StopException e) {
+            throw new StopException(
+                    "the guests were not returned; abort again when the cluster is healthy\n" + e.getMessage());
+        }
     }
 
     private void lock() throws StopException, InterruptedException {

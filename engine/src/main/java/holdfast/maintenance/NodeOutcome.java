@@ -78,11 +78,18 @@ public record NodeOutcome(
         String why = String.join("; ", reasons);
         return switch (status) {
             case DONE -> new Entry.Finished(at, node.name(), Entry.State.APPLIED, changed);
-            case ABORTED -> new Entry.Finished(at, node.name(), Entry.State.APPLIED, "aborted");
+            case ABORTED ->
+                new Entry.Finished(
+                        at, node.name(), Entry.State.APPLIED, "the abort cleared what the maintenance had set");
             case UNCHANGED -> new Entry.Finished(at, node.name(), Entry.State.UNCHANGED, "");
             case REFUSED -> new Entry.Finished(at, node.name(), Entry.State.REFUSED, why);
             case NOT_STARTED -> new Entry.Finished(at, node.name(), Entry.State.NOT_TOUCHED, "");
-            case STOPPED -> new Entry.Step(at, node.name(), STOP, why);
+            case STOPPED ->
+                new Entry.Step(
+                        at,
+                        node.name(),
+                        STOP,
+                        stillSet.isEmpty() ? why : why + "; still set: " + String.join("; ", stillSet));
         };
     }
 }

@@ -247,7 +247,11 @@ class MaintenanceTest {
         busyCluster();
         start(request(Reboot.NEVER, "false", true, Unmovable.SHUTDOWN));
         fleet.nodes.get("a3").system = "off";
-        assertThat(statuses(resume(EVERYTHING, true))).startsWith("STOPPED MOVE_BACK");
+        var begun = fleet.now();
+        List<NodeOutcome> outcomes = resume(EVERYTHING, true);
+        assertThat(statuses(outcomes)).startsWith("STOPPED MOVE_BACK");
+        assertThat(outcomes.getFirst().reasons().getFirst()).contains("abort again");
+        assertThat(fleet.now()).isBefore(begun.plus(Duration.ofMinutes(5)));
         assertThat(fleet.locks).isEmpty();
         assertThat(fleet.nodes.values()).noneMatch(node -> node.noout || node.haMaintenance);
 
