@@ -43,7 +43,9 @@ final class RunWriter implements AutoCloseable {
     private final Patch patch = new Patch();
     private final ContentCache bodies;
     private final Map<Scope, Integer> subjects = new HashMap<>();
-    private final Map<SlotKey, SlotValue> held = new HashMap<>();
+    /** The previous values, by subject and item. An item is a check id, or {@link Scope#ITSELF}. */
+    private final Map<Integer, Map<String, SlotValue>> held = new HashMap<>();
+
     private final List<Object[]> newSlots = new ArrayList<>();
     private final List<Object[]> changes = new ArrayList<>();
     private final Map<Digest, Integer> known = new HashMap<>();
@@ -65,13 +67,6 @@ final class RunWriter implements AutoCloseable {
         this.series = series;
         this.bodies = new ContentCache(connection);
     }
-
-    /**
-     * Identifies a slot.
-     *
-     * @param item a check id, or {@link Scope#ITSELF}
-     */
-    private record SlotKey(int subject, String item) {}
 
     /** The value of a slot: a content record, with an optional patch. */
     private record SlotValue(int slot, int content, Digest digest, byte @Nullable [] patch) {}
@@ -111,9 +106,11 @@ final class RunWriter implements AutoCloseable {
                         .map(result -> subjects.get(result.subject()))
                         .filter(Objects::nonNull)
                         .toList(),
-                row -> held.put(
-                        new SlotKey(row.getInt(2), row.getString(3)),
-                        new SlotValue(row.getInt(1), row.getInt(4), Digest.read(row.getBytes(5)), row.getBytes(6))));
+                row -> held.computeIfAbsent(row.getInt(2), subject -> new HashMap<>())
+                        .put(
+                                row.getString(3),
+                                new SlotValue(
+                                        row.getInt(1), row.getInt(4), Digest.read(row.getBytes(5)), row.getBytes(6))));
         for (Scope.SubjectResult result : some) {
             int subject = subject(result.subject());
             result.subject().feed(contents, result.durationMillis(), writeSubject(subject, result));
@@ -161,7 +158,8 @@ final class RunWriter implements AutoCloseable {
         byte[] text = result.subjectJson().getBytes(StandardCharsets.UTF_8);
         Digest subjectDigest = Digest.of(text);
         put(
-                new SlotKey(subject, Scope.ITSELF),
+                subject,
+                Scope.ITSELF,
                 subjectDigest,
                 () -> text,
                 () -> Scope.similarityKey(result.subject().kind(), ""));
@@ -171,7 +169,8 @@ final class RunWriter implements AutoCloseable {
             Finding finding = result.findings().get(i);
             Digest digest = digests.computeIfAbsent(finding, one -> Digest.of(text(one)));
             put(
-                    new SlotKey(subject, items.get(i)),
+                    subject,
+                    items.get(i),
                     digest,
                     () -> text(finding),
                     () -> Scope.similarityKey(finding.check(), finding.fingerprint()));
@@ -184,9 +183,9 @@ final class RunWriter implements AutoCloseable {
         return JsonParts.finding(finding).getBytes(StandardCharsets.UTF_8);
     }
 
-    private void put(SlotKey slotKey, Digest digest, Supplier<byte[]> text, Supplier<Digest> similarityKey)
+    private void put(int subject, String item, Digest digest, Supplier<byte[]> text, Supplier<Digest> similarityKey)
             throws SQLException, StoreException {
-        SlotValue now = held.get(slotKey);
+        SlotValue now = held.getOrDefault(subject, Map.of()).get(item);
         if (now != null && now.patch == null && now.digest.equals(digest)) {
             return;
         }
@@ -195,7 +194,7 @@ final class RunWriter implements AutoCloseable {
         }
         int slot = now != null ? now.slot : ++lastSlot;
         if (now == null) {
-            newSlots.add(new Object[] {slot, slotKey.subject, slotKey.item});
+            newSlots.add(new Object[] {slot, subject, item});
         }
         Integer stored = known.get(digest);
         if (stored != null) {
