@@ -4,11 +4,8 @@ import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -39,7 +36,7 @@ public final class Evaluator {
     public static <F> Verdict node(Check.OfNode<F> check, Probe<F> probe, Source source, Policy policy) {
         return switch (probe.read(source)) {
             case Reading.Known<F>(var facts) ->
-                guarded(() -> applyUnrecognized(check.evaluate(facts, policy), () -> probe.unrecognized(source)));
+                guarded(() -> applyUnrecognized(check.evaluate(facts, policy), probe.unrecognized(source)));
             case Reading.Unknown<F>(var why) -> new Verdict.Unknown(why);
         };
     }
@@ -74,12 +71,12 @@ public final class Evaluator {
             Check.OfCluster<F> check, Function<Policy, Probe<F>> probes, List<Read> nodes, Policy policy) {
         return guarded(() -> applyUnrecognized(
                 check.evaluate(members(probes, nodes), policy),
-                () -> nodes.stream()
+                nodes.stream()
                         .flatMap(node -> node.source() instanceof Reading.Known<Source>(var source)
-                                ? probes.apply(node.policy())
-                                        .unrecognized(source)
+                                ? probes.apply(node.policy()).unrecognized(source).stream()
                                         .map(line -> node.name() + ": " + line)
-                                : Stream.empty())));
+                                : Stream.empty())
+                        .toList()));
     }
 
     private static <F> List<Member<F>> members(Function<Policy, Probe<F>> probes, List<Read> nodes) {
@@ -91,13 +88,11 @@ public final class Evaluator {
     }
 
     /** Unrecognized input turns a pass or a skip into unknown, and is the evidence of an unknown. */
-    private static Verdict applyUnrecognized(Verdict verdict, Supplier<Stream<String>> unrecognized) {
-        Set<String> distinct = new LinkedHashSet<>();
-        unrecognized.get().forEachOrdered(distinct::add);
-        if (distinct.isEmpty()) {
+    private static Verdict applyUnrecognized(Verdict verdict, List<String> unrecognized) {
+        if (unrecognized.isEmpty()) {
             return verdict;
         }
-        List<String> lines = List.copyOf(distinct);
+        List<String> lines = unrecognized.stream().distinct().toList();
         return switch (verdict) {
             case Verdict.Fail fail -> fail;
             case Verdict.Unknown unknown -> unknown.evidence().isEmpty() ? unknown.evidence(lines) : unknown;

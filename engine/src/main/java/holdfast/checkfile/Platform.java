@@ -32,7 +32,7 @@ record Platform(Optional<Boolean> proxmox, List<String> debian) {
 
     /** Returns the result if the check does not apply to the node, or if it is unknown whether it does. */
     Optional<Verdict> inapplicable(Source source) {
-        if (equals(ANY)) {
+        if (proxmox.isEmpty() && debian.isEmpty()) {
             return Optional.empty();
         }
         return switch (NodeFacts.PROBE.read(source)) {

@@ -4,6 +4,7 @@ import holdfast.memory.ApiUsageHistory;
 import holdfast.text.Reasons;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,17 +27,19 @@ public sealed interface Probe<T> {
     Stream<ProbeCommand> commands();
 
     /** What the parsers of this probe and of its parts did not recognize; see {@link Partial}. */
-    default Stream<String> unrecognized(Source source) {
+    default List<String> unrecognized(Source source) {
         if (this instanceof Attempt<?> attempt) {
             return attempt.probe().unrecognized(source);
         }
-        Stream<String> own = read(source) instanceof Reading.Known<T>(Partial partial)
-                ? partial.unrecognized().stream()
-                : Stream.empty();
-        return this instanceof Both<?, ?, T> both
-                ? Stream.of(both.first().unrecognized(source), both.second().unrecognized(source), own)
-                        .flatMap(lines -> lines)
-                : own;
+        List<String> lines = new ArrayList<>();
+        if (this instanceof Both<?, ?, T> both) {
+            lines.addAll(both.first().unrecognized(source));
+            lines.addAll(both.second().unrecognized(source));
+        }
+        if (read(source) instanceof Reading.Known<T>(Partial partial)) {
+            lines.addAll(partial.unrecognized());
+        }
+        return lines;
     }
 
     /** Returns the parts that need real logins. */

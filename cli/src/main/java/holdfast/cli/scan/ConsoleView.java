@@ -109,12 +109,13 @@ public final class ConsoleView {
     }
 
     private void found(Run run, Optional<Drift> drift, Predicate<String> inFull) {
+        Optional<String> worst = Optional.empty();
         if (all) {
             matrix(run);
             out.println();
             reasons(run);
         } else {
-            new Overview(terminal, registry, typed, inFull).show(run);
+            worst = new Overview(terminal, registry, typed, inFull).show(run);
         }
         ComplianceView compliance = new ComplianceView(terminal, Assessment.of(run, registry.frameworks()), all);
         compliance.showControls();
@@ -124,6 +125,7 @@ public final class ConsoleView {
         drift.ifPresent(found -> new DriftView(terminal, verbose).show(found));
         compliance.showScores();
         summary(run);
+        worst.ifPresent(text -> Text.wrap("  worst: ", text, terminal.columns()).forEach(out::println));
     }
 
     // ------------------------------------------------------------------ waivers
@@ -511,11 +513,6 @@ public final class ConsoleView {
                         Plural.count(run.nodes().size(), "node"),
                         String.join(", ", parts),
                         String.format(Locale.ROOT, "%.1f", seconds)));
-        if (!all) {
-            Overview.worstFailure(registry, run)
-                    .ifPresent(worst ->
-                            Text.wrap("  worst: ", worst, terminal.columns()).forEach(out::println));
-        }
     }
 
     /**

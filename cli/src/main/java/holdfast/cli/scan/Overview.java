@@ -117,7 +117,8 @@ final class Overview {
         }
     }
 
-    void show(Run run) {
+    /** Prints the findings, and returns a summary of the most severe failure for the end of the output. */
+    Optional<String> show(Run run) {
         Consequences consequences = new Consequences(run);
         List<FindingGroup> reasons = consequences.independent();
         List<CheckGroup> failing = failing(registry, reasons);
@@ -152,6 +153,10 @@ final class Overview {
         }
         worst(run);
         passed(run);
+        return failing.stream()
+                .findFirst()
+                .map(group ->
+                        "%s (%s)".formatted(group.headline(), group.everywhere().names(3)));
     }
 
     /** Whether a framework or the user's check files cause more failures than fit on a few screens. */
@@ -531,13 +536,5 @@ final class Overview {
 
     private static String share(int[] count) {
         return count[0] == count[1] ? Integer.toString(count[0]) : "%d of %d".formatted(count[0], count[1]);
-    }
-
-    /** Summarizes the most severe failure for the end of the output. */
-    static Optional<String> worstFailure(CheckRegistry registry, Run run) {
-        return failing(registry, new Consequences(run).independent()).stream()
-                .findFirst()
-                .map(group ->
-                        "%s (%s)".formatted(group.headline(), group.everywhere().names(3)));
     }
 }
