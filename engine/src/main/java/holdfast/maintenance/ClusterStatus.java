@@ -8,7 +8,7 @@ import java.util.Set;
 /**
  * The current state of a node's cluster.
  *
- * @param faults why the cluster is not complete: absent members, missing votes, or a Ceph that is not clean
+ * @param faults why Ceph is not clean
  * @param targets a destination for each running guest of the node that can move
  * @param stranded the reason for each running guest of the node that cannot move
  * @param running the inventory name of the member on which each guest runs

@@ -108,7 +108,11 @@ final class NodeMaintenance {
     /** Waits only briefly, because the lock keeps out the fixes that the cluster may need. */
     private void awaitCompleteCluster() throws StopException, InterruptedException {
         try {
-            tracker.await(RESTARTING, () -> operations.cluster(node).faults());
+            // The query fails while a member is absent. Ceph may take longer to recover.
+            tracker.await(RESTARTING, () -> {
+                operations.cluster(node);
+                return List.of();
+            });
         } catch (StopException e) {
             throw new StopException(
                     "the guests were not returned; abort again when the cluster is healthy\n" + e.getMessage());

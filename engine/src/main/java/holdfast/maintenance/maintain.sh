@@ -33,8 +33,9 @@ lock() {
         printf '%s\n%s\n' "$RUN" "$1" >"$LOCK/holder" || exit 1
     elif [ ! -d "$LOCK" ]; then
         die "the lock cannot be created; does the node have quorum? $error"
-    else
+    elif [ "$(head -n 1 "$LOCK/holder")" != "$RUN" ]; then
         lock_holder
+        die 'another run has just released the lock'
     fi
 }
 

@@ -261,6 +261,15 @@ class MaintenanceTest {
     }
 
     @Test
+    void abortWaitsForCephToRecover() throws InterruptedException {
+        busyCluster();
+        start(request(Reboot.NEVER, "false", true, Unmovable.SHUTDOWN));
+        fleet.cephCleanAt.put("a", fleet.now().plus(Duration.ofMinutes(10)));
+        assertThat(statuses(resume(EVERYTHING, true))).startsWith("ABORTED");
+        assertRestored("");
+    }
+
+    @Test
     void quorumServerIsMaintainedAfterTheOtherClusters() throws InterruptedException {
         fleet.withCluster("b").nodes.get("a2").serves = "b";
         assertThat(statuses(start(plain()))).containsOnly("DONE");

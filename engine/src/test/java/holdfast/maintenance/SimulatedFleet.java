@@ -116,7 +116,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     int operations;
 
     private final List<Event> events = new ArrayList<>();
-    private final Map<String, Instant> cephCleanAt = new HashMap<>();
+    final Map<String, Instant> cephCleanAt = new HashMap<>();
     private Instant now = Instant.EPOCH;
     private Fault nextJob;
     private boolean killed;
