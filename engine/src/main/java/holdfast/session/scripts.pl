@@ -66,6 +66,8 @@ alarm 1;
 while (%name) {
     my $child = waitpid -1, 0;
     last if $child < 0;
-    my $name = delete $name{$child} // next;
+    my $name = $name{$child} // next;
+    # Write the status first, because look exits once no script remains.
     status($name, $? & 127 ? 128 + ($? & 127) : $? >> 8);
+    delete $name{$child};
 }
