@@ -33,7 +33,7 @@ public record QuorumServer(List<String> obstacles) {
             if (name.lookingAt()) {
                 if (!isComplete(part)) {
                     obstacles.add(
-                            "the node is the QDevice server of cluster %s, in which a member is absent; restore that member first ('pvecm nodes' lists the others)"
+                            "the node is the QDevice server of cluster %s, in which a member is absent; restore that member first"
                                     .formatted(name.group(1)));
                 }
             } else if (!part.isBlank()) {
