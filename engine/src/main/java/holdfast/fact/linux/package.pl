@@ -3,35 +3,60 @@ my $format = join("\t", map { "\${$_}" } qw(Package db:Status-Status db:Status-W
     . "\t\${Pre-Depends}, \${Depends}\n";
 my ($text, $status) = output("dpkg-query", "--show", "--showformat=$format");
 give_up("dpkg-query: $text") if $status;
-my (%named, %providers, @present);
-for (split /\n/, $text) {
-    my @fields = split /\t/, $_, -1;
-    give_up("unexpected output from dpkg-query: $_") if @fields != 8;
-    next if $fields[1] eq "not-installed" || $fields[1] eq "config-files";
-    push @present, \@fields;
-    push @{ $named{ $fields[0] } }, \@fields;
-    $providers{$_}{ $fields[0] } = 1 for $fields[0], $fields[6] =~ /(?:^|, )([^\s,:]+)/g;
-}
+my @present = grep { !/^[^\t]*\t(?:not-installed|config-files)\t/ } split /\n/, $text;
+give_up("unexpected output from dpkg-query: $_") for grep { tr/\t// != 7 } @present;
 give_up("dpkg-query lists no installed packages") unless @present;
+# Searching this text for a few names costs less than parsing every line.
+$text = join "\n", "", @present, "";
 
+# The fields of the packages whose line has a name as a word.
+my %mentioning;
+sub mentioning {
+    my ($name) = @_;
+    return @{ $mentioning{$name} } if $mentioning{$name};
+    my @found;
+    for (my $at = 0; ($at = index $text, $name, $at) >= 0;) {
+        if (substr($text, $at - 1, 1) !~ /\s/ || substr($text, $at + length $name, 1) !~ /[\s,:]/) { $at++; next }
+        my $start = 1 + rindex $text, "\n", $at;
+        $at = index $text, "\n", $at;
+        push @found, [split /\t/, substr($text, $start, $at - $start), -1];
+    }
+    return @{ $mentioning{$name} = \@found };
+}
+
+sub offers { my ($package) = @_; return $package->[0], $package->[6] =~ /(?:^|, )([^\s,:]+)/g }
+
+my %providers;
+sub providers {
+    my ($name) = @_;
+    return @{ $providers{$name} //= [map { $_->[0] } grep { grep { $_ eq $name } offers($_) } mentioning($name)] };
+}
+
+# Up to 30: a fix shows five, after leaving out the at most 20 that it removes too.
 sub dependents {
     my ($package) = @_;
     my $name = $package->[0];
-    my $offers = join "|", map { quotemeta } $name, $package->[6] =~ /(?:^|, )([^\s,:]+)/g;
-    my @found;
-    for my $other (grep { $_->[7] =~ /$offers/ && $_->[0] ne $name } @present) {
-        for my $choice (split /, /, $other->[7]) {
-            my %by = map { %{ $providers{$_} // {} } } $choice =~ /(?:^|\| )([^\s:]+)/g;
-            if ($by{$name} && keys %by == 1) { push @found, $other->[0]; last }
+    my %found;
+    for my $offer (offers($package)) {
+        for my $other (grep { $_->[0] ne $name } mentioning($offer)) {
+            last if keys %found >= 30;
+            for my $choice (grep { index($_, $offer) >= 0 } split /, /, $other->[7]) {
+                my @by = map { providers($_) } $choice =~ /(?:^|\| )([^\s:]+)/g;
+                $found{ $other->[0] } = 1 if @by && !grep { $_ ne $name } @by;
+            }
         }
     }
-    return @found;
+    my @names = sort keys %found;
+    return @names;
 }
 
 each_subject(sub {
     my ($glob) = @_;
-    my $pattern = join ".*", map { quotemeta } split /\*/, $glob, -1;
-    my @found = $glob =~ /\*/ ? grep { $_->[0] =~ /^$pattern\z/ } @present : @{ $named{$glob} // [] };
-    # For a wide glob, this is left to apt-get.
-    row(@$_[0 .. 3], "$_->[4] $_->[5]" =~ /yes/ ? "essential" : "", join " ", @found > 20 ? () : dependents($_)) for @found;
+    my $pattern = join "[^\t\n]*", map { quotemeta } split /\*/, $glob, -1;
+    my @found = map { [split /\t/, $_, -1] } $text =~ /\n($pattern\t.*)/g;
+    for my $package (@found) {
+        my $essential = "$package->[4] $package->[5]" =~ /yes/ ? "essential" : "";
+        # For a wide glob, this is left to apt-get.
+        row(@$package[0 .. 3], $essential, join " ", $essential || @found > 20 ? () : dependents($package));
+    }
 });

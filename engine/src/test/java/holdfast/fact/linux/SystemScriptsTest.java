@@ -172,6 +172,25 @@ class SystemScriptsTest {
     }
 
     @Test
+    void dependencyIsMatchedByCompleteName() {
+        node().program("dpkg-query", """
+                        tr '~' '\\t' <<END
+                        ftp~installed~install~1~~~~,
+                        ftp-old~config-files~deinstall~1~~~~, ftp
+                        mirror~installed~install~1~~~~tftp, ftp-ssl, nc:any (>= 1)
+                        nc~installed~install~1~~~~,
+                        tftp~installed~install~1~~~~,
+                        END
+                        for i in $(seq 40); do printf 'tool%s\\tinstalled\\tinstall\\t1\\t\\t\\t\\t, tftp\\n' $i; done""");
+        assertThat(FactBench.changes(run(new PackageFact(), "{package: ftp, installed: false}"), Change.Run.class))
+                .hasSize(1);
+        assertThat(refusal(run(new PackageFact(), "{package: nc, installed: false}")))
+                .contains("nc is needed by mirror");
+        assertThat(refusal(run(new PackageFact(), "{package: tftp, installed: false}")))
+                .contains("needed by mirror, tool1,", "and others");
+    }
+
+    @Test
     void packageFixStopsBeforeItChangesAnotherPackage() {
         packages("Inst libx [1] (2 Debian)");
         assertThat(applyPackageFix("{package: ed, installed: true}").stdout()).contains("remove or upgrade: libx");
