@@ -21,7 +21,13 @@ final class Migrations {
 
     /** The migration files, in order. A released file must never change. */
     private static final List<String> FILES = List.of(
-            "1-history.sql", "2-uses.sql", "3-answers.sql", "4-parts.sql", "5-visits.sql", "6-configuration.sql");
+            "1-history.sql",
+            "2-uses.sql",
+            "3-answers.sql",
+            "4-parts.sql",
+            "5-visits.sql",
+            "6-configuration.sql",
+            "7-defaults.sql");
 
     private static final String TABLE = "holdfast_schema";
 

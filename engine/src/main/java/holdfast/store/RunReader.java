@@ -29,6 +29,7 @@ final class RunReader implements AutoCloseable {
     private final ContentCache bodies;
     private final Map<Integer, Map<String, SlotValue>> held = new HashMap<>();
     private final Map<Integer, Finding> unpatched = new HashMap<>();
+    private final Map<String, SlotValue> defaults = new HashMap<>();
 
     RunReader(Connection connection, ChainEntry link) {
         this.connection = connection;
@@ -77,6 +78,13 @@ final class RunReader implements AutoCloseable {
                 "SELECT id, kind FROM subject WHERE series = ?",
                 List.of(link.series()),
                 row -> kinds.put(row.getInt(1), row.getString(2)));
+        fetch(
+                database,
+                kinds.keySet().stream()
+                        .filter(subject -> Defaults.SUBJECT.kind().equals(kinds.get(subject)))
+                        .map(subject -> new RosterEntry(subject, 0))
+                        .toList());
+        held.values().forEach(defaults::putAll);
         List<NodeResult> nodes = new ArrayList<>();
         List<ClusterResult> clusters = new ArrayList<>();
         try {
@@ -140,7 +148,7 @@ final class RunReader implements AutoCloseable {
     }
 
     private SlotValue held(RosterEntry rosterEntry, String item) throws StoreException {
-        SlotValue one = held.getOrDefault(rosterEntry.subject, Map.of()).get(item);
+        SlotValue one = held.getOrDefault(rosterEntry.subject, Map.of()).getOrDefault(item, defaults.get(item));
         if (one == null) {
             throw new StoreException("a stored node or finding is missing");
         }

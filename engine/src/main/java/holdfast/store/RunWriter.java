@@ -46,6 +46,9 @@ final class RunWriter implements AutoCloseable {
     /** The previous values, by subject and item. An item is a check id, or {@link Scope#ITSELF}. */
     private final Map<Integer, Map<String, SlotValue>> held = new HashMap<>();
 
+    /** The digests of the series' {@link Defaults} as of this run, by check. */
+    private final Map<String, Digest> defaults = new HashMap<>();
+
     private final List<Object[]> newSlots = new ArrayList<>();
     private final List<Object[]> changes = new ArrayList<>();
     private final Map<Digest, Integer> known = new HashMap<>();
@@ -79,6 +82,7 @@ final class RunWriter implements AutoCloseable {
 
     Written write(Run run) throws SQLException, StoreException {
         load();
+        writeDefaults(Defaults.choose(run.nodes(), this::digest));
         MessageDigest contents = Digest.sha256();
         StringBuilder roster = new StringBuilder();
         long[] findings = {0};
@@ -92,25 +96,41 @@ final class RunWriter implements AutoCloseable {
             }
         });
         write(some, contents, roster);
-        flush();
+        flush(SHARING_THRESHOLD);
         return new Written(roster.toString(), Digest.finished(contents).hex(), findings[0]);
     }
 
-    private void write(List<Scope.SubjectResult> some, MessageDigest contents, StringBuilder roster)
-            throws SQLException, StoreException {
+    private void writeDefaults(Map<String, Finding> common) throws SQLException, StoreException {
+        hold(List.of(Defaults.SUBJECT));
+        for (Map<String, SlotValue> stored : held.values()) {
+            for (Map.Entry<String, SlotValue> one : stored.entrySet()) {
+                defaults.put(one.getKey(), digest(one.getValue()));
+            }
+        }
+        for (Finding finding : common.values()) {
+            put(subject(Defaults.SUBJECT), finding.check(), finding);
+            defaults.put(finding.check(), digest(finding));
+        }
+        // Without patches, which would be applied again for each node that is read.
+        flush(0);
+    }
+
+    private void hold(List<Scope> some) throws SQLException, StoreException {
         held.clear();
         Sql.queryIn(
                 connection,
                 database.latest(seq),
-                some.stream()
-                        .map(result -> subjects.get(result.subject()))
-                        .filter(Objects::nonNull)
-                        .toList(),
+                some.stream().map(subjects::get).filter(Objects::nonNull).toList(),
                 row -> held.computeIfAbsent(row.getInt(2), subject -> new HashMap<>())
                         .put(
                                 row.getString(3),
                                 new SlotValue(
                                         row.getInt(1), row.getInt(4), Digest.read(row.getBytes(5)), row.getBytes(6))));
+    }
+
+    private void write(List<Scope.SubjectResult> some, MessageDigest contents, StringBuilder roster)
+            throws SQLException, StoreException {
+        hold(some.stream().map(Scope.SubjectResult::subject).toList());
         for (Scope.SubjectResult result : some) {
             int subject = subject(result.subject());
             result.subject().feed(contents, result.durationMillis(), writeSubject(subject, result));
@@ -119,7 +139,7 @@ final class RunWriter implements AutoCloseable {
                 roster.append(':').append(result.durationMillis());
             }
             if (pending.size() + changes.size() >= BATCH) {
-                flush();
+                flush(SHARING_THRESHOLD);
             }
         }
     }
@@ -165,18 +185,30 @@ final class RunWriter implements AutoCloseable {
                 () -> Scope.similarityKey(result.subject().kind(), ""));
         all.update(subjectDigest.bytes());
         List<String> items = result.items();
+        Map<String, SlotValue> own = held.getOrDefault(subject, Map.of());
         for (int i = 0; i < items.size(); i++) {
+            String item = items.get(i);
             Finding finding = result.findings().get(i);
-            Digest digest = digests.computeIfAbsent(finding, one -> Digest.of(text(one)));
-            put(
-                    subject,
-                    items.get(i),
-                    digest,
-                    () -> text(finding),
-                    () -> Scope.similarityKey(finding.check(), finding.fingerprint()));
+            Digest digest = digest(finding);
+            if (own.containsKey(item) || !digest.equals(defaults.get(item))) {
+                put(subject, item, finding);
+            }
             all.update(digest.bytes());
         }
         return Digest.finished(all);
+    }
+
+    private Digest digest(Finding finding) {
+        return digests.computeIfAbsent(finding, one -> Digest.of(text(one)));
+    }
+
+    private void put(int subject, String item, Finding finding) throws SQLException, StoreException {
+        put(
+                subject,
+                item,
+                digest(finding),
+                () -> text(finding),
+                () -> Scope.similarityKey(finding.check(), finding.fingerprint()));
     }
 
     private static byte[] text(Finding finding) {
@@ -186,10 +218,7 @@ final class RunWriter implements AutoCloseable {
     private void put(int subject, String item, Digest digest, Supplier<byte[]> text, Supplier<Digest> similarityKey)
             throws SQLException, StoreException {
         SlotValue now = held.getOrDefault(subject, Map.of()).get(item);
-        if (now != null && now.patch == null && now.digest.equals(digest)) {
-            return;
-        }
-        if (now != null && now.patch != null && Digest.of(applied(now)).equals(digest)) {
+        if (now != null && digest(now).equals(digest)) {
             return;
         }
         int slot = now != null ? now.slot : ++lastSlot;
@@ -206,17 +235,21 @@ final class RunWriter implements AutoCloseable {
         pending.add(new Pending(slot, digest, same.similarityKey, same.text));
     }
 
-    private byte[] applied(SlotValue now) throws SQLException, StoreException {
+    private Digest digest(SlotValue now) throws SQLException, StoreException {
         try {
-            return patch.apply(bodies.of(now.content), Objects.requireNonNull(now.patch));
+            return now.patch == null ? now.digest : Digest.of(patch.apply(bodies.of(now.content), now.patch));
         } catch (DataFormatException e) {
             // The stored value is corrupt. The current value is written, and verification will report the damage.
-            return new byte[0];
+            return Digest.of(new byte[0]);
         }
     }
 
-    /** Writes the pending records: as a patch if a similar record exists, otherwise in full. */
-    private void flush() throws SQLException, StoreException {
+    /**
+     * Writes the pending records: as a patch if a similar record exists, otherwise in full.
+     *
+     * @param threshold a record that occurs this often is written in full
+     */
+    private void flush(int threshold) throws SQLException, StoreException {
         if (pending.isEmpty() && changes.isEmpty()) {
             return;
         }
@@ -232,7 +265,7 @@ final class RunWriter implements AutoCloseable {
                 byte[] difference = null;
                 if (id == null) {
                     Integer base = basesBySimilarity.get(one.similarityKey);
-                    if (base != null && occurrences.getOrDefault(one.digest, 0) < SHARING_THRESHOLD) {
+                    if (base != null && occurrences.getOrDefault(one.digest, 0) < threshold) {
                         byte[] made = patch.make(bodies.of(base), one.text);
                         // A record that differs greatly from its base is stored in full, so that others can share it.
                         if (made.length < one.text.length / 2) {

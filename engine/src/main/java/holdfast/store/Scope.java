@@ -19,7 +19,7 @@ import java.util.Set;
 /**
  * Identifies a node or cluster within a series.
  *
- * @param kind {@link #NODE} or {@link #CLUSTER}
+ * @param kind {@link #NODE} or {@link #CLUSTER}, except in {@link Defaults#SUBJECT}
  * @param name the inventory name or the corosync cluster name
  * @param identity the cluster id, since two clusters can have the same name; empty for nodes
  */

@@ -42,6 +42,7 @@ final class Verifier implements AutoCloseable {
     private final Map<String, JournalClaim> journals = new LinkedHashMap<>();
     private final Map<Integer, Digest> contents = new HashMap<>();
     private final Map<Integer, SubjectState> subjects = new HashMap<>();
+    private final Map<String, SubjectState> defaults = new HashMap<>();
     private final Map<Integer, Slot> slots = new HashMap<>();
     private final Map<String, CorruptRange> broken = new LinkedHashMap<>();
     private final MessageDigest sha = Digest.sha256();
@@ -73,7 +74,9 @@ final class Verifier implements AutoCloseable {
     private static final class SubjectState {
         private final Scope subject;
         private final String series;
+        /** The slots that have had a row so far. */
         private final Map<String, Slot> slots = new HashMap<>();
+
         private List<String> items = List.of();
         private @Nullable Digest resultDigest;
         private boolean stale = true;
@@ -296,13 +299,14 @@ final class Verifier implements AutoCloseable {
                         row.getInt(1),
                         new SubjectState(
                                 new Scope(row.getString(3), row.getString(4), row.getString(5)), row.getString(2))));
+        subjects.values().stream()
+                .filter(state -> state.subject.equals(Defaults.SUBJECT))
+                .forEach(state -> defaults.put(state.series, state));
         Map<String, String> items = new HashMap<>();
         Sql.query(connection, "SELECT id, subject, item FROM slot", List.of(), row -> {
             SubjectState subject = subjects.get(row.getInt(2));
             if (subject != null) {
-                Slot slot = new Slot(subject, items.computeIfAbsent(row.getString(3), name -> name));
-                slots.put(row.getInt(1), slot);
-                subject.slots.put(slot.item, slot);
+                slots.put(row.getInt(1), new Slot(subject, items.computeIfAbsent(row.getString(3), name -> name)));
             }
         });
     }
@@ -328,6 +332,7 @@ final class Verifier implements AutoCloseable {
     }
 
     private void apply(Slot slot, int content, byte @Nullable [] difference) throws SQLException, StoreException {
+        slot.subject.slots.put(slot.item, slot);
         slot.subject.stale = true;
         slot.digest = null;
         boolean itself = slot.item.equals(Scope.ITSELF);
@@ -393,9 +398,11 @@ final class Verifier implements AutoCloseable {
         } catch (StoreException e) {
             return false;
         }
+        Map<String, Slot> common = defaultsOf(run.series);
         for (RunReader.RosterEntry rosterEntry : rosterEntries) {
             SubjectState state = subjects.get(rosterEntry.subject());
-            Digest resultDigest = state == null || !state.series.equals(run.series) ? null : resultDigest(state);
+            Digest resultDigest =
+                    state == null || !state.series.equals(run.series) ? null : resultDigest(state, common);
             if (state == null || resultDigest == null) {
                 return false;
             }
@@ -406,7 +413,17 @@ final class Verifier implements AutoCloseable {
         return found == run.findings && Digest.finished(all).hex().equals(run.contents);
     }
 
-    private @Nullable Digest resultDigest(SubjectState state) {
+    /** Returns the default slots of a series. A change to them outdates the digests of all subjects. */
+    private Map<String, Slot> defaultsOf(String series) {
+        SubjectState common = defaults.get(series);
+        if (common != null && common.stale) {
+            subjects.values().forEach(state -> state.stale |= state.series.equals(series));
+            common.stale = false;
+        }
+        return common == null ? Map.of() : common.slots;
+    }
+
+    private @Nullable Digest resultDigest(SubjectState state, Map<String, Slot> common) {
         if (state.stale) {
             state.stale = false;
             state.resultDigest = null;
@@ -416,7 +433,7 @@ final class Verifier implements AutoCloseable {
             }
             sha.update(itself.digest.bytes());
             for (String item : state.items) {
-                Slot slot = state.slots.get(item);
+                Slot slot = state.slots.getOrDefault(item, common.get(item));
                 if (slot == null || slot.digest == null) {
                     sha.reset();
                     return null;

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 
 /** Synthetic runs, reproducible for a given seed. */
@@ -105,6 +106,28 @@ final class SampleRuns {
                                     300 + today.nextInt(2000),
                                     findings,
                                     List.of()));
+        }
+        return with(empty(day, "scan", "fleet"), results, List.of());
+    }
+
+    /** Returns a run with three checks whose findings do not name the node. */
+    static Run alike(int day, int firstNode, int nodes, BiPredicate<Integer, Integer> fails) {
+        List<NodeResult> results = new ArrayList<>();
+        for (int node = firstNode; node < firstNode + nodes; node++) {
+            List<Finding> findings = new ArrayList<>();
+            for (int check = 0; check < 3; check++) {
+                findings.add(steady(check(check), 0, fails.test(node, check)));
+            }
+            results.add(new NodeResult(
+                    "pve" + node,
+                    "10.0.0." + node,
+                    Optional.empty(),
+                    NodeResult.State.OK,
+                    Optional.empty(),
+                    Optional.empty(),
+                    300,
+                    findings,
+                    List.of()));
         }
         return with(empty(day, "scan", "fleet"), results, List.of());
     }

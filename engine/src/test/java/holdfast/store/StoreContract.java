@@ -32,6 +32,7 @@ import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,7 +118,7 @@ abstract class StoreContract {
         try (Store store = open()) {
             add(store, SampleRuns.fleet(0, 40, 30));
             long rows = rows("change");
-            assertThat(rows).isEqualTo(40 * 31);
+            assertThat(rows).isBetween(40L * 6, 40L * 31);
             Run same = SampleRuns.fleet(0, 40, 30);
             add(
                     store,
@@ -132,6 +133,68 @@ abstract class StoreContract {
                             same.clusters()));
             assertThat(rows("change")).isEqualTo(rows);
             assertThat(store.read(SampleRuns.id(1)).nodes()).hasSize(40);
+        }
+    }
+
+    @Test
+    void findingThatMostNodesShareIsStoredOnce() throws StoreException, SQLException {
+        try (Store store = open()) {
+            add(store, SampleRuns.alike(0, 0, 40, (node, check) -> node == 7 && check == 2));
+            // Each node's own record, three defaults, and the deviation.
+            assertThat(rows("change")).isEqualTo(40 + 3 + 1);
+            add(store, SampleRuns.alike(1, 0, 40, (node, check) -> check == 2));
+            assertThat(rows("change")).isEqualTo(40 + 3 + 1 + 1);
+        }
+    }
+
+    /** The nodes, the size of the fleet and the majority's findings change from run to run. */
+    @Test
+    void runsWithDefaultsRenderSameReportAlsoAfterPruning() throws StoreException {
+        Random random = new Random(1);
+        Map<String, Run> runs = new HashMap<>();
+        try (Store store = open()) {
+            for (int day = 0; day < 40; day++) {
+                List<Boolean> usual = List.of(random.nextBoolean(), random.nextBoolean(), random.nextBoolean());
+                Run run = SampleRuns.alike(
+                        day,
+                        random.nextInt(20) + day,
+                        8 + random.nextInt(30),
+                        (node, check) -> usual.get(check) ^ (random.nextInt(40) == 0));
+                runs.put(run.id(), run);
+                add(store, run);
+                if (day % 7 == 1) {
+                    store.approve(run.id(), "ann", "as agreed", NOW);
+                }
+                if (day % 10 == 9) {
+                    store.pruner().prune(new Retention.Last(3), "ann", NOW).forEach(runs::remove);
+                    for (Run kept : runs.values()) {
+                        assertThat(JsonReport.render(store.read(kept.id()))).isEqualTo(JsonReport.render(kept));
+                    }
+                }
+                assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
+            }
+        }
+        assertThat(runs).hasSizeBetween(6, 12);
+    }
+
+    @Test
+    void modifiedDefaultAndHiddenDeviationAreDetected() throws StoreException, SQLException {
+        String defaults = "(SELECT s.id FROM slot s JOIN subject u ON u.id = s.subject WHERE u.kind = 'defaults')";
+        for (String statement : List.of(
+                "DELETE FROM change WHERE run = 2 AND slot IN " + defaults,
+                "UPDATE change SET content = 1 WHERE run = 2 AND slot IN " + defaults,
+                "DELETE FROM change WHERE run = 2 AND slot NOT IN " + defaults)) {
+            clear();
+            try (Store store = open()) {
+                add(store, SampleRuns.alike(1, 0, 20, (node, check) -> false));
+                add(store, SampleRuns.alike(2, 0, 20, (node, check) -> check == 1 || (node == 7 && check == 2)));
+                assertThat(store.verify(VerificationInputs.NONE).faults()).isEmpty();
+            }
+            tamper(statement);
+            assertThat(verified().faults())
+                    .as(statement)
+                    .extracting(Verification.Fault::where)
+                    .containsExactly("run " + SampleRuns.id(2));
         }
     }
 
