@@ -37,7 +37,7 @@ sealed interface Database permits SqliteDatabase, PostgresqlDatabase {
 
     /**
      * Returns a query for the latest change of each slot up to a run. The caller appends the subject filter. The
-     * columns are slot, subject, item, content, content digest and patch.
+     * columns are slot, subject, item, content, content digest and patch. The digest is null if the content is missing.
      */
     String latest(long run);
 

@@ -2,6 +2,8 @@ package holdfast.store;
 
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +24,15 @@ final class Defaults {
     private static final int SAMPLE = 32;
 
     private Defaults() {}
+
+    /** Returns the id of the subject in a series, or 0. Reading and verification must use the same one. */
+    static int subject(Connection connection, String series) throws SQLException {
+        return (int) Sql.number(
+                connection,
+                "SELECT min(id) FROM subject WHERE series = ? AND kind = ? AND name = '' AND identity = ''",
+                series,
+                SUBJECT.kind());
+    }
 
     /** Returns the findings that more than half of an evenly spaced sample of the nodes have, by check. */
     static Map<String, Finding> choose(List<NodeResult> nodes, Function<Finding, Digest> digest) {

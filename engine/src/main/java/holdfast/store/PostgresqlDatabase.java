@@ -120,7 +120,7 @@ record PostgresqlDatabase(String url) implements Database {
                 FROM slot s
                 CROSS JOIN LATERAL (SELECT x.content, x.patch FROM change x
                     WHERE x.slot = s.id AND x.run <= %d ORDER BY x.run DESC LIMIT 1) c
-                JOIN content t ON t.id = c.content
+                LEFT JOIN content t ON t.id = c.content
                 WHERE s.subject""".formatted(run);
     }
 

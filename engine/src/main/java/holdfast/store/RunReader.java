@@ -78,12 +78,7 @@ final class RunReader implements AutoCloseable {
                 "SELECT id, kind FROM subject WHERE series = ?",
                 List.of(link.series()),
                 row -> kinds.put(row.getInt(1), row.getString(2)));
-        fetch(
-                database,
-                kinds.keySet().stream()
-                        .filter(subject -> Defaults.SUBJECT.kind().equals(kinds.get(subject)))
-                        .map(subject -> new RosterEntry(subject, 0))
-                        .toList());
+        fetch(database, List.of(new RosterEntry(Defaults.subject(connection, link.series()), 0)));
         held.values().forEach(defaults::putAll);
         List<NodeResult> nodes = new ArrayList<>();
         List<ClusterResult> clusters = new ArrayList<>();

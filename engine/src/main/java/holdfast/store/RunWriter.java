@@ -36,6 +36,9 @@ final class RunWriter implements AutoCloseable {
      */
     private static final int SHARING_THRESHOLD = 16;
 
+    /** Matches no record, so the current value is written. Verification reports the damage. */
+    private static final Digest CORRUPT = new Digest(0, 0, 0, 0);
+
     private final Connection connection;
     private final Database database;
     private final long seq;
@@ -72,7 +75,7 @@ final class RunWriter implements AutoCloseable {
     }
 
     /** The value of a slot: a content record, with an optional patch. */
-    private record SlotValue(int slot, int content, Digest digest, byte @Nullable [] patch) {}
+    private record SlotValue(int slot, int content, byte @Nullable [] digest, byte @Nullable [] patch) {}
 
     /** A new value for a slot. */
     private record Pending(int slot, Digest digest, Digest similarityKey, byte[] text) {}
@@ -111,7 +114,7 @@ final class RunWriter implements AutoCloseable {
             put(subject(Defaults.SUBJECT), finding.check(), finding);
             defaults.put(finding.check(), digest(finding));
         }
-        // Without patches, which would be applied again for each node that is read.
+        // Defaults are stored in full, because a patch would be applied again for each node that is read.
         flush(0);
     }
 
@@ -124,8 +127,7 @@ final class RunWriter implements AutoCloseable {
                 row -> held.computeIfAbsent(row.getInt(2), subject -> new HashMap<>())
                         .put(
                                 row.getString(3),
-                                new SlotValue(
-                                        row.getInt(1), row.getInt(4), Digest.read(row.getBytes(5)), row.getBytes(6))));
+                                new SlotValue(row.getInt(1), row.getInt(4), row.getBytes(5), row.getBytes(6))));
     }
 
     private void write(List<Scope.SubjectResult> some, MessageDigest contents, StringBuilder roster)
@@ -236,11 +238,15 @@ final class RunWriter implements AutoCloseable {
     }
 
     private Digest digest(SlotValue now) throws SQLException, StoreException {
+        if (now.digest == null) {
+            return CORRUPT;
+        }
         try {
-            return now.patch == null ? now.digest : Digest.of(patch.apply(bodies.of(now.content), now.patch));
+            return now.patch == null
+                    ? Digest.read(now.digest)
+                    : Digest.of(patch.apply(bodies.of(now.content), now.patch));
         } catch (DataFormatException e) {
-            // The stored value is corrupt. The current value is written, and verification will report the damage.
-            return Digest.of(new byte[0]);
+            return CORRUPT;
         }
     }
 

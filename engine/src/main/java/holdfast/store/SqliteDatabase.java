@@ -216,7 +216,7 @@ record SqliteDatabase(Path file) implements Database {
                 FROM slot s
                 CROSS JOIN change c ON c.slot = s.id
                     AND c.run = (SELECT max(x.run) FROM change x WHERE x.slot = s.id AND x.run <= %d)
-                CROSS JOIN content t ON t.id = c.content
+                LEFT JOIN content t ON t.id = c.content
                 WHERE s.subject""".formatted(run);
     }
 

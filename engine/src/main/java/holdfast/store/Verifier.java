@@ -42,7 +42,6 @@ final class Verifier implements AutoCloseable {
     private final Map<String, JournalClaim> journals = new LinkedHashMap<>();
     private final Map<Integer, Digest> contents = new HashMap<>();
     private final Map<Integer, SubjectState> subjects = new HashMap<>();
-    private final Map<String, SubjectState> defaults = new HashMap<>();
     private final Map<Integer, Slot> slots = new HashMap<>();
     private final Map<String, CorruptRange> broken = new LinkedHashMap<>();
     private final MessageDigest sha = Digest.sha256();
@@ -299,9 +298,6 @@ final class Verifier implements AutoCloseable {
                         row.getInt(1),
                         new SubjectState(
                                 new Scope(row.getString(3), row.getString(4), row.getString(5)), row.getString(2))));
-        subjects.values().stream()
-                .filter(state -> state.subject.equals(Defaults.SUBJECT))
-                .forEach(state -> defaults.put(state.series, state));
         Map<String, String> items = new HashMap<>();
         Sql.query(connection, "SELECT id, subject, item FROM slot", List.of(), row -> {
             SubjectState subject = subjects.get(row.getInt(2));
@@ -413,9 +409,9 @@ final class Verifier implements AutoCloseable {
         return found == run.findings && Digest.finished(all).hex().equals(run.contents);
     }
 
-    /** Returns the default slots of a series. A change to them outdates the digests of all subjects. */
-    private Map<String, Slot> defaultsOf(String series) {
-        SubjectState common = defaults.get(series);
+    /** Returns the default slots of a series. A change to them invalidates the cached digests of its subjects. */
+    private Map<String, Slot> defaultsOf(String series) throws SQLException {
+        SubjectState common = subjects.get(Defaults.subject(connection, series));
         if (common != null && common.stale) {
             subjects.values().forEach(state -> state.stale |= state.series.equals(series));
             common.stale = false;

@@ -1,2 +1,2 @@
--- No table changes. A subject without a row for a check now has the finding of the subject of the kind 'defaults' in
--- its series. Earlier versions would report such a run as corrupt, so they must refuse the history.
+-- No table changes. A subject without a row for a check uses the default finding of its series. Earlier versions would
+-- report such a run as corrupt, so they must refuse the history.

@@ -198,6 +198,40 @@ abstract class StoreContract {
         }
     }
 
+    @Test
+    void insertedSecondSetOfDefaultsIsNotRead() throws StoreException, SQLException {
+        Run run = SampleRuns.alike(1, 0, 20, (node, check) -> check == 1 && node != 7);
+        try (Store store = open()) {
+            add(store, run);
+        }
+        String check = SampleRuns.check(1);
+        tamper(
+                "INSERT INTO subject VALUES (110, 'fleet', 'defaults', 'x', '')",
+                "INSERT INTO change SELECT 1, 900, c.content, c.patch FROM change c JOIN slot s ON s.id = c.slot "
+                        + "JOIN subject u ON u.id = s.subject WHERE u.name = 'pve7' AND s.item = '%s'".formatted(check),
+                "INSERT INTO slot VALUES (900, 110, '%s')".formatted(check));
+        try (Store store = open()) {
+            assertThat(JsonReport.render(store.read(run.id()))).isEqualTo(JsonReport.render(run));
+        }
+    }
+
+    @Test
+    void deviationWithMissingContentIsNotReadAsDefault() throws StoreException, SQLException {
+        try (Store store = open()) {
+            add(store, SampleRuns.alike(1, 0, 20, (node, check) -> check == 1 && node == 7));
+        }
+        tamper("UPDATE change SET content = 999 WHERE slot IN (SELECT s.id FROM slot s "
+                + "JOIN subject u ON u.id = s.subject WHERE u.name = 'pve7' AND s.item <> '')");
+        try (Store store = open()) {
+            assertThatThrownBy(() -> store.read(SampleRuns.id(1))).hasMessageContaining("corrupt");
+            add(store, SampleRuns.alike(2, 0, 20, (node, check) -> false));
+        }
+        assertThat(verified().faults()).singleElement().satisfies(fault -> {
+            assertThat(fault.where()).isEqualTo("run " + SampleRuns.id(1));
+            assertThat(fault.what()).doesNotContain("later runs");
+        });
+    }
+
     private long rows(String table) throws SQLException {
         try (Connection connection = directConnection()) {
             return Sql.number(connection, "SELECT count(*) FROM " + table);

@@ -9,7 +9,7 @@ give_up("dpkg-query lists no installed packages") unless @present;
 # Searching this text for a few names costs less than parsing every line.
 $text = join "\n", "", @present, "";
 
-# The fields of the packages whose line has a name as a word.
+# The fields of the packages whose line contains the name as a complete word.
 my %mentioning;
 sub mentioning {
     my ($name) = @_;
@@ -32,7 +32,7 @@ sub providers {
     return @{ $providers{$name} //= [map { $_->[0] } grep { grep { $_ eq $name } offers($_) } mentioning($name)] };
 }
 
-# Up to 30: a fix shows five, after leaving out the at most 20 that it removes too.
+# Returns at most 30 names. A fix excludes up to 20 packages that it also removes, and shows five.
 sub dependents {
     my ($package) = @_;
     my $name = $package->[0];
@@ -56,7 +56,7 @@ each_subject(sub {
     my @found = map { [split /\t/, $_, -1] } $text =~ /\n($pattern\t.*)/g;
     for my $package (@found) {
         my $essential = "$package->[4] $package->[5]" =~ /yes/ ? "essential" : "";
-        # For a wide glob, this is left to apt-get.
+        # A fix never removes an essential package. For a wide glob, the dependents are left to apt-get.
         row(@$package[0 .. 3], $essential, join " ", $essential || @found > 20 ? () : dependents($package));
     }
 });
