@@ -7,6 +7,7 @@ import holdfast.fact.Deviation;
 import holdfast.fact.Fact;
 import holdfast.fact.Observation;
 import holdfast.fact.Query;
+import holdfast.fact.ValueType;
 import holdfast.probe.Reading;
 import holdfast.text.Clean;
 import java.util.ArrayList;
@@ -233,7 +234,10 @@ final class Requirement<S> implements Rule {
             String words = condition.attribute().name();
             switch (value(item, condition.attribute())) {
                 case Reading.Unknown<String>(var why) ->
-                    unknown.add("the %s of %s is unknown: %s".formatted(words, item.label(), why));
+                    unknown.add(
+                            condition.attribute().type() == ValueType.BOOLEAN
+                                    ? "the attribute '%s' of %s is unknown: %s".formatted(words, item.label(), why)
+                                    : "the %s of %s is unknown: %s".formatted(words, item.label(), why));
                 case Reading.Known<String>(var value) -> {
                     Optional<Boolean> holds = condition.test(value);
                     if (holds.isEmpty()) {

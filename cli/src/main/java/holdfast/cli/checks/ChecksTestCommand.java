@@ -108,7 +108,7 @@ final class ChecksTestCommand implements Callable<Integer> {
             return runCases(checks);
         }
         ssh.validate();
-        List<Host> hosts = inventory.select(HostArguments.of(on).load(inventory, builtIn));
+        List<Host> hosts = inventory.select(HostArguments.of("--on", on).load(inventory, builtIn));
         CheckSources.validate(checks, hosts);
         int cases = runCases(checks);
         return Math.max(cases, runOn(hosts, checks));

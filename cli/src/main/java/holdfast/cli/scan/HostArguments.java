@@ -35,9 +35,12 @@ public final class HostArguments {
     /** The option that selects the same hosts in any command; empty if one option is not enough. */
     private Optional<String> equivalent = Optional.empty();
 
+    private String label = "HOST";
+
     /** Returns the hosts that an option names. */
-    public static HostArguments of(List<String> hosts) {
+    public static HostArguments of(String option, List<String> hosts) {
         HostArguments arguments = new HostArguments();
+        arguments.label = option;
         arguments.words = List.copyOf(hosts);
         return arguments;
     }
@@ -48,7 +51,7 @@ public final class HostArguments {
             return options.load();
         }
         if (options.limit != null) {
-            throw new UsageError("HOST and --limit both select hosts; use only one of them");
+            throw new UsageError(label + " and --limit both select hosts; use only one of them");
         }
         List<String> hosts = words.stream()
                 .flatMap(word -> Stream.of(word.split(",", -1)))

@@ -156,10 +156,8 @@ public final class PackageFact implements Fact<Rows> {
         return Optional.of(rows.stream()
                 .map(Installed::of)
                 .filter(one -> names.contains(one.name()))
-                .flatMap(one -> obstacle(one, names).map(why -> one.name() + " " + why).stream())
+                .flatMap(one -> refusal(one, names).stream())
                 .findFirst()
-                .<Remedy>map(
-                        why -> Remedy.refused(why, "waive the check for this node, or remove the package manually"))
                 .orElseGet(() -> Remedy.steps(run("remove", names, "remove_packages", "reinstall", "undo_remove"))));
     }
 
@@ -168,17 +166,30 @@ public final class PackageFact implements Fact<Rows> {
                 || deviation.wanted(INSTALLED).equals(Optional.of("false"));
     }
 
-    private static Optional<String> obstacle(Installed one, List<String> removed) {
+    private static Optional<Remedy> refusal(Installed one, List<String> removed) {
+        return neededBy(one, removed)
+                .<Remedy>map(users -> Remedy.refused(
+                        one.name() + " is needed by " + users, "keep the package, and waive the check for this node"))
+                .or(() -> obstacle(one, removed)
+                        .map(why -> Remedy.refused(
+                                one.name() + " " + why,
+                                "waive the check for this node, or remove the package manually")));
+    }
+
+    private static Optional<String> neededBy(Installed one, List<String> removed) {
         List<String> others = one.dependents().stream()
                 .filter(name -> !removed.contains(name))
                 .toList();
         if (one.essential() || NEEDED.matcher(one.name()).matches()) {
-            return Optional.of("is needed by Proxmox VE, the boot or the login");
+            return Optional.of("Proxmox VE, the boot or the login");
         }
-        if (!others.isEmpty()) {
-            return Optional.of("is needed by " + others.stream().limit(5).collect(Collectors.joining(", "))
-                    + (others.size() > 5 ? " and others" : ""));
-        }
+        return others.isEmpty()
+                ? Optional.empty()
+                : Optional.of(others.stream().limit(5).collect(Collectors.joining(", "))
+                        + (others.size() > 5 ? " and others" : ""));
+    }
+
+    private static Optional<String> obstacle(Installed one, List<String> removed) {
         if (one.held()) {
             return Optional.of("is on hold");
         }

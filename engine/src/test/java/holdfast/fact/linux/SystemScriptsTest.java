@@ -172,6 +172,14 @@ class SystemScriptsTest {
     }
 
     @Test
+    void adviceDoesNotSuggestRemovingNeededPackage() {
+        packages("");
+        Verdict.Fail failure = (Verdict.Fail) run(new PackageFact(), "{package: libx, installed: false}");
+        assertThat(((Remedy.Refused) failure.remedy().orElseThrow()).instead())
+                .containsExactly("keep the package, and waive the check for this node");
+    }
+
+    @Test
     void dependencyIsMatchedByCompleteName() {
         node().program("dpkg-query", """
                         tr '~' '\\t' <<END
