@@ -31,6 +31,7 @@ catch=$((port + 10000)) # logins on this port capture the script for the other c
 mkdir -p /run/sshd "$work/out" "$work/home" "$work/commands" "$work/inputs"
 ssh-keygen -q -t ed25519 -N '' -f "$work/host"
 ssh-keygen -q -t ed25519 -N '' -f "$work/key"
+cp "$work/key.pub" "$work/authorized_keys"
 cat >"$work/catch.sh" <<END
 printf '%s' "\$SSH_ORIGINAL_COMMAND" >$work/command
 read -r nonce
@@ -41,7 +42,7 @@ END
 ListenAddress 0.0.0.0:$port
 ListenAddress 127.0.0.1:$catch
 HostKey $work/host
-AuthorizedKeysFile $work/key.pub
+AuthorizedKeysFile $work/authorized_keys
 PidFile none
 StrictModes no
 UsePAM no
