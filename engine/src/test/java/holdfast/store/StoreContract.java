@@ -118,7 +118,8 @@ abstract class StoreContract {
         try (Store store = open()) {
             add(store, SampleRuns.fleet(0, 40, 30));
             long rows = rows("change");
-            assertThat(rows).isBetween(40L * 6, 40L * 31);
+            // Of the 40 * 31 records, those that equal a default need no row.
+            assertThat(rows).isEqualTo(629);
             Run same = SampleRuns.fleet(0, 40, 30);
             add(
                     store,
