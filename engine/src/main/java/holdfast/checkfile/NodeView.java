@@ -13,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /** A check's rules together with one node's output. */
 final class NodeView implements Observer {
@@ -31,25 +29,15 @@ final class NodeView implements Observer {
         }
     }
 
-    /** A verdict with the parsed outputs that it is based on. */
-    private record Evaluated(List<Reading<?>> readings, Verdict verdict) {}
-
     private final Rules rules;
     private final Platform platform;
     private final Map<Requirement<?>, Reader<?>> readers;
-    private final AtomicReference<@Nullable Evaluated> latest;
     private final Source source;
 
-    private NodeView(
-            Rules rules,
-            Platform platform,
-            Map<Requirement<?>, Reader<?>> readers,
-            AtomicReference<@Nullable Evaluated> latest,
-            Source source) {
+    private NodeView(Rules rules, Platform platform, Map<Requirement<?>, Reader<?>> readers, Source source) {
         this.rules = rules;
         this.platform = platform;
         this.readers = readers;
-        this.latest = latest;
         this.source = source;
     }
 
@@ -61,31 +49,12 @@ final class NodeView implements Observer {
         if (!platform.equals(Platform.ANY)) {
             parts.add(NodeFacts.PROBE);
         }
-        AtomicReference<@Nullable Evaluated> latest = new AtomicReference<>();
-        return new Probe.Several<>(parts, source -> new NodeView(rules, platform, readers, latest, source));
+        return new Probe.Several<>(parts, source -> new NodeView(rules, platform, readers, source));
     }
 
-    /** Evaluates a node check. Consecutive nodes with identical output share one verdict. */
-    @SuppressWarnings("ReferenceEquality") // identical output is parsed once
+    /** Evaluates a node check. */
     Verdict verdict() {
-        Optional<Verdict> otherPlatform = platform.inapplicable(source);
-        if (otherPlatform.isPresent()) {
-            return otherPlatform.get();
-        }
-        Evaluated known = latest.get();
-        List<Reading<?>> readings = new ArrayList<>(readers.size());
-        for (Reader<?> reader : readers.values()) {
-            Reading<?> reading = reader.probe().read(source);
-            if (known != null && known.readings().get(readings.size()) != reading) {
-                known = null;
-            }
-            readings.add(reading);
-        }
-        if (known == null) {
-            known = new Evaluated(readings, rules.inapplicable(this).orElseGet(() -> rules.evaluate(this)));
-            latest.set(known);
-        }
-        return known.verdict();
+        return inapplicable().orElseGet(() -> rules.evaluate(this));
     }
 
     Rules rules() {

@@ -42,6 +42,20 @@ public sealed interface Probe<T> {
         return lines;
     }
 
+    /** Whether the value depends only on the output of {@link #commands}, so that nodes can share what follows from it. */
+    default boolean readsOnlyCommands() {
+        return switch (this) {
+            case Command<?> command -> true;
+            case Batch<?> batch -> true;
+            case Attempt<?> attempt -> attempt.probe().readsOnlyCommands();
+            case Both<?, ?, ?> both ->
+                both.first().readsOnlyCommands() && both.second().readsOnlyCommands();
+            case Several<?> several ->
+                !several.parts().isEmpty() && several.parts().stream().allMatch(Probe::readsOnlyCommands);
+            default -> false;
+        };
+    }
+
     /** Returns the parts that need real logins. */
     default Stream<Logins<?>> logins() {
         return this instanceof Both<?, ?, T> both
@@ -103,7 +117,11 @@ public sealed interface Probe<T> {
         }
     }
 
-    /** Any number of probes, which {@code value} reads as it needs them, so that each can be unknown on its own. */
+    /**
+     * Any number of probes, which {@code value} reads as it needs them, so that each can be unknown on its own.
+     *
+     * @param value reads nothing but the parts, unless there are none; see {@link #readsOnlyCommands}
+     */
     record Several<T>(List<Probe<?>> parts, Function<Source, T> value) implements Probe<T> {
         public Several {
             parts = List.copyOf(parts);

@@ -11,7 +11,11 @@ import holdfast.memory.ApiUsageHistory;
 import holdfast.memory.ConfigSnapshot;
 import holdfast.memory.Review;
 import holdfast.policy.Policy;
+import holdfast.policy.Waiver;
+import holdfast.probe.Memo;
+import holdfast.probe.Output;
 import holdfast.probe.Probe;
+import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.proxmox.ConfigFiles;
@@ -20,24 +24,47 @@ import holdfast.proxmox.NodeFacts;
 import holdfast.proxmox.Quorum;
 import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Evaluates checks against probe results: node checks for each node, and cluster checks for each datacenter. */
 final class Assessor {
 
     private final List<Check<?>> checks;
+    private final int nodeChecks;
     private final Findings findings;
+
+    /** The latest findings of each group. All policies share a cache, which limits the output that it retains. */
+    private final Map<CheckGroup.Reads, Memo<Inputs, List<Finding>>> latest = new ConcurrentHashMap<>();
+
+    /**
+     * Everything that determines the findings of a group that reads only commands.
+     *
+     * @param asOf when each output was collected, if it was cached
+     * @param waivers those that name the node
+     */
+    private record Inputs(
+            CheckGroup group,
+            List<Reading<Output>> outputs,
+            List<Optional<Instant>> asOf,
+            boolean lacksProxmox,
+            List<Waiver> waivers) {}
 
     Assessor(List<Check<?>> checks, Findings findings) {
         this.checks = checks;
+        this.nodeChecks =
+                (int) checks.stream().filter(Check.OfNode.class::isInstance).count();
         this.findings = findings;
     }
 
@@ -55,16 +82,36 @@ final class Assessor {
             Optional<ApiUse> use,
             Optional<ConfigSnapshot> config) {}
 
-    /** Evaluates the node checks, in order. */
+    /** Evaluates the node checks, in order. Evaluation is pure, so nodes with the same inputs share their findings. */
     List<Finding> assessNode(ScannedNode node) {
         Reading<Source> source = node.source(ApiUsageHistory.NONE);
-        List<Finding> found = new ArrayList<>();
-        for (Check<?> check : checks) {
-            if (check instanceof Check.OfNode<?> ofNode) {
-                found.add(finding(check, evaluate(ofNode, node, source), node));
+        List<Waiver> waivers = node.assignment.policy().waivers().stream()
+                .filter(waiver -> waiver.names(List.of(node.name())))
+                .toList();
+        Finding[] found = new Finding[nodeChecks];
+        for (CheckGroup group : node.probePlan.groups()) {
+            Supplier<List<Finding>> evaluation = () -> group.entries.stream()
+                    .map(entry -> finding(entry.check(), evaluate(entry.check(), node, source), node))
+                    .toList();
+            List<Finding> own = group.reads.isAll() && source instanceof Reading.Known<Source>(var known)
+                    ? latest.computeIfAbsent(group.reads, reads -> new Memo<>())
+                            .get(inputs(group, node, known, waivers), evaluation)
+                    : evaluation.get();
+            for (int i = 0; i < own.size(); i++) {
+                found[group.entries.get(i).position()] = own.get(i);
             }
         }
-        return List.copyOf(found);
+        return List.of(found);
+    }
+
+    private static Inputs inputs(CheckGroup group, ScannedNode node, Source source, List<Waiver> waivers) {
+        List<Reading<Output>> outputs = new ArrayList<>();
+        List<Optional<Instant>> asOf = new ArrayList<>();
+        for (ProbeCommand command : group.commands) {
+            outputs.add(source.output(command));
+            asOf.add(Optional.ofNullable(node.asOf.get(command.name())));
+        }
+        return new Inputs(group, outputs, asOf, lacksProxmox(node), waivers);
     }
 
     /** Evaluates the cluster checks. Synchronized because a large cluster uses a lot of memory. */
@@ -151,10 +198,12 @@ final class Assessor {
         return node.facts instanceof Reading.Known<NodeFacts>(var facts) && facts.isProxmox();
     }
 
+    private static boolean lacksProxmox(ScannedNode node) {
+        return node.facts instanceof Reading.Known<NodeFacts>(var facts) && !facts.isProxmox();
+    }
+
     private static Optional<Verdict> notProxmox(Check<?> check, ScannedNode node) {
-        return check.definition().proxmoxOnly()
-                        && node.facts instanceof Reading.Known<NodeFacts>(var facts)
-                        && !facts.isProxmox()
+        return check.definition().proxmoxOnly() && lacksProxmox(node)
                 ? Optional.of(Verdict.notApplicable("not a Proxmox VE node: the pve-manager package is not installed"))
                 : Optional.empty();
     }

@@ -43,11 +43,6 @@ final class Findings {
     private final Interner interner;
     private final Map<FindingKey, Finding> plain = new ConcurrentHashMap<>();
 
-    /** Each check's latest finding without a waiver, which the next node often shares. */
-    private final Map<Check<?>, Converted> latest = new ConcurrentHashMap<>();
-
-    private record Converted(Verdict verdict, String suffix, Finding finding) {}
-
     /** Everything that determines a finding other than a failure. */
     private record FindingKey(Check<?> check, Verdict verdict, String suffix) {}
 
@@ -69,7 +64,6 @@ final class Findings {
      * @param applies whether a waiver applies to the evaluated node or cluster
      * @param evaluated the nodes whose output the verdict is based on
      */
-    @SuppressWarnings("ReferenceEquality") // comparing verdicts by value would cost most of the gain
     Finding of(Check<?> check, Verdict result, Predicate<Waiver> applies, Policy policy, List<ScannedNode> evaluated) {
         Verdict verdict = ChecksVersion.apply(check.definition(), result, policy);
         boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
@@ -77,15 +71,7 @@ final class Findings {
         Optional<Waiver> waiver = verdict instanceof Verdict.Fail || verdict instanceof Verdict.Unknown
                 ? waiver(check.id(), applies, policy)
                 : Optional.empty();
-        Converted known = waiver.isEmpty() ? latest.get(check) : null;
-        if (known != null && known.verdict() == verdict && known.suffix().equals(suffix)) {
-            return known.finding();
-        }
-        Finding finding = convert(new FindingKey(check, verdict, suffix), waiver, evaluated);
-        if (waiver.isEmpty()) {
-            latest.put(check, new Converted(verdict, suffix, finding));
-        }
-        return finding;
+        return convert(new FindingKey(check, verdict, suffix), waiver, evaluated);
     }
 
     private Finding convert(FindingKey key, Optional<Waiver> waiver, List<ScannedNode> evaluated) {

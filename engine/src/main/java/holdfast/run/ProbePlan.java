@@ -27,6 +27,7 @@ final class ProbePlan {
     private final List<ProbeCommand> all;
     private final List<Probe.Logins<?>> logins;
     private final List<Probe.Local<?>> locals;
+    private final List<CheckGroup> groups;
     private final Policy policy;
 
     /**
@@ -45,6 +46,7 @@ final class ProbePlan {
         all = ProbeCommand.merge(commands);
         logins = probes.values().stream().flatMap(Probe::logins).toList();
         locals = probes.values().stream().flatMap(Probe::locals).toList();
+        groups = CheckGroup.of(checks, this);
     }
 
     /** Parsed results are cached by probe identity, so equal probes from different checks must share one instance. */
@@ -74,6 +76,11 @@ final class ProbePlan {
     /** All commands to run, without duplicates. */
     List<ProbeCommand> commands() {
         return all;
+    }
+
+    /** All node checks, grouped by what they read. */
+    List<CheckGroup> groups() {
+        return groups;
     }
 
     /** The probes that need real logins. */

@@ -65,14 +65,14 @@ final class DataCheckTest {
     }
 
     @Test
-    void onlyNodesWithIdenticalOutputShareAVerdict() throws IOException {
+    void onlyNodesWithIdenticalOutputGetTheSameVerdict() throws IOException {
         Path file = Files.writeString(root.resolve("value"), "wrong");
         DataCheck check = bench.load("require: [{command: cat %s, equals: right}]".formatted(file));
         Source wrong = FactBench.collect(check, FactBench.POLICY, new ScriptNode(root)::run);
         Files.writeString(file, "right");
         Source right = FactBench.collect(check, FactBench.POLICY, new ScriptNode(root)::run);
         List<Verdict> verdicts = evaluateInOrder((Check.OfNode<?>) check.check(), wrong, wrong, right, wrong);
-        assertThat(verdicts.get(0)).isInstanceOf(Verdict.Fail.class).isSameAs(verdicts.get(1));
+        assertThat(verdicts.get(0)).isInstanceOf(Verdict.Fail.class).isEqualTo(verdicts.get(1));
         assertThat(verdicts.get(2)).isInstanceOf(Verdict.Pass.class);
         assertThat(verdicts.get(3)).isInstanceOf(Verdict.Fail.class);
     }

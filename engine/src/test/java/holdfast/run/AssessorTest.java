@@ -1,0 +1,238 @@
+package holdfast.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.check.Check;
+import holdfast.check.CheckInfo;
+import holdfast.check.Severity;
+import holdfast.check.Verdict;
+import holdfast.inventory.Assignment;
+import holdfast.node.Target;
+import holdfast.policy.Policies;
+import holdfast.policy.Policy;
+import holdfast.probe.LoginUsed;
+import holdfast.probe.Output;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.probe.Source;
+import holdfast.problem.Problems;
+import holdfast.result.Finding;
+import holdfast.result.NodeResult;
+import holdfast.session.Readings;
+import holdfast.template.Templates;
+import holdfast.yaml.Yaml;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Nodes share findings only if everything that determines them is the same. */
+final class AssessorTest {
+
+    private static final Instant NOW = Instant.parse("2026-03-02T10:00:00Z");
+    private static final Policy BASELINE = Policies.builtIn().base();
+    private static final Probe<String> A = Probe.command("a", "cat a", Duration.ofSeconds(1), Output::stdout);
+    private static final Probe<String> B = Probe.command("b", "cat b", Duration.ofSeconds(1), Output::stdout);
+
+    private final List<String> evaluated = new ArrayList<>();
+    private final Interner interner = new Interner();
+    private final Map<Policy, ProbePlan> plans = new IdentityHashMap<>();
+    private List<Check<?>> checks;
+    private Assessor assessor;
+
+    @CheckInfo(
+            id = "test.value",
+            title = "The value is good",
+            problem = "The value is bad",
+            severity = Severity.LOW,
+            references = {})
+    private final class ValueCheck implements Check.OfNode<String> {
+        private final Probe<String> probe;
+
+        ValueCheck(Probe<String> probe) {
+            this.probe = probe;
+        }
+
+        @Override
+        public Probe<String> probe(Policy policy) {
+            return probe;
+        }
+
+        @Override
+        public Verdict evaluate(String value, Policy policy) {
+            evaluated.add(value);
+            return value.contains("bad")
+                    ? Verdict.fail("%s with version %s", value, policy.checksVersion())
+                    : Verdict.pass("%s", value);
+        }
+    }
+
+    /** A Proxmox VE node whose probes print "good". */
+    private final class Node {
+        private final String name;
+        private final Map<String, Reading<Output>> outputs = new HashMap<>();
+        private Policy policy = BASELINE;
+        private Map<String, Instant> asOf = Map.of();
+        private Instant now = NOW;
+
+        Node(String name) {
+            this.name = name;
+            printing("a", "good").printing("b", "good").withPackages("pve-manager 9.0.3 installed");
+        }
+
+        Node printing(String probe, String text) {
+            outputs.put(probe, Reading.known(new Output(0, text, "")));
+            return this;
+        }
+
+        Node withPackages(String packages) {
+            return printing("node.facts", """
+                    #: hostname
+                    %s
+                    #= 0
+                    #: kernel
+                    6.14.8
+                    #= 0
+                    #: packages
+                    %s
+                    #= 0
+                    """.formatted(name, packages));
+        }
+
+        List<Finding> findings() {
+            Target target =
+                    new Target(name, name, OptionalInt.empty(), Optional.empty(), Optional.empty(), false, false);
+            Readings readings =
+                    new Readings(outputs, Reading.unknown("not measured"), now, new LoginUsed("root", true));
+            NodeReader.NodeReading reading = new NodeReader.NodeReading(
+                    new Assignment(target, policy),
+                    Reading.known(new NodeData(readings, name, Optional.empty(), asOf, Map.of())),
+                    NodeResult.State.OK,
+                    Optional.empty(),
+                    false,
+                    1);
+            ProbePlan plan = plans.computeIfAbsent(policy, first -> new ProbePlan(checks, first, interner));
+            try (Spool spool = new Spool()) {
+                return assessor.assessNode(new ScannedNode(reading, plan, spool, interner));
+            }
+        }
+
+        Finding finding() {
+            return findings().getFirst();
+        }
+    }
+
+    private void select(List<Probe<String>> probes) {
+        checks = probes.stream().<Check<?>>map(ValueCheck::new).toList();
+        Templates templates = new Templates(getClass().getClassLoader());
+        assessor = new Assessor(checks, new Findings(templates, Clock.fixed(NOW, ZoneOffset.UTC), false, interner));
+    }
+
+    private static Policy policy(String yaml) {
+        Problems problems = new Problems();
+        Policies policies = Policies.of(Yaml.read("policy.yml", yaml, problems).orElseThrow(), problems);
+        problems.throwIfAny();
+        return policies.base();
+    }
+
+    @Test
+    void evaluatesOnlyTheChecksWhoseOutputIsNew() {
+        select(List.of(A, B, A, Probe.both(A, B, String::concat)));
+        List<Finding> first = new Node("pve1").findings();
+        evaluated.clear();
+
+        assertThat(new Node("pve2").printing("b", "bad").findings())
+                .extracting(Finding::status)
+                .containsExactly(Finding.Status.PASS, Finding.Status.FAIL, Finding.Status.PASS, Finding.Status.FAIL);
+        assertThat(new Node("pve3").findings()).isEqualTo(first);
+        assertThat(evaluated).containsExactly("bad", "goodbad");
+    }
+
+    static Stream<Reading<Output>> otherOutputs() {
+        return Stream.of(
+                Reading.known(new Output(1, "good", "")),
+                Reading.known(new Output(0, "good", "", true)),
+                Reading.known(new Output(0, "good, then bad", "")),
+                Reading.known(new Output(0, " bad", "")),
+                Reading.unknown("the probe timed out"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("otherOutputs")
+    void differentOutputDoesNotInheritAPass(Reading<Output> output) {
+        select(List.of(A));
+        assertThat(new Node("pve1").finding().status()).isEqualTo(Finding.Status.PASS);
+        Node other = new Node("pve2");
+        other.outputs.put("a", output);
+        assertThat(other.finding().status()).isIn(Finding.Status.FAIL, Finding.Status.UNKNOWN);
+    }
+
+    static Stream<Probe<String>> probesThatReadTheTime() {
+        Probe<String> both = Probe.both(A, new Probe.Now(), (value, now) -> now.toString());
+        return Stream.of(
+                both,
+                new Probe.Several<>(
+                        List.of(A, both), source -> both.read(source).orThrow()),
+                Probe.both(A, Probe.attempt(both), (value, now) -> now.orThrow()),
+                Probe.both(A, new Probe.Several<>(List.of(), Source::now), (value, now) -> now.toString()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("probesThatReadTheTime")
+    void checkThatReadsMoreThanOutputIsEvaluatedForEachNode(Probe<String> probe) {
+        select(List.of(probe, A));
+        assertThat(new Node("pve1").finding().message()).isEqualTo("2026-03-02T10:00:00Z");
+        Node later = new Node("pve2");
+        later.now = NOW.plusSeconds(1);
+        assertThat(later.finding().message()).isEqualTo("2026-03-02T10:00:01Z");
+    }
+
+    @Test
+    void waiverAppliesOnlyToItsNodes() {
+        select(List.of(A));
+        Policy policy = policy(
+                "waivers: [{check: test.value, nodes: [pve2], reason: planned, owner: ops, expires: 2026-04-01}]");
+        assertThat(Stream.of("pve1", "pve2", "pve3").map(name -> {
+                    Node node = new Node(name).printing("a", "bad");
+                    node.policy = policy;
+                    return node.finding().status();
+                }))
+                .containsExactly(Finding.Status.FAIL, Finding.Status.WAIVED, Finding.Status.FAIL);
+    }
+
+    @Test
+    void eachPolicyHasItsOwnFindings() {
+        select(List.of(A));
+        Node pinned = new Node("pve2").printing("a", "bad");
+        pinned.policy = policy("checks_version: 1");
+        assertThat(new Node("pve1").printing("a", "bad").finding().message()).isEqualTo("bad with version latest");
+        assertThat(pinned.finding().message()).isEqualTo("bad with version 1");
+    }
+
+    @Test
+    void nodeWithoutProxmoxDoesNotShareAPass() {
+        select(List.of(A));
+        assertThat(new Node("pve1").finding().status()).isEqualTo(Finding.Status.PASS);
+        assertThat(new Node("debian").withPackages("").finding().status()).isEqualTo(Finding.Status.SKIP);
+    }
+
+    @Test
+    void onlyCachedOutputIsDated() {
+        select(List.of(A));
+        Node cached = new Node("pve2");
+        cached.asOf = Map.of("a", NOW.minusSeconds(3600));
+        assertThat(new Node("pve1").finding().message()).isEqualTo("good");
+        assertThat(cached.finding().message()).isEqualTo("good (as of 2026-03-02 09:00 UTC)");
+    }
+}
