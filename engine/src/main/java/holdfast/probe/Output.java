@@ -2,6 +2,7 @@ package holdfast.probe;
 
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a command on a node.
@@ -24,6 +25,22 @@ public record Output(int exit, String stdout, String stderr, boolean truncated) 
                 new String(stdout, StandardCharsets.UTF_8),
                 new String(stderr, StandardCharsets.UTF_8),
                 truncated);
+    }
+
+    /** Every output is compared with those of other nodes. With the C1 compiler, startsWith is faster than equals. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Output that
+                && exit == that.exit
+                && truncated == that.truncated
+                && stdout.length() == that.stdout.length()
+                && stdout.startsWith(that.stdout)
+                && stderr.equals(that.stderr);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * stdout.hashCode() + stderr.hashCode();
     }
 
     public boolean ok() {

@@ -3,9 +3,10 @@ package holdfast.result;
 import holdfast.check.Severity;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The finding counts of a run.
@@ -28,22 +29,28 @@ public record Counts(
         bySeverity = complete(bySeverity, Severity.class);
     }
 
+    @SuppressWarnings("EnumOrdinal") // counting in maps takes five times as long, for every finding of a fleet
     static Counts of(Run run) {
-        Map<Finding.Status, Integer> byStatus = new EnumMap<>(Finding.Status.class);
-        Map<Severity, Integer> bySeverity = new EnumMap<>(Severity.class);
-        List<Finding> findings = run.findings().toList();
-        for (Finding finding : findings) {
-            byStatus.merge(finding.status(), 1, Integer::sum);
+        int[] byStatus = new int[Finding.Status.values().length];
+        int[] bySeverity = new int[Severity.values().length];
+        int[] expired = {0};
+        run.findings().forEach(finding -> {
+            byStatus[finding.status().ordinal()]++;
             if (finding.status() == Finding.Status.FAIL) {
-                bySeverity.merge(finding.severity(), 1, Integer::sum);
+                bySeverity[finding.severity().ordinal()]++;
+                expired[0] += finding.waiverExpired() ? 1 : 0;
             }
-        }
+        });
         return new Counts(
                 run.nodes().size(),
                 Math.toIntExact(run.count(NodeResult.State.UNREACHABLE)),
-                byStatus,
-                bySeverity,
-                Math.toIntExact(findings.stream().filter(Finding::waiverExpired).count()));
+                byConstant(Finding.Status.values(), byStatus),
+                byConstant(Severity.values(), bySeverity),
+                expired[0]);
+    }
+
+    private static <K> Map<K, Integer> byConstant(K[] constants, int[] counts) {
+        return IntStream.range(0, counts.length).boxed().collect(Collectors.toMap(i -> constants[i], i -> counts[i]));
     }
 
     /** Returns the number of findings with this status. */

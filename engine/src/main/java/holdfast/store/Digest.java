@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** A SHA-256 digest (FIPS 180-4) that takes a third of the memory of a string. Verification holds one per finding. */
 record Digest(long a, long b, long c, long d) {
 
+    static final int BYTES = 32;
+
     static Digest of(byte[] content) {
         return finished(sha256(), content);
     }
@@ -34,12 +36,11 @@ record Digest(long a, long b, long c, long d) {
     }
 
     byte[] bytes() {
-        return ByteBuffer.allocate(32)
-                .putLong(a)
-                .putLong(b)
-                .putLong(c)
-                .putLong(d)
-                .array();
+        return appendTo(ByteBuffer.allocate(BYTES)).array();
+    }
+
+    ByteBuffer appendTo(ByteBuffer buffer) {
+        return buffer.putLong(a).putLong(b).putLong(c).putLong(d);
     }
 
     // The generated methods are several times slower with the C1 compiler, and these run for every finding.

@@ -3,6 +3,7 @@ package holdfast.store;
 import holdfast.report.json.JsonParts;
 import holdfast.result.Finding;
 import holdfast.result.Run;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.sql.Connection;
@@ -176,7 +177,6 @@ final class RunWriter implements AutoCloseable {
     }
 
     private Digest writeSubject(int subject, Scope.SubjectResult result) throws SQLException, StoreException {
-        MessageDigest all = Digest.sha256();
         byte[] text = result.subjectJson().getBytes(StandardCharsets.UTF_8);
         Digest subjectDigest = Digest.of(text);
         put(
@@ -185,8 +185,8 @@ final class RunWriter implements AutoCloseable {
                 subjectDigest,
                 () -> text,
                 () -> Scope.similarityKey(result.subject().kind(), ""));
-        all.update(subjectDigest.bytes());
         List<String> items = result.items();
+        ByteBuffer all = subjectDigest.appendTo(ByteBuffer.allocate(Digest.BYTES * (1 + items.size())));
         Map<String, SlotValue> own = held.getOrDefault(subject, Map.of());
         for (int i = 0; i < items.size(); i++) {
             String item = items.get(i);
@@ -195,9 +195,9 @@ final class RunWriter implements AutoCloseable {
             if (own.containsKey(item) || !digest.equals(defaults.get(item))) {
                 put(subject, item, finding);
             }
-            all.update(digest.bytes());
+            digest.appendTo(all);
         }
-        return Digest.finished(all);
+        return Digest.of(all.array());
     }
 
     private Digest digest(Finding finding) {

@@ -24,6 +24,10 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
     private static final Pattern CRITERIA = Pattern.compile(
             "(?i)all|invalid-user|(?:(?:user|group|host|address|localaddress|localport)[\\s=]+\\S+\\s*+)++");
 
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,7}");
+    private static final Pattern SEPARATOR = Pattern.compile("[\\s=]+");
+    private static final Pattern COMMENT = Pattern.compile("\\s+#.*$");
+
     ConfigLines {
         lines = List.copyOf(lines);
         matches = List.copyOf(matches);
@@ -70,7 +74,7 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
             if (row.isEmpty()) {
                 continue;
             }
-            if (columns.length < 3 || !columns[1].matches("\\d{1,7}")) {
+            if (columns.length < 3 || !NUMBER.matcher(columns[1]).matches()) {
                 throw new IllegalArgumentException("unrecognized sshd configuration line: " + row);
             }
             String file = columns[0];
@@ -87,10 +91,13 @@ record ConfigLines(String main, List<Line> lines, Optional<Line> include, List<L
                 continue;
             }
             String setting = columns[2].strip();
-            String[] words = setting.split("[\\s=]+", 2);
+            String[] words = SEPARATOR.split(setting, 2);
             String keyword = words[0].toLowerCase(Locale.ROOT);
             String value = words.length > 1
-                    ? words[1].replaceFirst("\\s+#.*$", "").replace("\"", "").strip()
+                    ? COMMENT.matcher(words[1])
+                            .replaceFirst("")
+                            .replace("\"", "")
+                            .strip()
                     : "";
             Line line = new Line(file, Integer.parseInt(columns[1]), keyword, value, match);
             if (keyword.equals("match")) {
