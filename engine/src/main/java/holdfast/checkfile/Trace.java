@@ -50,7 +50,12 @@ final class Trace {
                 .filter(attribute -> requirement.query().attributes().contains(attribute.name()))
                 .map(attribute -> attribute.name() + " = "
                         + switch (requirement.value(item, attribute)) {
-                            case Reading.Known<String>(var value) -> shown(attribute, value);
+                            case Reading.Known<String>(var value) ->
+                                attribute.type() == ValueType.CONTENT
+                                        ? "not shown, because it may contain secrets (%s)"
+                                                .formatted(Plural.count(
+                                                        value.lines().count(), "line"))
+                                        : shown(attribute, value);
                             case Reading.Unknown<String>(var why) -> "unknown (" + why + ")";
                         })
                 .collect(Collectors.joining(", "));

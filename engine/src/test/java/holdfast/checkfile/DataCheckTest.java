@@ -241,7 +241,7 @@ final class DataCheckTest {
                         check.trace(
                                 FactBench.collect(check, FactBench.POLICY, new ScriptNode(root)::run),
                                 FactBench.POLICY)))
-                .contains("fail", "size = 17", "SHA-256")
+                .contains("fail", "size = 17", "content = not shown", "(1 line)")
                 .doesNotContain("hunter2");
     }
 }
