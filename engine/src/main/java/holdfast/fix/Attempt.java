@@ -65,10 +65,11 @@ final class Attempt {
 
     /** Returns the reason for the rollback. A failure after the timer has fired is attributed to the timer. */
     String reason(String why) {
-        return step + ": "
-                + (begun && left().isNegative()
-                        ? "the rollback timer expired before the change was verified; try a longer --confirm-timeout"
-                        : why);
+        if (begun && left().isNegative()) {
+            return step + ": the rollback timer expired before the change was verified; try a longer --confirm-timeout";
+        }
+        // The error of a command already names its step.
+        return why.startsWith(step + ": ") ? why : step + ": " + why;
     }
 
     /** Returns the name of the state directory on the node. */

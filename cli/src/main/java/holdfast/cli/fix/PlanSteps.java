@@ -76,10 +76,10 @@ final class PlanSteps {
             }
             lines.add(new PlanLine(
                     "run",
-                    "%s   (%s; timeout %d s)"
+                    "%s   (%stimeout %d s)"
                             .formatted(
                                     command.command().strip(),
-                                    command.purpose(),
+                                    command.purpose().equals(command.command().strip()) ? "" : command.purpose() + "; ",
                                     command.limit().toSeconds())));
             if (!command.undo().isEmpty()) {
                 lines.add(new PlanLine("  undo", command.undo().strip()));

@@ -85,6 +85,13 @@ final class CustomCheckTest {
     }
 
     @Test
+    void failedCommandIsNamedOnce() throws IOException {
+        Files.writeString(file, CHECK + "  - {run: exit 7, undo: 'true'}\n");
+        assertThat(run("fix --yes -v -t site --checks-dir CHECKS").out())
+                .contains("exit 7   (timeout 30 s)", "rolled back: exit 7: exit status 7");
+    }
+
+    @Test
     void isScannedWaivedFixedUndoneAndReported() throws IOException {
         String first = cluster.node(1).name();
         SortedMap<String, String> before = FixBench.configuration(cluster.node(1));
