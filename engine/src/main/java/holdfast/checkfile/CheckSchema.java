@@ -168,12 +168,12 @@ public final class CheckSchema {
         ObjectNode write = object(steps.addObject(), "write", "template");
         key(write, "write", VALUE, "The file to write");
         key(write, "template", VALUE, "Its content, as a FreeMarker template");
-        key(write, "mode", VALUE, "The mode of the file");
+        key(write, "mode", VALUE, "The mode of a new file. An existing file must have it already");
         ObjectNode line = object(steps.addObject(), "line", "in");
         key(line, "line", VALUE, "The line to set");
         key(line, "in", VALUE, "The file that must contain the line");
         key(line, "replaces", VALUE, "A pattern for the lines that it replaces");
-        key(line, "mode", VALUE, "The mode of the file");
+        key(line, "mode", VALUE, "The mode of a new file. An existing file must have it already");
         key(object(steps.addObject(), "validate"), "validate", VALUE, "A command that must accept the written files");
         ObjectNode run = object(steps.addObject(), "run", "undo");
         key(run, "run", VALUE, "A command that changes the node");

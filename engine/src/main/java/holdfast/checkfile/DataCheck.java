@@ -106,11 +106,14 @@ public final class DataCheck {
                         .append(Clean.line(warning))
                         .append(".\n\n"));
         defaults.advice().forEach(step -> text.append(Clean.block(step)).append("\n\n"));
-        return text.append(
-                        source.get("fix").isPresent()
-                                ? "`holdfast fix` applies the check's fix, guarded by the rollback timer.\n"
-                                : "The check has no automatic fix.\n")
-                .toString();
+        if (source.get("fix").isEmpty()) {
+            return text.append("The check has no automatic fix.\n").toString();
+        }
+        text.append("`holdfast fix` applies the check's fix, guarded by the rollback timer.");
+        if (defaults.fixesAutomatically()) {
+            text.append(" A failure for which it cannot derive the steps is marked `manual fix`.");
+        }
+        return text.append('\n').toString();
     }
 
     /** Reports the values in a policy's {@code vars} that are invalid for this check. */
@@ -118,6 +121,15 @@ public final class DataCheck {
         bind(policy)
                 .problems()
                 .forEach(problem -> problems.add(problem.where(), problem.message() + " (with the policy's vars)"));
+    }
+
+    /** The required items that {@code fix: auto} never corrects. */
+    public List<String> itemsWithoutFix() {
+        return defaults.require()
+                .requirements()
+                .filter(one -> defaults.fixesAutomatically() && !one.canHaveFix())
+                .map(Requirement::summary)
+                .toList();
     }
 
     /** Runs the cases under {@code tests:}. */

@@ -92,6 +92,11 @@ final class Requirement<S> implements Rule {
         return terms;
     }
 
+    /** Whether {@code fix: auto} can correct any deviation from it. */
+    boolean canHaveFix() {
+        return fact.schema().fixable() && !terms.isNegated();
+    }
+
     /** The kind and subject, for messages. */
     String subject() {
         return fact.schema().name() + " " + Clean.line(query.subject().replace('\n', ' '), 100);

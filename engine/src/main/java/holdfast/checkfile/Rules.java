@@ -72,9 +72,7 @@ record Rules(
         if (isAuto
                 && fields.unset().isEmpty()
                 && require.requirements().findAny().isPresent()
-                && require.requirements()
-                        .noneMatch(one ->
-                                one.fact().schema().fixable() && !one.terms().isNegated())) {
+                && require.requirements().noneMatch(Requirement::canHaveFix)) {
             fields.problems.add(
                     fix.orElseThrow().where(),
                     "none of these requirements has an automatic fix: give a list of steps, or remove 'fix'");

@@ -1,6 +1,7 @@
 package holdfast.checkfile;
 
 import holdfast.change.Change;
+import holdfast.change.Edit;
 import holdfast.change.Remedy;
 import holdfast.change.SshdService;
 import holdfast.change.UndoScript;
@@ -100,8 +101,8 @@ final class StepReader {
             case WRITE -> {
                 Optional<String> content = fields.required(map, "template").flatMap(fields::template);
                 yield path(value, "write")
-                        .flatMap(path -> content.map(
-                                text -> FileWrites.changes(path, new ReplaceContent(text, mode(map, path)))));
+                        .flatMap(path ->
+                                content.map(text -> write(map, path, new ReplaceContent(text, mode(map, path)))));
             }
             case LINE -> line(map, value);
             case VALIDATE ->
@@ -118,6 +119,19 @@ final class StepReader {
                                 command)));
         };
         return changes.orElse(List.of());
+    }
+
+    /** An edit keeps the mode of an existing file, so the fix is refused if the step asks for another one. */
+    private static List<Change> write(Mapping step, String path, Edit edit) {
+        List<Change> changes = new ArrayList<>(FileWrites.changes(path, edit));
+        if (step.get("mode").isPresent()) {
+            String file = Shell.word(path);
+            changes.addFirst(new Change.Precondition(
+                    "[ ! -e %s ] || [ \"$(stat -L -c %%04a %s)\" = %s ]".formatted(file, file, edit.mode()),
+                    "%s does not have the mode %s, and the fix sets it only on a new file".formatted(path, edit.mode()),
+                    "set the mode, then run the fix again: chmod %s %s".formatted(edit.mode(), file)));
+        }
+        return changes;
     }
 
     private Optional<List<Change>> precondition(Mapping map, Value value) {
@@ -146,8 +160,7 @@ final class StepReader {
                 }));
         return fields.required(map, "in")
                 .flatMap(file -> path(file, "in"))
-                .flatMap(path ->
-                        line.map(text -> FileWrites.changes(path, new SetLine(text, replaces, mode(map, path)))));
+                .flatMap(path -> line.map(text -> write(map, path, new SetLine(text, replaces, mode(map, path)))));
     }
 
     private Optional<List<Change>> run(Mapping map, Value value) {

@@ -17,15 +17,23 @@ import java.util.stream.Stream;
 final class Trace {
 
     private static final int ITEMS = 20;
+    private static final String INDENT = " ".repeat(10);
 
     private Trace() {}
 
     static List<String> lines(Rules rules, Observer observer) {
         List<String> lines = new ArrayList<>();
         rules.requirements().forEach(requirement -> {
-            String status = requirement.evaluate(observer).status().name().toLowerCase(Locale.ROOT);
+            Result result = requirement.evaluate(observer);
+            String status = result.status().name().toLowerCase(Locale.ROOT);
             lines.add("%-8s%s".formatted(status, requirement.summary()));
-            found(requirement, observer).forEach(line -> lines.add(" ".repeat(10) + line));
+            found(requirement, observer).forEach(line -> lines.add(INDENT + line));
+            if (rules.fixesAutomatically()
+                    && result.status() == Result.Status.FAIL
+                    && rules.require().requirements().anyMatch(requirement::equals)
+                    && result.remedy().get().isEmpty()) {
+                lines.add(INDENT + "'fix: auto' cannot derive steps for this failure: list them under 'fix'");
+            }
         });
         return lines.stream().map(line -> Clean.line(line, 400)).toList();
     }

@@ -26,6 +26,8 @@ import holdfast.yaml.Yaml;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -182,6 +184,47 @@ final class DataCheckTest {
         assertThat(FactBench.changes(run(check, FactBench.POLICY), Change.Validate.class))
                 .extracting(Change.Validate::command)
                 .containsExactly(validation);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"absent, 0", "rw-r-----, 0", "rw-rw-rw-, 1", "rw-------, 1"})
+    void stepWithAModeIsRefusedForAFileThatHasAnother(String permissions, int exit) throws IOException {
+        Path file = root.resolve("id");
+        if (!permissions.equals("absent")) {
+            Files.setPosixFilePermissions(Files.createFile(file), PosixFilePermissions.fromString(permissions));
+        }
+        for (String step : List.of("write: %s, template: a", "line: a, in: %s")) {
+            DataCheck check = bench.load("require: [{command: 'false', exit_code: 0}]\nfix: [{%s, mode: 0640}]"
+                    .formatted(step.formatted(file)));
+            assertThat(FactBench.changes(run(check, FactBench.POLICY), Change.Precondition.class))
+                    .singleElement()
+                    .satisfies(one -> {
+                        ProbeCommand command = new ProbeCommand("mode", one.command(), Duration.ofSeconds(10));
+                        assertThat(new ScriptNode(root).run(command).exit()).isEqualTo(exit);
+                        assertThat(one.instead()).endsWith("chmod 0640 " + file);
+                    });
+        }
+    }
+
+    @Test
+    void stepWithoutAModeAcceptsAnyFile() {
+        DataCheck check = bench.load("require: [{command: 'false', exit_code: 0}]\nfix: [{line: a, in: /etc/a}]");
+        assertThat(FactBench.changes(run(check, FactBench.POLICY), Change.Precondition.class))
+                .isEmpty();
+    }
+
+    @Test
+    void authorSeesWhatTheAutomaticFixCannotCorrect() throws IOException {
+        Path file = Files.writeString(root.resolve("conf"), "a\n");
+        DataCheck check = bench.load("""
+                applies_to: {when: [{command: 'false', exit_code: 0}]}
+                require: [{file: %1$s, contains: b}, {file: %1$s, mode: 0001}, {command: echo a, equals: a}]
+                fix: auto""".formatted(file));
+        assertThat(check.itemsWithoutFix()).singleElement().asString().startsWith("command echo a");
+        List<String> trace =
+                check.trace(FactBench.collect(check, FactBench.POLICY, new ScriptNode(root)::run), FactBench.POLICY);
+        assertThat(trace).filteredOn(line -> line.contains("cannot derive")).hasSize(1);
+        assertThat(String.join("\n", trace)).containsSubsequence("conf: contains b", "cannot derive", "mode 0001");
     }
 
     @Test

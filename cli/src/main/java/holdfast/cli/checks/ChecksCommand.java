@@ -7,10 +7,10 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
+import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.FrameworkOption;
-import holdfast.problem.Problems;
 import holdfast.report.CoverageReport;
 import holdfast.text.Clean;
 import java.io.PrintStream;
@@ -91,7 +91,7 @@ public final class ChecksCommand implements Callable<Integer> {
         }
         Check<?> check = registry.find(wanted)
                 .orElseThrow(() -> new UsageError("unknown check '%s' (see 'holdfast checks')%s"
-                        .formatted(wanted, Problems.hint(wanted, registry.ids()))));
+                        .formatted(wanted, CheckSelection.hint(wanted, registry))));
         out.println(Clean.block(Pages.text(registry, check)).stripTrailing());
         return 0;
     }

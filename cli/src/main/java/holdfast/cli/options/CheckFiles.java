@@ -12,6 +12,7 @@ import holdfast.text.Reasons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,6 +66,10 @@ public final class CheckFiles {
             try (Stream<Path> entries = Files.list(path)) {
                 entries.filter(CheckFiles::isRead).sorted().toList().forEach(this::add);
             }
+        } catch (NoSuchFileException e) {
+            problems.add(
+                    SourceLocation.in(path.toString()),
+                    "cannot read checks: no such file; give the path of a check file, or of a directory of them");
         } catch (IOException | UncheckedIOException e) {
             problems.add(SourceLocation.in(path.toString()), "cannot read checks: " + Reasons.of(e));
         }

@@ -78,6 +78,14 @@ public final class CheckSelection {
         return values.isEmpty() ? "" : option + " " + String.join(",", values);
     }
 
+    /** Returns what to try after an unknown check id. */
+    public static String hint(String id, CheckRegistry registry) {
+        String similar = Problems.hint(id, registry.ids());
+        return similar.isEmpty() && id.matches("(site|local)\\..*")
+                ? "; to load your own checks, use --checks-dir"
+                : similar;
+    }
+
     /** Returns the selected checks in catalog order. */
     public List<Check<?>> checks(CheckRegistry registry) {
         List<Check<?>> all = registry.all();
@@ -88,7 +96,7 @@ public final class CheckSelection {
                                 glob,
                                 all.stream().anyMatch(check -> check.id().startsWith(glob + "."))
                                         ? "; did you mean '%s.*'?".formatted(glob)
-                                        : Problems.hint(glob, registry.ids())));
+                                        : hint(glob, registry)));
             }
         }
         // Same as Ansible.

@@ -128,7 +128,8 @@ final class CheckSourcesTest {
 
     @Test
     void missingDirectoryIsAnError() {
-        assertThat(scan("--checks-dir", home + "/typo").err()).contains("typo: cannot read checks");
+        assertThat(scan("--checks-dir", home + "/typo").err())
+                .contains("typo: cannot read checks", "give the path of a check file");
     }
 
     @Test
@@ -147,7 +148,7 @@ final class CheckSourcesTest {
         write(home, "fleet/checks.d/a.yml", check("site.a"));
         assertThat(run("scan", "-i", home + "/fleet/hosts.yml", "--checks", "site.a")
                         .err())
-                .contains("--checks-dir " + home + "/fleet/checks.d", "unknown check 'site.a'");
+                .contains("--checks-dir " + home + "/fleet/checks.d", "unknown check 'site.a'", "use --checks-dir");
         assertThat(run("inventory", "list", "-i", home + "/fleet").err()).isEmpty();
     }
 
