@@ -46,7 +46,7 @@ final class FrameworkCheck<F> implements Check.OfNode<Function<Policy, Verdict>>
         Verdict otherRelease =
                 Verdict.notApplicable("%s%s only", Verdict.OTHER_RELEASE, String.join(" and ", releases));
         return new Probe.Several<>(
-                List.of(own, NodeFacts.PROBE), source -> any -> switch (NodeFacts.PROBE.read(source)) {
+                List.of(own, NodeFacts.SOFTWARE), source -> any -> switch (NodeFacts.SOFTWARE.read(source)) {
                     case Reading.Unknown<NodeFacts>(var why) -> new Verdict.Unknown(why);
                     case Reading.Known<NodeFacts>(var node) -> {
                         if (node.os().isEmpty()) {

@@ -47,7 +47,7 @@ final class NodeView implements Observer {
         List<Probe<?>> parts = new ArrayList<>();
         readers.values().forEach(reader -> parts.add(reader.probe()));
         if (!platform.equals(Platform.ANY)) {
-            parts.add(NodeFacts.PROBE);
+            parts.add(NodeFacts.SOFTWARE);
         }
         return new Probe.Several<>(parts, source -> new NodeView(rules, platform, readers, source));
     }

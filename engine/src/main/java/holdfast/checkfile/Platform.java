@@ -35,7 +35,7 @@ record Platform(Optional<Boolean> proxmox, List<String> debian) {
         if (proxmox.isEmpty() && debian.isEmpty()) {
             return Optional.empty();
         }
-        return switch (NodeFacts.PROBE.read(source)) {
+        return switch (NodeFacts.SOFTWARE.read(source)) {
             case Reading.Unknown<NodeFacts>(var why) -> Optional.of(new Verdict.Unknown(why));
             case Reading.Known<NodeFacts>(var node) -> inapplicable(node);
         };

@@ -16,9 +16,18 @@ import org.jspecify.annotations.Nullable;
 public final class Memo<K, V> {
 
     /** Output that many nodes share recurs often enough to stay cached. */
-    private static final int CAPACITY = 8;
+    public static final int CAPACITY = 8;
 
+    private final int capacity;
     private SoftReference<SequencedMap<K, V>> latest = new SoftReference<>(null);
+
+    public Memo() {
+        this(CAPACITY);
+    }
+
+    public Memo(int capacity) {
+        this.capacity = capacity;
+    }
 
     public V get(K key, Supplier<V> make) {
         V value = find(key);
@@ -37,11 +46,11 @@ public final class Memo<K, V> {
     private synchronized void keep(K key, V value) {
         SequencedMap<K, V> known = latest.get();
         if (known == null) {
-            known = new LinkedHashMap<>(2 * CAPACITY, 0.75f, true);
+            known = new LinkedHashMap<>(2 * capacity, 0.75f, true);
             latest = new SoftReference<>(known);
         }
         known.put(key, value);
-        if (known.size() > CAPACITY) {
+        if (known.size() > capacity) {
             known.pollFirstEntry();
         }
     }

@@ -42,17 +42,16 @@ public sealed interface Probe<T> {
         return lines;
     }
 
-    /** Whether the value depends only on the output of {@link #commands}, so that nodes can share what follows from it. */
-    default boolean readsOnlyCommands() {
+    /** Returns the probes whose readings determine this one's, so that nodes can share what follows from it. */
+    default Stream<Probe<?>> inputs() {
         return switch (this) {
-            case Command<?> command -> true;
-            case Batch<?> batch -> true;
-            case Attempt<?> attempt -> attempt.probe().readsOnlyCommands();
+            case Batch<?> batch -> Stream.of(batch.all());
+            case Attempt<?> attempt -> attempt.probe().inputs();
             case Both<?, ?, ?> both ->
-                both.first().readsOnlyCommands() && both.second().readsOnlyCommands();
-            case Several<?> several ->
-                !several.parts().isEmpty() && several.parts().stream().allMatch(Probe::readsOnlyCommands);
-            default -> false;
+                Stream.concat(both.first().inputs(), both.second().inputs());
+            case Several<?> several
+            when !several.parts().isEmpty() -> several.parts().stream().flatMap(Probe::inputs);
+            default -> Stream.of(this);
         };
     }
 
@@ -120,7 +119,7 @@ public sealed interface Probe<T> {
     /**
      * Any number of probes, which {@code value} reads as it needs them, so that each can be unknown on its own.
      *
-     * @param value reads nothing but the parts, unless there are none; see {@link #readsOnlyCommands}
+     * @param value reads nothing but the parts, unless there are none; see {@link #inputs}
      */
     record Several<T>(List<Probe<?>> parts, Function<Source, T> value) implements Probe<T> {
         public Several {
@@ -135,6 +134,23 @@ public sealed interface Probe<T> {
         @Override
         public Stream<ProbeCommand> commands() {
             return parts.stream().flatMap(Probe::commands).distinct();
+        }
+    }
+
+    /**
+     * A small part of a command's value. Nodes are compared by this part, because the rest of their output differs.
+     *
+     * @param part returns a value with {@code equals}
+     */
+    record Excerpt<W, T>(Probe<W> probe, Function<W, T> part) implements Probe<T> {
+        @Override
+        public Reading<T> read(Source source) {
+            return source.once(this, () -> probe.read(source).then(value -> Reading.known(part.apply(value))));
+        }
+
+        @Override
+        public Stream<ProbeCommand> commands() {
+            return probe.commands();
         }
     }
 

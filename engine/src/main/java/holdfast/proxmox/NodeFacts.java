@@ -31,6 +31,10 @@ public record NodeFacts(String hostname, String os, String kernel, Map<String, S
             Duration.ofSeconds(8),
             output -> parse(Sections.parse(output.stdout())));
 
+    /** The same without the host name, so that nodes with the same software can share their findings. */
+    public static final Probe<NodeFacts> SOFTWARE =
+            new Probe.Excerpt<>(PROBE, node -> new NodeFacts("", node.os(), node.kernel(), node.packages()));
+
     /** A package stays in use during an upgrade, also an interrupted one (dpkg(1), Package states). */
     private static final Pattern PRESENT = Pattern.compile(
             "(\\S+) (\\S+) (?:installed|half-installed|unpacked|half-configured|triggers-awaited|triggers-pending)");

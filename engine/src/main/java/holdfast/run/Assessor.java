@@ -13,9 +13,7 @@ import holdfast.memory.Review;
 import holdfast.policy.Policy;
 import holdfast.policy.Waiver;
 import holdfast.probe.Memo;
-import holdfast.probe.Output;
 import holdfast.probe.Probe;
-import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.proxmox.ConfigFiles;
@@ -25,7 +23,9 @@ import holdfast.proxmox.Quorum;
 import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -41,6 +41,8 @@ import java.util.stream.Stream;
 /** Evaluates checks against probe results: node checks for each node, and cluster checks for each datacenter. */
 final class Assessor {
 
+    private static final int MAX_CAPACITY = 64;
+
     private final List<Check<?>> checks;
     private final int nodeChecks;
     private final Findings findings;
@@ -48,20 +50,29 @@ final class Assessor {
     /** The latest findings of each group. All policies share a cache, which limits the output that it retains. */
     private final Map<CheckGroup.Reads, Memo<Inputs, List<Finding>>> latest = new ConcurrentHashMap<>();
 
+    private final int capacity;
+
     /**
-     * Everything that determines the findings of a group that reads only commands.
+     * Everything that determines the findings of a comparable group.
      *
-     * @param asOf when each output was collected, if it was cached
+     * @param asOf when each of the node's cached outputs was collected, if the group reads it
+     */
+    private record Inputs(CheckGroup group, List<Reading<?>> readings, Map<String, Instant> asOf, Traits traits) {}
+
+    /**
+     * What affects all of a node's findings.
+     *
      * @param waivers those that name the node
      */
-    private record Inputs(
-            CheckGroup group,
-            List<Reading<Output>> outputs,
-            List<Optional<Instant>> asOf,
-            boolean lacksProxmox,
-            List<Waiver> waivers) {}
+    private record Traits(boolean lacksProxmox, List<Waiver> waivers, LocalDate today) {}
 
-    Assessor(List<Check<?>> checks, Findings findings) {
+    /**
+     * Creates an assessor.
+     *
+     * @param policies the number of distinct policies, whose nodes may alternate
+     */
+    Assessor(List<Check<?>> checks, int policies, Findings findings) {
+        this.capacity = Math.min(Memo.CAPACITY + policies, MAX_CAPACITY);
         this.checks = checks;
         this.nodeChecks =
                 (int) checks.stream().filter(Check.OfNode.class::isInstance).count();
@@ -88,14 +99,15 @@ final class Assessor {
         List<Waiver> waivers = node.assignment.policy().waivers().stream()
                 .filter(waiver -> waiver.names(List.of(node.name())))
                 .toList();
+        Traits traits = new Traits(lacksProxmox(node), waivers, findings.today());
         Finding[] found = new Finding[nodeChecks];
         for (CheckGroup group : node.probePlan.groups()) {
             Supplier<List<Finding>> evaluation = () -> group.entries.stream()
                     .map(entry -> finding(entry.check(), evaluate(entry.check(), node, source), node))
                     .toList();
-            List<Finding> own = group.reads.isAll() && source instanceof Reading.Known<Source>(var known)
-                    ? latest.computeIfAbsent(group.reads, reads -> new Memo<>())
-                            .get(inputs(group, node, known, waivers), evaluation)
+            List<Finding> own = group.reads.isComparable() && source instanceof Reading.Known<Source>(var known)
+                    ? latest.computeIfAbsent(group.reads, reads -> new Memo<>(capacity))
+                            .get(new Inputs(group, group.readings(known), cachedAt(group, node), traits), evaluation)
                     : evaluation.get();
             for (int i = 0; i < own.size(); i++) {
                 found[group.entries.get(i).position()] = own.get(i);
@@ -104,14 +116,10 @@ final class Assessor {
         return List.of(found);
     }
 
-    private static Inputs inputs(CheckGroup group, ScannedNode node, Source source, List<Waiver> waivers) {
-        List<Reading<Output>> outputs = new ArrayList<>();
-        List<Optional<Instant>> asOf = new ArrayList<>();
-        for (ProbeCommand command : group.commands) {
-            outputs.add(source.output(command));
-            asOf.add(Optional.ofNullable(node.asOf.get(command.name())));
-        }
-        return new Inputs(group, outputs, asOf, lacksProxmox(node), waivers);
+    private static Map<String, Instant> cachedAt(CheckGroup group, ScannedNode node) {
+        Map<String, Instant> asOf = new HashMap<>(node.asOf);
+        asOf.keySet().retainAll(group.names);
+        return asOf;
     }
 
     /** Evaluates the cluster checks. Synchronized because a large cluster uses a lot of memory. */

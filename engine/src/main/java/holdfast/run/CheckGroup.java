@@ -1,34 +1,61 @@
 package holdfast.run;
 
 import holdfast.check.Check;
+import holdfast.probe.Probe;
 import holdfast.probe.ProbeCommand;
+import holdfast.probe.Reading;
+import holdfast.probe.Source;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
-/** The node checks of one policy that read the same commands. Compared by identity. */
+/** The node checks of one policy that have the same inputs. Compared by identity. */
 final class CheckGroup {
 
     /**
      * What the checks read.
      *
-     * @param names the names of the commands
-     * @param isAll whether they read nothing else, such as the time or the login
+     * @param commands the names of the commands whose entire output counts
+     * @param isComparable whether they read nothing else, such as the time or the login
      */
-    record Reads(List<String> names, boolean isAll) {}
+    record Reads(Set<String> commands, Set<Probe<?>> excerpts, boolean isComparable) {
+
+        static Reads of(Probe<?> probe) {
+            Set<String> commands = new TreeSet<>();
+            Set<Probe<?>> excerpts = new LinkedHashSet<>();
+            boolean isComparable = true;
+            for (Probe<?> input : probe.inputs().toList()) {
+                switch (input) {
+                    case Probe.Command<?> command ->
+                        commands.add(command.command().name());
+                    case Probe.Excerpt<?, ?> excerpt -> excerpts.add(excerpt);
+                    default -> isComparable = false;
+                }
+            }
+            return new Reads(commands, excerpts, isComparable);
+        }
+    }
 
     /** A check and its position among all node checks. */
     record Entry(Check.OfNode<?> check, int position) {}
 
     final Reads reads;
-    final List<ProbeCommand> commands;
     final List<Entry> entries = new ArrayList<>();
+
+    /** The names of all commands that the checks need. */
+    final Set<String> names = new HashSet<>();
+
+    private final List<ProbeCommand> commands;
 
     private CheckGroup(Reads reads, List<ProbeCommand> all) {
         this.reads = reads;
         this.commands = all.stream()
-                .filter(command -> reads.names().contains(command.name()))
+                .filter(command -> reads.commands().contains(command.name()))
                 .toList();
     }
 
@@ -37,13 +64,24 @@ final class CheckGroup {
         int position = 0;
         for (Check<?> check : checks) {
             if (check instanceof Check.OfNode<?> ofNode) {
-                groups.computeIfAbsent(
-                                new Reads(plan.names(check), plan.probe(check).readsOnlyCommands()),
-                                reads -> new CheckGroup(reads, plan.commands()))
-                        .entries
-                        .add(new Entry(ofNode, position++));
+                CheckGroup group = groups.computeIfAbsent(
+                        Reads.of(plan.probe(check)), reads -> new CheckGroup(reads, plan.commands()));
+                group.entries.add(new Entry(ofNode, position++));
+                group.names.addAll(plan.names(check));
             }
         }
         return List.copyOf(groups.values());
+    }
+
+    /** Returns a node's outputs and excerpts, to compare them with those of other nodes. */
+    List<Reading<?>> readings(Source source) {
+        List<Reading<?>> readings = new ArrayList<>();
+        for (ProbeCommand command : commands) {
+            readings.add(source.output(command));
+        }
+        for (Probe<?> excerpt : reads.excerpts()) {
+            readings.add(excerpt.read(source));
+        }
+        return readings;
     }
 }

@@ -151,7 +151,7 @@ public final class Scan {
         private final EvaluationQueue queue;
         private final Arrivals arrivals;
         private final Interner interner = new Interner();
-        private final Assessor assessor = new Assessor(checks, new Findings(templates, time, isForFix, interner));
+        private final Assessor assessor;
 
         /** Keyed by identity, since comparing policies is slow. Fully populated before the first connection. */
         private final IdentityHashMap<Policy, ProbePlan> probePlans = new IdentityHashMap<>();
@@ -170,6 +170,7 @@ public final class Scan {
                         assignment.policy(),
                         policy -> distinct.computeIfAbsent(policy, first -> new ProbePlan(checks, first, interner)));
             }
+            this.assessor = new Assessor(checks, distinct.size(), new Findings(templates, time, isForFix, interner));
         }
 
         private ProbePlan probePlans(Assignment assignment) {

@@ -6,6 +6,7 @@ import holdfast.check.Check;
 import holdfast.check.CheckInfo;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
+import holdfast.fact.linux.FileFact;
 import holdfast.inventory.Assignment;
 import holdfast.node.Target;
 import holdfast.policy.Policies;
@@ -16,14 +17,16 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.problem.Problems;
+import holdfast.proxmox.NodeFacts;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
 import holdfast.session.Readings;
 import holdfast.template.Templates;
+import holdfast.testkit.FactBench;
 import holdfast.yaml.Yaml;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class AssessorTest {
 
     private static final Instant NOW = Instant.parse("2026-03-02T10:00:00Z");
+    private static final int POLICIES = 12;
     private static final Policy BASELINE = Policies.builtIn().base();
     private static final Probe<String> A = Probe.command("a", "cat a", Duration.ofSeconds(1), Output::stdout);
     private static final Probe<String> B = Probe.command("b", "cat b", Duration.ofSeconds(1), Output::stdout);
@@ -48,6 +52,8 @@ final class AssessorTest {
     private final List<String> evaluated = new ArrayList<>();
     private final Interner interner = new Interner();
     private final Map<Policy, ProbePlan> plans = new IdentityHashMap<>();
+    private Instant today = NOW;
+    private final InstantSource clock = () -> today;
     private List<Check<?>> checks;
     private Assessor assessor;
 
@@ -134,9 +140,14 @@ final class AssessorTest {
     }
 
     private void select(List<Probe<String>> probes) {
-        checks = probes.stream().<Check<?>>map(ValueCheck::new).toList();
+        selectChecks(probes.stream().<Check<?>>map(ValueCheck::new).toList());
+    }
+
+    private void selectChecks(List<Check<?>> selected) {
+        checks = selected;
         Templates templates = new Templates(getClass().getClassLoader());
-        assessor = new Assessor(checks, new Findings(templates, Clock.fixed(NOW, ZoneOffset.UTC), false, interner));
+        assessor =
+                new Assessor(checks, POLICIES, new Findings(templates, clock.withZone(ZoneOffset.UTC), true, interner));
     }
 
     private static Policy policy(String yaml) {
@@ -209,6 +220,62 @@ final class AssessorTest {
                     return node.finding().status();
                 }))
                 .containsExactly(Finding.Status.FAIL, Finding.Status.WAIVED, Finding.Status.FAIL);
+    }
+
+    @Test
+    void waiverThatExpiresDuringAScanIsNotReused() {
+        select(List.of(A));
+        Node node = new Node("pve1").printing("a", "bad");
+        node.policy = policy(
+                "waivers: [{check: test.value, nodes: [pve1], reason: planned, owner: ops, expires: 2026-03-02}]");
+        assertThat(node.finding().status()).isEqualTo(Finding.Status.WAIVED);
+        today = NOW.plus(Duration.ofDays(1));
+        assertThat(node.finding().status()).isEqualTo(Finding.Status.FAIL);
+    }
+
+    @Test
+    void eachNodeHasItsOwnErrorText() {
+        select(List.of(A));
+        assertThat(Stream.of("one", "two").map(error -> {
+                    Node node = new Node("pve1");
+                    node.outputs.put("a", Reading.known(new Output(1, "", error)));
+                    return node.finding().message();
+                }))
+                .containsExactly("a: one", "a: two");
+    }
+
+    @Test
+    void checkForOnePlatformIsSharedBetweenHostNames() {
+        selectChecks(List.of(new FactBench(new FileFact())
+                .load("applies_to: {proxmox: true}\nrequire: [{file: /a, exists: true}]")
+                .check()));
+        Finding first = new Node("pve1").printing("fact.file", ">-/a\n=\n").finding();
+        assertThat(first.status()).isEqualTo(Finding.Status.FAIL);
+        assertThat(new Node("pve2").printing("fact.file", ">-/a\n=\n").finding())
+                .isSameAs(first);
+    }
+
+    @Test
+    void excerptSeparatesNodesWithOtherSoftware() {
+        select(List.of(Probe.both(
+                A, NodeFacts.SOFTWARE, (value, node) -> node.pveVersion().orElseThrow())));
+        new Node("pve1").finding();
+        new Node("pve2").finding();
+        new Node("pve3").withPackages("pve-manager 8.4.1 installed").finding();
+        assertThat(evaluated).containsExactly("9.0.3", "8.4.1");
+    }
+
+    @Test
+    void nodesOfAlternatingPoliciesAreEvaluatedOnceForEach() {
+        select(List.of(A));
+        List<Policy> policies =
+                Stream.generate(() -> policy("{}")).limit(POLICIES).toList();
+        for (int i = 0; i < 3 * POLICIES; i++) {
+            Node node = new Node("pve" + i);
+            node.policy = policies.get(i % POLICIES);
+            node.finding();
+        }
+        assertThat(evaluated).hasSize(POLICIES);
     }
 
     @Test
