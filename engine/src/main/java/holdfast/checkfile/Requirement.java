@@ -51,6 +51,7 @@ final class Requirement<S> implements Rule {
     private final Fact<S> fact;
     private final Query query;
     private final Terms terms;
+    private final String filterText;
     private final String summary;
 
     /** The latest result, which the next node often shares. */
@@ -62,6 +63,7 @@ final class Requirement<S> implements Rule {
         this.fact = fact;
         this.query = query;
         this.terms = terms;
+        filterText = terms.filter().isEmpty() ? "" : " (where: " + String.join(", ", phrases(terms.filter())) + ")";
         List<String> parts = new ArrayList<>(phrases(terms.conditions()));
         if (parts.isEmpty()) {
             parts.add(terms.presence() == Presence.FORBIDDEN ? "absent" : "present");
@@ -71,7 +73,7 @@ final class Requirement<S> implements Rule {
     }
 
     String filterText() {
-        return terms.filter().isEmpty() ? "" : " (where: " + String.join(", ", phrases(terms.filter())) + ")";
+        return filterText;
     }
 
     private List<String> phrases(List<Condition> conditions) {
@@ -132,8 +134,10 @@ final class Requirement<S> implements Rule {
     }
 
     Reading<String> value(Observation item, Attribute attribute) {
-        return item.value(attribute.name())
-                .then(value -> Reading.known(fact.canonical(query, attribute.name(), value)));
+        Reading<String> value = item.value(attribute.name());
+        return value instanceof Reading.Known<String>(var found)
+                ? Reading.known(fact.canonical(query, attribute.name(), found))
+                : value;
     }
 
     @Override

@@ -3,9 +3,11 @@ package holdfast.fact;
 import holdfast.text.PackageVersion;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.StringTokenizer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -34,7 +36,7 @@ public enum ValueType {
     private static final Pattern OCTAL = Pattern.compile("(?:0o|0)?([0-7]{3,4}|0)");
     private static final Pattern TIME = Pattern.compile("(\\d{1,12})([smhd]?)");
     private static final Pattern DEBIAN = Pattern.compile("(\\d{1,9}:)?\\d[A-Za-z0-9.+~:-]{0,200}");
-    private static final Pattern SEPARATOR = Pattern.compile("[\\s,]+");
+    private static final String SEPARATORS = ", \t\n\u000b\f\r";
 
     private final String expected;
 
@@ -106,7 +108,11 @@ public enum ValueType {
     }
 
     public static List<String> words(String value) {
-        return SEPARATOR.splitAsStream(value).filter(word -> !word.isEmpty()).toList();
+        List<String> words = new ArrayList<>();
+        for (StringTokenizer all = new StringTokenizer(value, SEPARATORS); all.hasMoreTokens(); ) {
+            words.add(all.nextToken());
+        }
+        return words;
     }
 
     static boolean isNumber(String text) {
@@ -134,11 +140,24 @@ public enum ValueType {
         if (this == VERSION) {
             return Optional.of(PackageVersion.ORDER.compare(one, other) <= 0);
         }
+        if (isSmallInteger(one) && isSmallInteger(other)) {
+            return Optional.of(Long.parseLong(one) <= Long.parseLong(other));
+        }
         if (!isNumber(one) || !isNumber(other)) {
             return Optional.empty();
         }
         return Optional.of(other.equals(UNLIMITED)
                 || (!one.equals(UNLIMITED) && new BigDecimal(one).compareTo(new BigDecimal(other)) <= 0));
+    }
+
+    /** The common case, which a filter tests for every row of a table. It needs no pattern and no BigDecimal. */
+    private static boolean isSmallInteger(String text) {
+        for (int at = 0; at < text.length(); at++) {
+            if (text.charAt(at) < '0' || text.charAt(at) > '9') {
+                return false;
+            }
+        }
+        return !text.isEmpty() && text.length() < 19;
     }
 
     private static long seconds(String unit) {

@@ -1,8 +1,5 @@
 package holdfast.fact.linux;
 
-import static java.util.stream.Collectors.counting;
-import static java.util.stream.Collectors.groupingBy;
-
 import holdfast.fact.Observation;
 import holdfast.fact.Rows;
 import holdfast.fact.ValueType;
@@ -14,137 +11,195 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** The output of {@code accounts.pl} as observations. */
-public record AccountTables(List<Observation> users, List<Observation> groups) {
+/**
+ * The output of {@code accounts.pl} as observations. All rows are validated at once. An attribute is computed only
+ * when a check reads it, because there are more than a thousand, and the tables differ on most nodes.
+ */
+public final class AccountTables {
 
     private static final Pattern NO_LOGIN = Pattern.compile("/(usr/)?s?bin/(nologin|false|true|sync|shutdown|halt)");
     private static final long NOBODY = 65_534;
 
-    public AccountTables {
-        users = List.copyOf(users);
-        groups = List.copyOf(groups);
-    }
+    private final Table users;
+    private final Table groups;
+    private final long today;
+    private final Map<Long, List<String>> usersByPrimaryGroup = new HashMap<>();
+    private final Map<String, List<Long>> primaryGroupsByUser = new HashMap<>();
+    private final Map<String, List<String>> groupsByListedMember = new HashMap<>();
 
-    /** A user or group. {@code rest} holds the fields that only one of them has. */
-    private record Entry(String line, String name, long id, List<String> password, List<String> rest) {
-        static List<Entry> all(List<List<String>> rows, String kind) {
-            return rows.stream()
-                    .filter(row -> row.getFirst().equals(kind))
-                    .map(row -> new Entry(
-                            row.get(1),
-                            row.get(2),
-                            Long.parseLong(row.get(3)),
-                            row.subList(4, 7),
-                            row.subList(7, row.size())))
-                    .toList();
+    /** What the users and the groups have in common. */
+    private static final class Table {
+        final List<Observation> found = new ArrayList<>();
+        final Map<Long, List<String>> namesById = new HashMap<>();
+        private final Map<String, Integer> countByName = new HashMap<>();
+        private final long firstId;
+
+        Table(String firstId) {
+            this.firstId = Long.parseLong(firstId);
         }
 
-        long primaryGroup() {
-            return Long.parseLong(rest.getFirst());
+        /** Counts a row, and returns its id. */
+        long add(List<String> row) {
+            long id = Long.parseLong(row.get(3));
+            append(namesById, id, row.get(2));
+            countByName.merge(row.get(2), 1, Integer::sum);
+            return id;
+        }
+
+        @Nullable
+        Object value(List<String> row, long id, String attribute) {
+            return switch (attribute) {
+                case "name" -> row.get(2);
+                case "system" -> id < firstId || id == NOBODY;
+                case "shadowed" -> row.get(4);
+                case "password" -> row.get(5);
+                case "password_algorithm" -> row.get(6);
+                case "duplicate_name" -> countByName.getOrDefault(row.get(2), 0) > 1;
+                case "duplicate_id" -> namesById.getOrDefault(id, List.of()).size() > 1;
+                default -> null;
+            };
+        }
+    }
+
+    /** The days of shadow(5). An empty field and a negative number both turn a limit off. */
+    private record Aging(long changed, long min, long max, long warn, long inactive, long expires) {
+
+        static Aging of(List<String> row) {
+            return new Aging(
+                    Math.max(0, days(row, 10)),
+                    days(row, 11),
+                    days(row, 12),
+                    days(row, 13),
+                    days(row, 14),
+                    days(row, 15));
+        }
+
+        private static long days(List<String> row, int column) {
+            return row.get(column).isEmpty() ? -1 : Long.parseLong(row.get(column));
+        }
+
+        @Nullable
+        Object value(String attribute, long today) {
+            return switch (attribute) {
+                case "password_age" -> Math.max(0, today - changed) * 86_400;
+                case "password_changed_in_future" -> changed > today;
+                case "password_min_days" -> Math.max(0, min);
+                case "password_max_days" -> max < 0 ? ValueType.UNLIMITED : max;
+                case "password_warn_days" -> Math.max(0, warn);
+                case "password_inactive_days" -> inactive < 0 ? ValueType.UNLIMITED : inactive;
+                case "expired" -> expires >= 0 && expires <= today;
+                default -> null;
+            };
+        }
+    }
+
+    private record Home(boolean exists, long owner, int mode) {
+
+        static Home of(List<String> row) {
+            return row.size() == 3
+                    ? new Home(true, Long.parseLong(row.get(1)), Integer.parseInt(row.get(2)))
+                    : new Home(false, 0, 0);
+        }
+    }
+
+    private AccountTables(List<List<String>> rows, Map<String, Home> homes) {
+        users = new Table(rows.getFirst().get(1));
+        groups = new Table(rows.getFirst().get(2));
+        today = Long.parseLong(rows.getFirst().get(3));
+        for (List<String> row : rows) {
+            if (row.getFirst().equals("user")) {
+                addUser(row, homes.get(row.get(1)));
+            } else if (row.getFirst().equals("group")) {
+                addGroup(row);
+            }
+        }
+        if (users.found.isEmpty() || users.found.size() + groups.found.size() + 1 != rows.size()) {
+            throw new IllegalArgumentException("the list of accounts is empty or has an unrecognized row");
         }
     }
 
     static Reading<AccountTables> parse(Rows output) {
-        Map<String, List<String>> homes = new HashMap<>();
+        Map<String, Home> homes = new HashMap<>();
         if (output.of("homes") instanceof Reading.Known<List<List<String>>>(var rows)) {
-            rows.forEach(row -> homes.put(row.getFirst(), row));
+            rows.forEach(row -> homes.put(row.getFirst(), Home.of(row)));
         }
-        return output.of("tables").then(rows -> Reading.known(of(rows, homes)));
+        return output.of("tables").then(rows -> Reading.known(new AccountTables(rows, homes)));
     }
 
-    private static AccountTables of(List<List<String>> rows, Map<String, List<String>> homes) {
-        List<Long> limits = rows.getFirst().stream().skip(1).map(Long::valueOf).toList();
-        List<Entry> users = Entry.all(rows, "user");
-        List<Entry> groups = Entry.all(rows, "group");
-        if (users.isEmpty() || users.size() + groups.size() + 1 != rows.size()) {
-            throw new IllegalArgumentException("the list of accounts is empty or has an unrecognized row");
-        }
-        Map<Long, List<Entry>> byPrimaryGroup = users.stream().collect(groupingBy(Entry::primaryGroup));
-        Map<String, Set<String>> groupsOfUser = new HashMap<>();
-        List<Map<String, String>> groupValues = common(groups, limits.get(1));
-        List<Observation> foundGroups = new ArrayList<>();
-        for (int i = 0; i < groups.size(); i++) {
-            Entry group = groups.get(i);
-            Set<String> members = new TreeSet<>(ValueType.words(group.rest().getFirst()));
-            byPrimaryGroup.getOrDefault(group.id(), List.of()).forEach(user -> members.add(user.name()));
-            members.forEach(user ->
-                    groupsOfUser.computeIfAbsent(user, name -> new TreeSet<>()).add(group.name()));
-            Map<String, String> values = groupValues.get(i);
-            values.put("gid", Long.toString(group.id()));
-            values.put("members", String.join(" ", members));
-            values.put("member_count", Integer.toString(members.size()));
-            foundGroups.add(Observation.of("group " + group.name(), values).from("/etc/group:" + group.line()));
-        }
-        Set<Long> groupIds = Set.copyOf(groups.stream().map(Entry::id).toList());
-        List<Map<String, String>> userValues = common(users, limits.get(0));
-        List<Observation> foundUsers = new ArrayList<>();
-        for (int i = 0; i < users.size(); i++) {
-            Entry user = users.get(i);
-            Map<String, String> values = userValues.get(i);
-            values.put("groups", String.join(" ", groupsOfUser.getOrDefault(user.name(), Set.of())));
-            values.put("primary_group_exists", Boolean.toString(groupIds.contains(user.primaryGroup())));
-            addLogin(values, user);
-            addAging(values, user.rest().subList(3, 9), limits.get(2));
-            addHome(values, user, homes.getOrDefault(user.line(), List.of()));
-            foundUsers.add(Observation.of("user " + user.name(), values).from("/etc/passwd:" + user.line()));
-        }
-        return new AccountTables(foundUsers, foundGroups);
+    List<Observation> users() {
+        return List.copyOf(users.found);
     }
 
-    private static List<Map<String, String>> common(List<Entry> entries, long firstId) {
-        Map<String, Long> names = entries.stream().collect(groupingBy(Entry::name, counting()));
-        Map<Long, Long> ids = entries.stream().collect(groupingBy(Entry::id, counting()));
-        List<Map<String, String>> all = new ArrayList<>();
-        for (Entry entry : entries) {
-            Map<String, String> values = new HashMap<>();
-            values.put("name", entry.name());
-            values.put("system", Boolean.toString(entry.id() < firstId || entry.id() == NOBODY));
-            values.put("shadowed", entry.password().get(0));
-            values.put("password", entry.password().get(1));
-            values.put("password_algorithm", entry.password().get(2));
-            values.put("duplicate_name", Boolean.toString(names.getOrDefault(entry.name(), 0L) > 1));
-            values.put("duplicate_id", Boolean.toString(ids.getOrDefault(entry.id(), 0L) > 1));
-            all.add(values);
+    List<Observation> groups() {
+        return List.copyOf(groups.found);
+    }
+
+    /** Without a home, the directory could not be read, and its attributes are unknown. */
+    private void addUser(List<String> row, @Nullable Home home) {
+        long uid = users.add(row);
+        long gid = Long.parseLong(row.get(7));
+        String shell = row.get(9).isEmpty() ? "/bin/sh" : row.get(9);
+        Aging aging = Aging.of(row);
+        append(usersByPrimaryGroup, gid, row.get(2));
+        append(primaryGroupsByUser, row.get(2), gid);
+        users.found.add(new Observation(
+                "user ".concat(row.get(2)),
+                "",
+                "/etc/passwd:".concat(row.get(1)),
+                new ComputedValues(AccountsFact.SCHEMA, attribute -> switch (attribute) {
+                    case "uid" -> uid;
+                    case "gid" -> gid;
+                    case "groups" -> String.join(" ", groupsOf(row.get(2)));
+                    case "primary_group_exists" -> groups.namesById.containsKey(gid);
+                    case "shell" -> shell;
+                    case "login_shell" -> !NO_LOGIN.matcher(shell).matches();
+                    case "home" -> row.get(8);
+                    case "home_exists" -> home == null ? null : home.exists();
+                    case "home_owned" -> home == null ? null : home.exists() && home.owner() == uid;
+                    case "home_mode" -> home == null ? null : ValueType.mode(home.mode());
+                    default -> {
+                        Object value = aging.value(attribute, today);
+                        yield value == null ? users.value(row, uid, attribute) : value;
+                    }
+                })));
+    }
+
+    private void addGroup(List<String> row) {
+        long gid = groups.add(row);
+        List<String> listed = ValueType.words(row.get(7));
+        for (String member : listed) {
+            append(groupsByListedMember, member, row.get(2));
         }
-        return all;
+        groups.found.add(new Observation(
+                "group ".concat(row.get(2)),
+                "",
+                "/etc/group:".concat(row.get(1)),
+                new ComputedValues(AccountsFact.SCHEMA, attribute -> switch (attribute) {
+                    case "gid" -> gid;
+                    case "members" -> String.join(" ", members(gid, listed));
+                    case "member_count" -> members(gid, listed).size();
+                    default -> groups.value(row, gid, attribute);
+                })));
     }
 
-    private static void addLogin(Map<String, String> values, Entry user) {
-        String shell = user.rest().get(2).isEmpty() ? "/bin/sh" : user.rest().get(2);
-        values.put("uid", Long.toString(user.id()));
-        values.put("gid", Long.toString(user.primaryGroup()));
-        values.put("home", user.rest().get(1));
-        values.put("shell", shell);
-        values.put("login_shell", Boolean.toString(!NO_LOGIN.matcher(shell).matches()));
-    }
-
-    /** An empty field and a negative number both turn a limit off (shadow(5)). */
-    private static void addAging(Map<String, String> values, List<String> fields, long today) {
-        List<Long> days = fields.stream()
-                .map(field -> field.isEmpty() ? -1 : Long.parseLong(field))
-                .toList();
-        long changed = Math.max(0, days.get(0));
-        values.put("password_age", Long.toString(Math.max(0, today - changed) * 86_400));
-        values.put("password_changed_in_future", Boolean.toString(changed > today));
-        values.put("password_min_days", Long.toString(Math.max(0, days.get(1))));
-        values.put("password_max_days", limit(days.get(2)));
-        values.put("password_warn_days", Long.toString(Math.max(0, days.get(3))));
-        values.put("password_inactive_days", limit(days.get(4)));
-        values.put("expired", Boolean.toString(days.get(5) >= 0 && days.get(5) <= today));
-    }
-
-    private static String limit(long days) {
-        return days < 0 ? ValueType.UNLIMITED : Long.toString(days);
-    }
-
-    /** Without a row, the directory could not be read, and its attributes are unknown. */
-    private static void addHome(Map<String, String> values, Entry user, List<String> row) {
-        boolean exists = row.size() == 3;
-        if (!row.isEmpty()) {
-            values.put("home_exists", Boolean.toString(exists));
-            values.put("home_owned", Boolean.toString(exists && Long.parseLong(row.get(1)) == user.id()));
-            values.put("home_mode", ValueType.mode(exists ? Integer.parseInt(row.get(2)) : 0));
+    /** Entries with the same name have the same groups, because a group lists its members by name. */
+    private Set<String> groupsOf(String user) {
+        Set<String> names = new TreeSet<>(groupsByListedMember.getOrDefault(user, List.of()));
+        for (long gid : primaryGroupsByUser.getOrDefault(user, List.of())) {
+            names.addAll(groups.namesById.getOrDefault(gid, List.of()));
         }
+        return names;
+    }
+
+    private Set<String> members(long gid, List<String> listed) {
+        Set<String> names = new TreeSet<>(listed);
+        names.addAll(usersByPrimaryGroup.getOrDefault(gid, List.of()));
+        return names;
+    }
+
+    private static <K, V> void append(Map<K, List<V>> lists, K key, V value) {
+        lists.computeIfAbsent(key, first -> new ArrayList<>(1)).add(value);
     }
 }

@@ -72,7 +72,7 @@ public final class AccountsFact implements Fact<Reading<AccountTables>> {
             new Attribute("members", WORDS, "The members, including users with this primary group"),
             new Attribute("member_count", NUMBER, "The number of members"));
 
-    private static final FactSchema SCHEMA = new FactSchema(
+    static final FactSchema SCHEMA = new FactSchema(
             "accounts",
             "users or groups",
             new Attribute("name", TEXT, "The name of the user or group"),

@@ -53,6 +53,11 @@ final class AccountsFactTest {
             users  | password_changed_in_future | false,false,false,true
             users  | expired                    | false,false,false,true
             users  | home_exists                | true,false,true,true
+            users  | password_min_days          | 0,0,0,1
+            users  | password_warn_days         | 7,0,0,14
+            users  | gid                        | 0,7,0,500
+            users  | shell                      | /bin/bash,/bin/sh,/bin/sync,/bin/bash
+            groups | member_count               | 2,3,0
             groups | members                    | root sync,ops root sync,
             groups | duplicate_name             | false,true,true
             groups | password_algorithm         | sha512,none,des
@@ -76,6 +81,12 @@ final class AccountsFactTest {
 
         assertThat(observed("users", "name").getFirst()).startsWith("unknown: " + file + ":1");
         assertThat(node.lastOutput()).doesNotContain("PLANTED");
+    }
+
+    @Test
+    void usersWithTheSameNameHaveTheSameGroups() {
+        node.with("/etc/passwd", "ops:x:500:500::/:/bin/sh\nops:x:501:0::/:/bin/sh\n");
+        assertThat(observed("users", "groups")).hasSize(2).allMatch(line -> line.contains("ops root"));
     }
 
     @Test
