@@ -51,11 +51,13 @@ final class AssessorTest {
 
     private final List<String> evaluated = new ArrayList<>();
     private final Interner interner = new Interner();
-    private final Map<Policy, ProbePlan> plans = new IdentityHashMap<>();
+    private final IdentityHashMap<Policy, ProbePlan> plans = new IdentityHashMap<>();
     private Instant today = NOW;
     private final InstantSource clock = () -> today;
-    private List<Check<?>> checks;
-    private Assessor assessor;
+    private final Findings findings =
+            new Findings(new Templates(getClass().getClassLoader()), clock.withZone(ZoneOffset.UTC), true, interner);
+    private List<Check<?>> checks = List.of();
+    private Assessor assessor = new Assessor(checks, POLICIES, findings);
 
     @CheckInfo(
             id = "test.value",
@@ -145,9 +147,7 @@ final class AssessorTest {
 
     private void selectChecks(List<Check<?>> selected) {
         checks = selected;
-        Templates templates = new Templates(getClass().getClassLoader());
-        assessor =
-                new Assessor(checks, POLICIES, new Findings(templates, clock.withZone(ZoneOffset.UTC), true, interner));
+        assessor = new Assessor(checks, POLICIES, findings);
     }
 
     private static Policy policy(String yaml) {
