@@ -42,7 +42,7 @@ public sealed interface Probe<T> {
         return lines;
     }
 
-    /** Returns the probes whose readings determine this one's, so that nodes can share what follows from it. */
+    /** Returns the probes that determine this probe's value. Nodes with equal inputs share their findings. */
     default Stream<Probe<?>> inputs() {
         return switch (this) {
             case Batch<?> batch -> Stream.of(batch.all());

@@ -29,7 +29,7 @@ public record Counts(
         bySeverity = complete(bySeverity, Severity.class);
     }
 
-    @SuppressWarnings("EnumOrdinal") // counting in maps takes five times as long, for every finding of a fleet
+    @SuppressWarnings("EnumOrdinal") // this runs for every finding of a fleet, and maps are slower
     static Counts of(Run run) {
         int[] byStatus = new int[Finding.Status.values().length];
         int[] bySeverity = new int[Severity.values().length];

@@ -53,7 +53,7 @@ final class Assessor {
     private final int capacity;
 
     /**
-     * Everything that determines the findings of a comparable group.
+     * Everything that determines the findings of a group that reads only command output.
      *
      * @param asOf when each of the node's cached outputs was collected, if the group reads it
      */

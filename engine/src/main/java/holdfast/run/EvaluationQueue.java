@@ -8,7 +8,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
 /**
- * Starts the evaluation of a large fleet in batches. Evaluating nodes one after the other takes half the CPU time of
+ * Starts the evaluation of a large fleet in batches. Evaluating nodes one after the other takes less CPU time than
  * evaluating each between two logins. The last nodes, and all of a small fleet, are evaluated as they arrive.
  */
 final class EvaluationQueue {

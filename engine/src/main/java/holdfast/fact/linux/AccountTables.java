@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The output of {@code accounts.pl} as observations. All rows are validated at once. An attribute is computed only
- * when a check reads it, because there are more than a thousand, and the tables differ on most nodes.
+ * when a check reads it, because there are more than a thousand, and the tables can differ on every node.
  */
 public final class AccountTables {
 
