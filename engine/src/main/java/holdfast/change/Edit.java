@@ -24,6 +24,11 @@ public interface Edit {
         return "0644";
     }
 
+    /** Whether the check states {@link #mode}, which then takes precedence over every default. */
+    default boolean isModeExplicit() {
+        return false;
+    }
+
     /** Whether the path may contain a symbolic link. Where a user can create one, it could point to any file. */
     default boolean followsLinks() {
         return true;

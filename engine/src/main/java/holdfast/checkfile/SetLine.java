@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  *
  * @param replaces a valid pattern
  */
-record SetLine(String line, Optional<String> replaces, String mode) implements Edit {
+record SetLine(String line, Optional<String> replaces, String mode, boolean isModeExplicit) implements Edit {
 
     @Override
     public boolean followsLinks() {

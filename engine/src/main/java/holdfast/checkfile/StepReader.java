@@ -101,8 +101,8 @@ final class StepReader {
             case WRITE -> {
                 Optional<String> content = fields.required(map, "template").flatMap(fields::template);
                 yield path(value, "write")
-                        .flatMap(path ->
-                                content.map(text -> write(map, path, new ReplaceContent(text, mode(map, path)))));
+                        .flatMap(path -> content.map(
+                                text -> write(path, new ReplaceContent(text, mode(map, path), hasMode(map)))));
             }
             case LINE -> line(map, value);
             case VALIDATE ->
@@ -122,9 +122,9 @@ final class StepReader {
     }
 
     /** An edit keeps the mode of an existing file, so the fix is refused if the step asks for another one. */
-    private static List<Change> write(Mapping step, String path, Edit edit) {
+    private static List<Change> write(String path, Edit edit) {
         List<Change> changes = new ArrayList<>(FileWrites.changes(path, edit));
-        if (step.get("mode").isPresent()) {
+        if (edit.isModeExplicit()) {
             String file = Shell.word(path);
             changes.addFirst(new Change.Precondition(
                     "[ ! -e %s ] || [ \"$(stat -L -c %%04a %s)\" = %s ]".formatted(file, file, edit.mode()),
@@ -160,7 +160,8 @@ final class StepReader {
                 }));
         return fields.required(map, "in")
                 .flatMap(file -> path(file, "in"))
-                .flatMap(path -> line.map(text -> write(map, path, new SetLine(text, replaces, mode(map, path)))));
+                .flatMap(path ->
+                        line.map(text -> write(path, new SetLine(text, replaces, mode(map, path), hasMode(map)))));
     }
 
     private Optional<List<Change>> run(Mapping map, Value value) {
@@ -194,6 +195,10 @@ final class StepReader {
         return map.get("mode")
                 .flatMap(mode -> fields.typed(mode, "mode", ValueType.MODE))
                 .orElse(FileWrites.defaultMode(path));
+    }
+
+    private static boolean hasMode(Mapping step) {
+        return step.get("mode").isPresent();
     }
 
     private static String brief(String command) {

@@ -275,11 +275,7 @@ public final class Planner {
                                 .formatted(path, withdrawn.get().harm()),
                         "your template is based on a withdrawn version: remove it, or base it on the current version");
             }
-            String mode = changes.getFirst() instanceof Change.EditFile first
-                    ? first.edit().mode()
-                    : "0644";
-            // Benchmarks require that only root can read the sshd configuration.
-            mode = path.startsWith("/etc/ssh/sshd_config.d/") && mode.equals("0644") ? "0600" : mode;
+            String mode = NewFileMode.of(path, changes);
             return new PlannedFile(look.real(), path, look.text(), staged, text, look.digest(), mode, false);
         } catch (EditException e) {
             throw new PlanException("%s cannot be edited: %s".formatted(path, e.why()), "inspect %s".formatted(path));

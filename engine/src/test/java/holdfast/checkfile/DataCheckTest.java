@@ -229,14 +229,14 @@ final class DataCheckTest {
 
     @Test
     void fileWithAPrivateKeyIsNotEdited() {
-        assertThatThrownBy(() ->
-                        new SetLine("a", Optional.empty(), "0644").apply(Optional.of("-----BEGIN PRIVATE KEY-----")))
+        assertThatThrownBy(() -> new SetLine("a", Optional.empty(), "0644", false)
+                        .apply(Optional.of("-----BEGIN PRIVATE KEY-----")))
                 .isInstanceOf(EditException.class);
     }
 
     @Test
     void lineReplacesAllMatchesAndIsIdempotent() throws EditException {
-        SetLine edit = new SetLine("a=2", Optional.of("^a="), "0644");
+        SetLine edit = new SetLine("a=2", Optional.of("^a="), "0644", false);
         assertThat(edit.apply(Optional.of("# a=0\na=1\nb=1\na=3"))).isEqualTo("# a=0\na=2\nb=1\n");
         assertThat(edit.apply(Optional.of("b=1\na=2"))).isEqualTo("b=1\na=2");
         assertThat(edit.apply(Optional.empty())).isEqualTo("a=2\n");

@@ -5,7 +5,7 @@ import holdfast.change.EditException;
 import java.util.Optional;
 
 /** Replaces the entire content of a file. An existing file keeps its mode. */
-public record ReplaceContent(String content, String mode) implements Edit {
+public record ReplaceContent(String content, String mode, boolean isModeExplicit) implements Edit {
 
     @Override
     public boolean followsLinks() {
