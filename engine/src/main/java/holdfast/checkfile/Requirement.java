@@ -141,11 +141,10 @@ final class Requirement<S> implements Rule {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // nodes with identical output share one parsed state
     public Result evaluate(Observer observer) {
         S state = observer.state(this).orElse(null);
         Evaluated<S> known = last;
-        if (known != null && known.state() == state) {
+        if (known != null && known.state().equals(state)) {
             return known.result();
         }
         Result result = compare(observer);

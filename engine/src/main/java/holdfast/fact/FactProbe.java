@@ -8,6 +8,7 @@ import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -21,18 +22,30 @@ public final class FactProbe<S> {
     private static final String ROWS = ScriptFile.beside(FactProbe.class, "rows.pl");
 
     private final Probe.Command<S> all;
+    private final BiFunction<S, List<String>, S> share;
+
+    /**
+     * Creates a reader whose checks all see the entire output.
+     *
+     * @param parse runs once for each node
+     */
+    public FactProbe(String kind, String script, Duration limit, CacheMode recall, Function<Rows, S> parse) {
+        this(kind, script, limit, recall, parse, (state, subjects) -> state);
+    }
 
     /**
      * Creates a reader.
      *
-     * @param parse runs once for each node
+     * @param share see {@link Probe.Batch}
      */
-    public FactProbe(String kind, String script, Duration limit, Function<Rows, S> parse) {
-        this(kind, script, limit, CacheMode.NOTHING, parse);
-    }
-
-    /** Creates a reader whose output can be reused. */
-    public FactProbe(String kind, String script, Duration limit, CacheMode recall, Function<Rows, S> parse) {
+    public FactProbe(
+            String kind,
+            String script,
+            Duration limit,
+            CacheMode recall,
+            Function<Rows, S> parse,
+            BiFunction<S, List<String>, S> share) {
+        this.share = share;
         String name = "fact." + kind;
         all = new Probe.Command<>(
                 new ProbeCommand(name, Perl.command(ROWS + script), limit, recall, ""),
@@ -41,8 +54,13 @@ public final class FactProbe<S> {
                         : Reading.unknown("%s: %s", name, output.errorMessage()));
     }
 
+    /** Creates a reader whose checks see only the rows of their own subjects. */
+    public static FactProbe<Rows> bySubject(String kind, String script, Duration limit) {
+        return new FactProbe<>(kind, script, limit, CacheMode.NOTHING, rows -> rows, Rows::only);
+    }
+
     /** Returns a probe whose value covers at least these subjects. */
     public Probe<S> reading(String... subjects) {
-        return new Probe.Batch<>(all, List.of(subjects));
+        return new Probe.Batch<>(all, List.of(subjects), share);
     }
 }

@@ -5,13 +5,18 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The output of {@code rows.pl}: rows of fields for each subject. */
 public final class Rows {
 
-    private final Map<String, Reading<List<List<String>>>> bySubject;
+    private static final char ROW = '\t';
+    private static final char REASON = '!';
 
-    private Rows(Map<String, Reading<List<List<String>>>> bySubject) {
+    /** The lines of each subject, still escaped: its rows, or the reason why it has none. */
+    private final Map<String, String> bySubject;
+
+    private Rows(Map<String, String> bySubject) {
         this.bySubject = bySubject;
     }
 
@@ -21,24 +26,18 @@ public final class Rows {
      * @throws IllegalArgumentException if a line does not belong to the format
      */
     public static Rows parse(String text) {
-        Map<String, Reading<List<List<String>>>> found = new HashMap<>();
+        Map<String, String> found = new HashMap<>();
         String subject = null;
-        List<List<String>> rows = new ArrayList<>();
+        int rows = 0;
         for (int start = 0, end; (end = text.indexOf('\n', start)) >= 0; start = end + 1) {
             char mark = text.charAt(start);
             if (subject == null && mark == '>') {
                 subject = unescape(text.substring(start + 1, end));
-            } else if (subject != null && mark == '\t') {
-                rows.add(fields(text.substring(start + 1, end)));
-            } else if (subject != null && (mark == '!' || (mark == '=' && end == start + 1))) {
-                found.put(
-                        subject,
-                        mark == '='
-                                ? Reading.known(List.copyOf(rows))
-                                : new Reading.Unknown<>(unescape(text.substring(start + 1, end))));
+                rows = end + 1;
+            } else if (subject != null && (mark == REASON || (mark == '=' && end == start + 1))) {
+                found.put(subject, mark == REASON ? text.substring(start, end) : text.substring(rows, start));
                 subject = null;
-                rows.clear();
-            } else {
+            } else if (subject == null || mark != ROW) {
                 throw new IllegalArgumentException("unrecognized line: " + text.substring(start, end));
             }
         }
@@ -47,8 +46,40 @@ public final class Rows {
 
     /** Returns the rows of a subject, or why it could not be read. */
     public Reading<List<List<String>>> of(String subject) {
-        Reading<List<List<String>>> rows = bySubject.get(subject);
-        return rows == null ? new Reading.Unknown<>("it is missing from the node's output") : rows;
+        String text = bySubject.get(subject);
+        if (text == null) {
+            return new Reading.Unknown<>("it is missing from the node's output");
+        }
+        if (!text.isEmpty() && text.charAt(0) == REASON) {
+            return new Reading.Unknown<>(unescape(text.substring(1)));
+        }
+        List<List<String>> rows = new ArrayList<>();
+        for (int start = 0, end; (end = text.indexOf('\n', start)) >= 0; start = end + 1) {
+            rows.add(fields(text.substring(start + 1, end)));
+        }
+        return Reading.known(rows);
+    }
+
+    /** Returns the part of the output that covers these subjects. */
+    public Rows only(List<String> subjects) {
+        Map<String, String> part = HashMap.newHashMap(subjects.size());
+        for (String subject : subjects) {
+            String text = bySubject.get(subject);
+            if (text != null) {
+                part.put(subject, text);
+            }
+        }
+        return new Rows(part);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Rows that && bySubject.equals(that.bySubject);
+    }
+
+    @Override
+    public int hashCode() {
+        return bySubject.hashCode();
     }
 
     private static List<String> fields(String line) {

@@ -2,7 +2,10 @@ package holdfast.probe;
 
 import java.lang.ref.SoftReference;
 import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,19 @@ public final class Memo<K, V> {
             keep(key, value);
         }
         return value;
+    }
+
+    /** Returns the most recently used result whose key matches. */
+    public synchronized Optional<V> latest(Predicate<K> matches) {
+        SequencedMap<K, V> known = latest.get();
+        if (known != null) {
+            for (Map.Entry<K, V> entry : known.sequencedEntrySet().reversed()) {
+                if (matches.test(entry.getKey())) {
+                    return Optional.of(entry.getValue());
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private synchronized @Nullable V find(K key) {

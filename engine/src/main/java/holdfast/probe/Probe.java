@@ -45,7 +45,6 @@ public sealed interface Probe<T> {
     /** Returns the probes that determine this probe's value. Nodes with equal inputs share their findings. */
     default Stream<Probe<?>> inputs() {
         return switch (this) {
-            case Batch<?> batch -> Stream.of(batch.all());
             case Attempt<?> attempt -> attempt.probe().inputs();
             case Both<?, ?, ?> both ->
                 Stream.concat(both.first().inputs(), both.second().inputs());
@@ -99,15 +98,17 @@ public sealed interface Probe<T> {
      * A share in a Perl command that reads the subjects of all checks at once; see {@link ProbeCommand#merge}.
      *
      * @param all the same instance for all shares, so that its output is parsed once
+     * @param share reduces the value to what concerns the subjects. Nodes with equal shares share their findings
      */
-    record Batch<T>(Command<T> all, List<String> subjects) implements Probe<T> {
+    record Batch<T>(Command<T> all, List<String> subjects, BiFunction<T, List<String>, T> share) implements Probe<T> {
         public Batch {
             subjects = List.copyOf(subjects);
         }
 
         @Override
         public Reading<T> read(Source source) {
-            return all.read(source);
+            Reading<T> whole = all.read(source);
+            return whole instanceof Reading.Known<T>(var value) ? Reading.known(share.apply(value, subjects)) : whole;
         }
 
         @Override

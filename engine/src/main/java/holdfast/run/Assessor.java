@@ -12,7 +12,6 @@ import holdfast.memory.ConfigSnapshot;
 import holdfast.memory.Review;
 import holdfast.policy.Policy;
 import holdfast.policy.Waiver;
-import holdfast.probe.Memo;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
@@ -22,49 +21,24 @@ import holdfast.proxmox.NodeFacts;
 import holdfast.proxmox.Quorum;
 import holdfast.result.ClusterResult;
 import holdfast.result.Finding;
-import java.time.Instant;
-import java.time.LocalDate;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Evaluates checks against probe results: node checks for each node, and cluster checks for each datacenter. */
 final class Assessor {
 
-    private static final int MAX_CAPACITY = 64;
-
     private final List<Check<?>> checks;
     private final int nodeChecks;
     private final Findings findings;
-
-    /** The latest findings of each group. All policies share a cache, which limits the output that it retains. */
-    private final Map<CheckGroup.Reads, Memo<Inputs, List<Finding>>> latest = new ConcurrentHashMap<>();
-
-    private final int capacity;
-
-    /**
-     * Everything that determines the findings of a group that reads only command output.
-     *
-     * @param asOf when each of the node's cached outputs was collected, if the group reads it
-     */
-    private record Inputs(CheckGroup group, List<Reading<?>> readings, Map<String, Instant> asOf, Traits traits) {}
-
-    /**
-     * What affects all of a node's findings.
-     *
-     * @param waivers those that name the node
-     */
-    private record Traits(boolean lacksProxmox, List<Waiver> waivers, LocalDate today) {}
+    private final SharedFindings shared;
 
     /**
      * Creates an assessor.
@@ -72,7 +46,7 @@ final class Assessor {
      * @param policies the number of distinct policies, whose nodes may alternate
      */
     Assessor(List<Check<?>> checks, int policies, Findings findings) {
-        this.capacity = Math.min(Memo.CAPACITY + policies, MAX_CAPACITY);
+        this.shared = new SharedFindings(policies);
         this.checks = checks;
         this.nodeChecks =
                 (int) checks.stream().filter(Check.OfNode.class::isInstance).count();
@@ -93,33 +67,26 @@ final class Assessor {
             Optional<ApiUse> use,
             Optional<ConfigSnapshot> config) {}
 
-    /** Evaluates the node checks, in order. Evaluation is pure, so nodes with the same inputs share their findings. */
+    /** Evaluates the node checks, in order. */
     List<Finding> assessNode(ScannedNode node) {
         Reading<Source> source = node.source(ApiUsageHistory.NONE);
         List<Waiver> waivers = node.assignment.policy().waivers().stream()
                 .filter(waiver -> waiver.names(List.of(node.name())))
                 .toList();
-        Traits traits = new Traits(lacksProxmox(node), waivers, findings.today());
+        SharedFindings.Traits traits = new SharedFindings.Traits(lacksProxmox(node), waivers, findings.today());
+        Function<Check.OfNode<?>, Finding> evaluation = check -> finding(check, evaluate(check, node, source), node);
         Finding[] found = new Finding[nodeChecks];
         for (CheckGroup group : node.probePlan.groups()) {
-            Supplier<List<Finding>> evaluation = () -> group.entries.stream()
-                    .map(entry -> finding(entry.check(), evaluate(entry.check(), node, source), node))
-                    .toList();
             List<Finding> own = group.reads.isComparable() && source instanceof Reading.Known<Source>(var known)
-                    ? latest.computeIfAbsent(group.reads, reads -> new Memo<>(capacity))
-                            .get(new Inputs(group, group.readings(known), cachedAt(group, node), traits), evaluation)
-                    : evaluation.get();
+                    ? shared.of(group, known, node.asOf, traits, evaluation)
+                    : group.entries.stream()
+                            .map(entry -> evaluation.apply(entry.check()))
+                            .toList();
             for (int i = 0; i < own.size(); i++) {
                 found[group.entries.get(i).position()] = own.get(i);
             }
         }
         return List.of(found);
-    }
-
-    private static Map<String, Instant> cachedAt(CheckGroup group, ScannedNode node) {
-        Map<String, Instant> asOf = new HashMap<>(node.asOf);
-        asOf.keySet().retainAll(group.names);
-        return asOf;
     }
 
     /** Evaluates the cluster checks. Synchronized because a large cluster uses a lot of memory. */

@@ -33,6 +33,8 @@ final class CheckGroup {
                 switch (input) {
                     case Probe.Command<?> command ->
                         commands.add(command.command().name());
+                    case Probe.Batch<?> batch ->
+                        commands.add(batch.all().command().name());
                     case Probe.Excerpt<?, ?> excerpt -> excerpts.add(excerpt);
                     default -> isComparable = false;
                 }
@@ -41,8 +43,21 @@ final class CheckGroup {
         }
     }
 
-    /** A check and its position among all node checks. */
-    record Entry(Check.OfNode<?> check, int position) {}
+    /**
+     * A check of the group.
+     *
+     * @param position its position among all node checks
+     * @param shares its inputs if each is only a part of an output; otherwise empty
+     */
+    record Entry(Check.OfNode<?> check, int position, List<Probe<?>> shares) {
+
+        static Entry of(Check.OfNode<?> check, int position, Probe<?> probe) {
+            List<Probe<?>> inputs = probe.inputs().toList();
+            boolean isPartial =
+                    inputs.stream().allMatch(one -> one instanceof Probe.Batch || one instanceof Probe.Excerpt);
+            return new Entry(check, position, isPartial ? inputs : List.of());
+        }
+    }
 
     final Reads reads;
     final List<Entry> entries = new ArrayList<>();
@@ -66,7 +81,7 @@ final class CheckGroup {
             if (check instanceof Check.OfNode<?> ofNode) {
                 CheckGroup group = groups.computeIfAbsent(
                         Reads.of(plan.probe(check)), reads -> new CheckGroup(reads, plan.commands()));
-                group.entries.add(new Entry(ofNode, position++));
+                group.entries.add(Entry.of(ofNode, position++, plan.probe(check)));
                 group.names.addAll(plan.names(check));
             }
         }

@@ -7,6 +7,7 @@ import holdfast.check.CheckInfo;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.fact.linux.FileFact;
+import holdfast.fact.linux.SysctlFact;
 import holdfast.inventory.Assignment;
 import holdfast.node.Target;
 import holdfast.policy.Policies;
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes share findings only if everything that determines them is the same. */
 final class AssessorTest {
@@ -253,6 +255,72 @@ final class AssessorTest {
         assertThat(first.status()).isEqualTo(Finding.Status.FAIL);
         assertThat(new Node("pve2").printing("fact.file", ">-/a\n=\n").finding())
                 .isSameAs(first);
+    }
+
+    @Test
+    void onlyTheCheckWhoseFileDiffersIsEvaluatedAgain() {
+        selectChecks(Stream.of("/a", "/b")
+                .<Check<?>>map(path -> new FactBench(new FileFact())
+                        .load("require: [{file: %s, max_mode: '0600'}]".formatted(path))
+                        .check())
+                .toList());
+        String files = ">-/a\n\t/a\tfile\t420%2$s\n=\n>-/b\n\t/b\tfile\t%1$d%2$s\n=\n";
+        String rest = "\t0\t0\troot\troot\t0\t0\t\t0\t!it was not read";
+        List<Finding> first = new Node("pve1")
+                .printing("fact.file", files.formatted(384, rest))
+                .findings();
+        List<Finding> second = new Node("pve2")
+                .printing("fact.file", files.formatted(420, rest))
+                .findings();
+
+        assertThat(first).extracting(Finding::status).containsExactly(Finding.Status.FAIL, Finding.Status.PASS);
+        assertThat(second).extracting(Finding::status).containsExactly(Finding.Status.FAIL, Finding.Status.FAIL);
+        assertThat(second.getFirst()).isSameAs(first.getFirst());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {">-/a\n!Permission denied\n", ">-/a\n", ">-/b\n=\n", ">-/a\n=\nnoise\n"})
+    void unreadFileDoesNotInheritAPass(String output) {
+        selectChecks(List.of(new FactBench(new FileFact())
+                .load("require: [{file: /a, exists: false}]")
+                .check()));
+        assertThat(new Node("pve1").printing("fact.file", ">-/a\n=\n").finding().status())
+                .isEqualTo(Finding.Status.PASS);
+        assertThat(new Node("pve2").printing("fact.file", output).finding().status())
+                .isEqualTo(Finding.Status.UNKNOWN);
+    }
+
+    @Test
+    void sameKernelParameterWithOtherFilesDoesNotInheritAPass() {
+        selectChecks(List.of(new FactBench(new SysctlFact())
+                .load("require: [{sysctl: kernel.a, equals: 1, persistent: false}]")
+                .check()));
+        String running = ">kernel/a\n\tkey\tkernel/a\t1\trw\n=\n";
+        assertThat(new Node("pve1")
+                        .printing("fact.sysctl", running + ">:files\n=\n")
+                        .finding()
+                        .status())
+                .isEqualTo(Finding.Status.PASS);
+        assertThat(new Node("pve2")
+                        .printing("fact.sysctl", running + ">:files\n!unreadable\n")
+                        .finding()
+                        .status())
+                .isEqualTo(Finding.Status.UNKNOWN);
+    }
+
+    @Test
+    void waiverIsNotInheritedWithAnEqualSubject() {
+        selectChecks(List.of(new FactBench(new FileFact())
+                .load("require: [{file: /a, exists: true}]")
+                .check()));
+        Policy policy = policy("waivers: [{check: %s, nodes: [pve2], reason: planned, owner: ops, expires: 2026-04-01}]"
+                .formatted(checks.getFirst().id()));
+        assertThat(Stream.of("pve1", "pve2", "pve3").map(name -> {
+                    Node node = new Node(name).printing("fact.file", ">-/a\n=\n>-/%s\n=\n".formatted(name));
+                    node.policy = policy;
+                    return node.finding().status();
+                }))
+                .containsExactly(Finding.Status.FAIL, Finding.Status.WAIVED, Finding.Status.FAIL);
     }
 
     @Test

@@ -89,7 +89,8 @@ public final class SshdFact implements Fact<SshdFact.State> {
     public Probe<State> probe(Query query, Policy policy) {
         return new Probe.Batch<>(
                 commands.computeIfAbsent(Sshd.callerArguments(policy), SshdFact::command),
-                List.of(SshdKeyword.withFormerName(SshdKeyword.of(query.subject()))));
+                List.of(SshdKeyword.withFormerName(SshdKeyword.of(query.subject()))),
+                (state, keywords) -> state);
     }
 
     private static Probe.Command<State> command(List<String> arguments) {

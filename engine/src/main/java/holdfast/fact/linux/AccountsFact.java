@@ -16,6 +16,7 @@ import holdfast.fact.FactSchema;
 import holdfast.fact.Observation;
 import holdfast.fact.Query;
 import holdfast.policy.Policy;
+import holdfast.probe.CacheMode;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
@@ -96,6 +97,7 @@ public final class AccountsFact implements Fact<Reading<AccountTables>> {
             "accounts",
             ScriptFile.beside(AccountsFact.class, "accounts.pl"),
             Duration.ofSeconds(10),
+            CacheMode.NOTHING,
             AccountTables::parse);
 
     @Override

@@ -38,11 +38,8 @@ public final class CommandFact implements Fact<Rows> {
             false);
 
     /** command.pl starts commands for 30 seconds. */
-    private static final FactProbe<Rows> PROBE = new FactProbe<>(
-            "command",
-            ScriptFile.beside(CommandFact.class, "command.pl"),
-            Duration.ofSeconds(30 + MAX_SECONDS + 5),
-            rows -> rows);
+    private static final FactProbe<Rows> PROBE = FactProbe.bySubject(
+            "command", ScriptFile.beside(CommandFact.class, "command.pl"), Duration.ofSeconds(30 + MAX_SECONDS + 5));
 
     /** The shell's message, which also reveals a missing program inside a pipeline. */
     private static final Pattern NOT_FOUND = Pattern.compile("(?m)^/bin/sh: .*: (command )?not found$");

@@ -47,12 +47,11 @@ public final class FileFact implements Fact<Rows> {
             List.of(new FactSchema.Option(TEMPLATE, "The content that 'fix: auto' writes")),
             true);
 
-    private static final FactProbe<Rows> PROBE = new FactProbe<>(
+    private static final FactProbe<Rows> PROBE = FactProbe.bySubject(
             "file",
             "sub secret_paths { qr'" + FileWrites.SECRET_PATHS + "' }\n" + "sub secret_text { qr'"
                     + FileWrites.SECRET_TEXT + "' }\n" + ScriptFile.beside(FileFact.class, "file.pl"),
-            Duration.ofSeconds(20),
-            rows -> rows);
+            Duration.ofSeconds(20));
 
     private static final Set<String> TYPES = Set.of("file", "directory", "link", "socket", "fifo", "device");
     private static final Set<String> FIXABLE =

@@ -11,6 +11,7 @@ import holdfast.fact.Query;
 import holdfast.fact.Rows;
 import holdfast.fact.ValueType;
 import holdfast.policy.Policy;
+import holdfast.probe.CacheMode;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
@@ -48,16 +49,25 @@ public final class ListeningFact implements Fact<Reading<List<ListeningFact.Sock
             "listening",
             ScriptFile.beside(ListeningFact.class, "listening.pl"),
             Duration.ofSeconds(20),
+            CacheMode.NOTHING,
             ListeningFact::parse);
 
-    /** A socket, with its protocol and port in the form of a subject. */
-    public record Socket(String subject, Observation observation) {}
+    /** A socket, with its protocol and port in the form of a subject. Not a record: comparing costs more than evaluating. */
+    public static final class Socket {
+        private final String subject;
+        private final Observation observation;
+
+        private Socket(String subject, Observation observation) {
+            this.subject = subject;
+            this.observation = observation;
+        }
+    }
 
     private static Reading<List<Socket>> parse(Rows output) {
         return output.of("sockets")
                 .then(rows -> Reading.known(rows.stream()
                         .map(ListeningFact::socket)
-                        .sorted(Comparator.comparing(one -> one.observation().name()))
+                        .sorted(Comparator.comparing(one -> one.observation.name()))
                         .toList()));
     }
 
@@ -99,8 +109,8 @@ public final class ListeningFact implements Fact<Reading<List<ListeningFact.Sock
     @Override
     public Reading<List<Observation>> observe(Reading<List<Socket>> state, Query query) {
         return state.then(sockets -> Reading.known(sockets.stream()
-                .filter(one -> Glob.matches(query.subject(), one.subject()))
-                .map(Socket::observation)
+                .filter(one -> Glob.matches(query.subject(), one.subject))
+                .map(one -> one.observation)
                 .toList()));
     }
 

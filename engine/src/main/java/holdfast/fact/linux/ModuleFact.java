@@ -63,8 +63,8 @@ public final class ModuleFact implements Fact<Rows> {
             List.of(),
             true);
 
-    private static final FactProbe<Rows> PROBE = new FactProbe<>(
-            "module", ScriptFile.beside(ModuleFact.class, "module.pl"), Duration.ofSeconds(15), rows -> rows);
+    private static final FactProbe<Rows> PROBE =
+            FactProbe.bySubject("module", ScriptFile.beside(ModuleFact.class, "module.pl"), Duration.ofSeconds(15));
 
     @Override
     public FactSchema schema() {

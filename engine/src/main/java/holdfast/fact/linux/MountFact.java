@@ -37,8 +37,8 @@ public final class MountFact implements Fact<Rows> {
             List.of(),
             false);
 
-    private static final FactProbe<Rows> PROBE = new FactProbe<>(
-            "mount", ScriptFile.beside(MountFact.class, "mount.pl"), Duration.ofSeconds(10), rows -> rows);
+    private static final FactProbe<Rows> PROBE =
+            FactProbe.bySubject("mount", ScriptFile.beside(MountFact.class, "mount.pl"), Duration.ofSeconds(10));
 
     @Override
     public FactSchema schema() {

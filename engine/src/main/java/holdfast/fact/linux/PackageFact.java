@@ -56,8 +56,8 @@ public final class PackageFact implements Fact<Rows> {
             List.of(),
             true);
 
-    private static final FactProbe<Rows> PROBE = new FactProbe<>(
-            "package", ScriptFile.beside(PackageFact.class, "package.pl"), Duration.ofSeconds(20), rows -> rows);
+    private static final FactProbe<Rows> PROBE =
+            FactProbe.bySubject("package", ScriptFile.beside(PackageFact.class, "package.pl"), Duration.ofSeconds(20));
 
     private record Installed(
             String name, String status, boolean held, String version, boolean essential, List<String> dependents) {

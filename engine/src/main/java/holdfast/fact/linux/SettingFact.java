@@ -48,13 +48,12 @@ public final class SettingFact implements Fact<Rows> {
     private static final FactProbe<Rows> CLUSTER = probe("setting-pve", "-proxmox", "");
 
     private static FactProbe<Rows> probe(String name, String... scripts) {
-        return new FactProbe<>(
+        return FactProbe.bySubject(
                 name,
                 Stream.of(scripts)
                         .map(part -> ScriptFile.beside(SettingFact.class, "setting" + part + ".pl"))
                         .collect(Collectors.joining()),
-                Duration.ofSeconds(10),
-                rows -> rows);
+                Duration.ofSeconds(10));
     }
 
     @Override

@@ -12,15 +12,18 @@ import holdfast.fact.Query;
 import holdfast.fact.Rows;
 import holdfast.fact.ValueType;
 import holdfast.policy.Policy;
+import holdfast.probe.CacheMode;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** A kernel parameter: its running value, and its value after the next boot. */
 public final class SysctlFact implements Fact<SysctlFact.State> {
@@ -41,7 +44,12 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
             true);
 
     static final FactProbe<State> PROBE = new FactProbe<>(
-            "sysctl", ScriptFile.beside(SysctlFact.class, "sysctl.pl"), Duration.ofSeconds(15), State::new);
+            "sysctl",
+            ScriptFile.beside(SysctlFact.class, "sysctl.pl"),
+            Duration.ofSeconds(15),
+            CacheMode.NOTHING,
+            State::new,
+            State::only);
 
     /** The running values, and the parsed files. */
     public static final class State {
@@ -50,9 +58,34 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
         final Reading<SysctlFiles> legacy;
 
         State(Rows rows) {
+            this(rows, files(rows, "line"), files(rows, "legacy"));
+        }
+
+        private State(Rows rows, Reading<SysctlFiles> files, Reading<SysctlFiles> legacy) {
             this.rows = rows;
-            files = rows.of(":files").then(lines -> Reading.known(new SysctlFiles(lines, "line")));
-            legacy = rows.of(":files").then(lines -> Reading.known(new SysctlFiles(lines, "legacy")));
+            this.files = files;
+            this.legacy = legacy;
+        }
+
+        private static Reading<SysctlFiles> files(Rows rows, String role) {
+            return rows.of(":files").then(lines -> Reading.known(new SysctlFiles(lines, role)));
+        }
+
+        private State only(List<String> parameters) {
+            List<String> subjects = new ArrayList<>(parameters);
+            Collections.addAll(subjects, ":files", ":node");
+            return new State(rows.only(subjects), files, legacy);
+        }
+
+        /** The files are parsed from the rows. */
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof State that && rows.equals(that.rows);
+        }
+
+        @Override
+        public int hashCode() {
+            return rows.hashCode();
         }
     }
 

@@ -42,7 +42,7 @@ public final class UnitFact implements Fact<Rows> {
             true);
 
     private static final FactProbe<Rows> PROBE =
-            new FactProbe<>("unit", ScriptFile.beside(UnitFact.class, "unit.pl"), Duration.ofSeconds(20), rows -> rows);
+            FactProbe.bySubject("unit", ScriptFile.beside(UnitFact.class, "unit.pl"), Duration.ofSeconds(20));
 
     /**
      * The properties of a unit (systemctl(1)).

@@ -89,8 +89,8 @@ final class CommandFactTest {
 
     @Test
     void resultsAreInTheOrderOfTheCommands() {
-        FactProbe<Rows> reader = new FactProbe<>(
-                "command", ScriptFile.beside(CommandFact.class, "command.pl"), Duration.ofSeconds(20), rows -> rows);
+        FactProbe<Rows> reader = FactProbe.bySubject(
+                "command", ScriptFile.beside(CommandFact.class, "command.pl"), Duration.ofSeconds(20));
         ProbeCommand command = ProbeCommand.merge(
                         reader.reading("9 sleep 0.2", "9 true").commands().toList())
                 .getFirst();
