@@ -59,7 +59,7 @@ public final class FactProbe<S> {
         return new FactProbe<>(kind, script, limit, CacheMode.NOTHING, rows -> rows, Rows::only);
     }
 
-    /** Returns a probe whose value covers at least these subjects. */
+    /** Returns a probe for these subjects. Its value may omit all others. */
     public Probe<S> reading(String... subjects) {
         return new Probe.Batch<>(all, List.of(subjects), share);
     }

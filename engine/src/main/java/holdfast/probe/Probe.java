@@ -98,7 +98,7 @@ public sealed interface Probe<T> {
      * A share in a Perl command that reads the subjects of all checks at once; see {@link ProbeCommand#merge}.
      *
      * @param all the same instance for all shares, so that its output is parsed once
-     * @param share reduces the value to what concerns the subjects. Nodes with equal shares share their findings
+     * @param share reduces the value to what concerns the subjects. A finding is reused if this is equal
      */
     record Batch<T>(Command<T> all, List<String> subjects, BiFunction<T, List<String>, T> share) implements Probe<T> {
         public Batch {
