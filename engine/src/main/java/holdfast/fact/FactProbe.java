@@ -22,7 +22,7 @@ public final class FactProbe<S> {
     private static final String ROWS = ScriptFile.beside(FactProbe.class, "rows.pl");
 
     private final Probe.Command<S> all;
-    private final BiFunction<S, List<String>, S> share;
+    private final BiFunction<S, List<String>, S> subset;
 
     /**
      * Creates a reader whose checks all see the entire output.
@@ -36,7 +36,7 @@ public final class FactProbe<S> {
     /**
      * Creates a reader.
      *
-     * @param share see {@link Probe.Batch}
+     * @param subset see {@link Probe.Batch}
      */
     public FactProbe(
             String kind,
@@ -44,8 +44,8 @@ public final class FactProbe<S> {
             Duration limit,
             CacheMode recall,
             Function<Rows, S> parse,
-            BiFunction<S, List<String>, S> share) {
-        this.share = share;
+            BiFunction<S, List<String>, S> subset) {
+        this.subset = subset;
         String name = "fact." + kind;
         all = new Probe.Command<>(
                 new ProbeCommand(name, Perl.command(ROWS + script), limit, recall, ""),
@@ -61,6 +61,6 @@ public final class FactProbe<S> {
 
     /** Returns a probe for these subjects. Its value may omit all others. */
     public Probe<S> reading(String... subjects) {
-        return new Probe.Batch<>(all, List.of(subjects), share);
+        return new Probe.Batch<>(all, List.of(subjects), subset);
     }
 }

@@ -95,12 +95,12 @@ public sealed interface Probe<T> {
     }
 
     /**
-     * A share in a Perl command that reads the subjects of all checks at once; see {@link ProbeCommand#merge}.
+     * The use of a Perl command that reads the subjects of all checks at once; see {@link ProbeCommand#merge}.
      *
-     * @param all the same instance for all shares, so that its output is parsed once
-     * @param share reduces the value to what concerns the subjects. A finding is reused if this is equal
+     * @param all the same instance for all checks, so that its output is parsed once
+     * @param subset reduces the value to what concerns the subjects. A finding is reused if this is equal
      */
-    record Batch<T>(Command<T> all, List<String> subjects, BiFunction<T, List<String>, T> share) implements Probe<T> {
+    record Batch<T>(Command<T> all, List<String> subjects, BiFunction<T, List<String>, T> subset) implements Probe<T> {
         public Batch {
             subjects = List.copyOf(subjects);
         }
@@ -108,7 +108,7 @@ public sealed interface Probe<T> {
         @Override
         public Reading<T> read(Source source) {
             Reading<T> whole = all.read(source);
-            return whole instanceof Reading.Known<T>(var value) ? Reading.known(share.apply(value, subjects)) : whole;
+            return whole instanceof Reading.Known<T>(var value) ? Reading.known(subset.apply(value, subjects)) : whole;
         }
 
         @Override

@@ -47,9 +47,9 @@ final class CheckGroup {
      * A check of the group.
      *
      * @param position its position among all node checks
-     * @param shares its inputs if each is only a part of an output; otherwise empty
+     * @param subsets its inputs if each is only a part of an output; otherwise empty
      */
-    record Entry(Check.OfNode<?> check, int position, List<Probe<?>> shares) {
+    record Entry(Check.OfNode<?> check, int position, List<Probe<?>> subsets) {
 
         static Entry of(Check.OfNode<?> check, int position, Probe<?> probe) {
             List<Probe<?>> inputs = probe.inputs().toList();

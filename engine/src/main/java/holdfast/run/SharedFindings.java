@@ -19,7 +19,7 @@ import java.util.function.Function;
 
 /**
  * Reuses the findings of earlier nodes with the same inputs, which is safe because evaluation is pure. If the output that
- * a group reads is new, a check that sees only a share of it can still have the same inputs as on the previous node.
+ * a group reads is new, a check that sees only a subset of it can still have the same inputs as on the previous node.
  */
 final class SharedFindings {
 
@@ -46,8 +46,8 @@ final class SharedFindings {
 
     private record Inputs(Context context, List<Reading<?>> readings) {}
 
-    /** The findings of a group's checks, and the shares that each saw. */
-    private record Evaluated(List<Finding> findings, List<List<Reading<?>>> shares) {}
+    /** The findings of a group's checks, and the subsets that each saw. */
+    private record Evaluated(List<Finding> findings, List<List<Reading<?>>> subsets) {}
 
     /**
      * Creates a cache.
@@ -89,19 +89,19 @@ final class SharedFindings {
             Optional<Evaluated> previous,
             Function<Check.OfNode<?>, Finding> evaluate) {
         List<Finding> findings = new ArrayList<>(group.entries.size());
-        List<List<Reading<?>>> shares = new ArrayList<>(group.entries.size());
+        List<List<Reading<?>>> subsets = new ArrayList<>(group.entries.size());
         for (int i = 0; i < group.entries.size(); i++) {
             CheckGroup.Entry entry = group.entries.get(i);
-            List<Reading<?>> seen = new ArrayList<>(entry.shares().size());
-            for (Probe<?> share : entry.shares()) {
-                seen.add(share.read(source));
+            List<Reading<?>> seen = new ArrayList<>(entry.subsets().size());
+            for (Probe<?> subset : entry.subsets()) {
+                seen.add(subset.read(source));
             }
             boolean isSame = !seen.isEmpty()
                     && previous.isPresent()
-                    && previous.get().shares().get(i).equals(seen);
+                    && previous.get().subsets().get(i).equals(seen);
             findings.add(isSame ? previous.get().findings().get(i) : evaluate.apply(entry.check()));
-            shares.add(seen);
+            subsets.add(seen);
         }
-        return new Evaluated(findings, shares);
+        return new Evaluated(findings, subsets);
     }
 }
