@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Conditions on the items that one query finds. Every item must satisfy every condition. */
 final class Requirement<S> implements Rule {
@@ -53,11 +52,6 @@ final class Requirement<S> implements Rule {
     private final Terms terms;
     private final String filterText;
     private final String summary;
-
-    /** The latest result, which the next node often shares. */
-    private volatile @Nullable Evaluated<S> last;
-
-    private record Evaluated<S>(S state, Result result) {}
 
     Requirement(Fact<S> fact, Query query, Terms terms) {
         this.fact = fact;
@@ -142,19 +136,6 @@ final class Requirement<S> implements Rule {
 
     @Override
     public Result evaluate(Observer observer) {
-        S state = observer.state(this).orElse(null);
-        Evaluated<S> known = last;
-        if (known != null && known.state().equals(state)) {
-            return known.result();
-        }
-        Result result = compare(observer);
-        if (state != null) {
-            last = new Evaluated<>(state, result);
-        }
-        return result;
-    }
-
-    private Result compare(Observer observer) {
         return switch (selected(observer)) {
             case Reading.Unknown<List<Observation>>(var why) ->
                 Result.of(Result.Status.UNKNOWN, subject() + " could not be read: " + why);
