@@ -162,12 +162,16 @@ final class Requirement<S> implements Rule {
         }
         Set<String> attributes = new HashSet<>(Set.of(Deviation.EXISTS));
         Map<String, String> wanted = targets(terms.conditions(), Optional.empty(), attributes);
+        Set<String> limits = new HashSet<>(wanted.keySet());
+        terms.conditions().stream()
+                .filter(one -> !one.isUpperLimit())
+                .forEach(one -> limits.remove(one.attribute().name()));
         wanted.put(Deviation.EXISTS, "true");
         return failure(
                 List.of(message),
                 "missing",
                 List.of(FaultId.of("missing", fact.schema().name(), query.subject())),
-                List.of(new Deviation(Optional.empty(), attributes, wanted)),
+                List.of(new Deviation(Optional.empty(), attributes, wanted, limits)),
                 observer);
     }
 

@@ -67,6 +67,10 @@ public final class Condition {
         };
     }
 
+    public boolean isUpperLimit() {
+        return matcher == Matcher.AT_MOST;
+    }
+
     /** Whether the condition lists the value, rather than a range that includes it. */
     public boolean names(String value) {
         return (matcher == Matcher.EQUALS || matcher == Matcher.ONE_OF) && isListed(value);

@@ -173,9 +173,12 @@ public final class FileFact implements Fact<Rows> {
                 return Optional.of(Remedy.refused(refusal.get(), "change the file manually"));
             }
             if (writes) {
-                // This mode may be only an upper limit, so a stricter default can replace it.
-                String mode = deviation.wanted("mode").orElse(FileWrites.defaultMode(path));
-                changes.addAll(FileWrites.changes(path, new ReplaceContent(content.orElseThrow(), mode, false)));
+                Optional<String> mode = deviation.wanted("mode");
+                // A stricter default can replace an upper limit.
+                boolean isExact = mode.isPresent() && !deviation.limits().contains("mode");
+                changes.addAll(FileWrites.changes(
+                        path,
+                        new ReplaceContent(content.orElseThrow(), mode.orElse(FileWrites.defaultMode(path)), isExact)));
             }
         }
         permissions.change().ifPresent(changes::add);

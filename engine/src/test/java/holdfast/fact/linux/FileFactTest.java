@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class FileFactTest {
 
@@ -157,6 +159,17 @@ final class FileFactTest {
                         .edit()
                         .mode())
                 .isEqualTo("0640");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"mode: 0644, true", "min_mode: 0644, true", "max_mode: 0644, false", "type: file, false"})
+    void onlyAnUpperLimitAllowsAStricterDefaultMode(String condition, boolean isExplicit) {
+        Verdict verdict = run("{file: @/a.conf, contains: a, template: a, %s}".formatted(condition));
+        assertThat(FactBench.changes(verdict, Change.EditFile.class)
+                        .getFirst()
+                        .edit()
+                        .isModeExplicit())
+                .isEqualTo(isExplicit);
     }
 
     @Test
