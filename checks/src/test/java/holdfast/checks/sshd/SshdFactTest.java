@@ -92,6 +92,33 @@ final class SshdFactTest {
     }
 
     @Test
+    void nodesHaveTheSameStateIfOnlyUnusedAddressesDiffer() {
+        Query query = Query.of("X11Forwarding");
+        SshdFact.State first = state(node().admin("10.0.0.1").setting("x11forwarding", "no"), query);
+
+        assertThat(state(node().admin("10.0.0.2").setting("x11forwarding", "no"), query))
+                .isSameAs(first);
+        assertThat(state(node().admin("10.0.0.1").setting("x11forwarding", "yes"), query))
+                .isNotEqualTo(first);
+        assertThat(state(node().admin("10.0.0.1").setting("x11forwarding", "no").clustered(), query))
+                .isNotEqualTo(first);
+    }
+
+    @Test
+    void addressSelectsTheMatchBlockThatSetsTheKeyword() {
+        SshdNode node = node().admin("10.0.0.1")
+                .setting("x11forwarding", "no")
+                .setting("root", "10.0.0.1", "x11forwarding", "yes")
+                .line(MAIN, 8, "match Address 10.0.0.2")
+                .line(MAIN, 9, "x11forwarding yes")
+                .line(MAIN, 10, "match Address 10.0.0.1")
+                .line(MAIN, 11, "x11forwarding yes");
+
+        assertThat(known(observe(node, "X11Forwarding")).getLast().origin())
+                .endsWith(":11 under Match Address 10.0.0.1");
+    }
+
+    @Test
     void matchBlockIsObservedAndNotOverridden() {
         SshdNode node = node().setting("x11forwarding", "no")
                 .setting("root", SshdNode.CLIENT, "x11forwarding", "yes")
