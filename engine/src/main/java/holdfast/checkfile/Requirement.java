@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Conditions on the items that one query finds. Every item must satisfy every condition. */
@@ -162,16 +163,16 @@ final class Requirement<S> implements Rule {
         }
         Set<String> attributes = new HashSet<>(Set.of(Deviation.EXISTS));
         Map<String, String> wanted = targets(terms.conditions(), Optional.empty(), attributes);
-        Set<String> limits = new HashSet<>(wanted.keySet());
-        terms.conditions().stream()
-                .filter(one -> !one.isUpperLimit())
-                .forEach(one -> limits.remove(one.attribute().name()));
+        Set<String> exact = terms.conditions().stream()
+                .filter(Condition::isEquality)
+                .map(one -> one.attribute().name())
+                .collect(Collectors.toSet());
         wanted.put(Deviation.EXISTS, "true");
         return failure(
                 List.of(message),
                 "missing",
                 List.of(FaultId.of("missing", fact.schema().name(), query.subject())),
-                List.of(new Deviation(Optional.empty(), attributes, wanted, limits)),
+                List.of(new Deviation(Optional.empty(), attributes, wanted, exact)),
                 observer);
     }
 

@@ -67,8 +67,8 @@ public final class Condition {
         };
     }
 
-    public boolean isUpperLimit() {
-        return matcher == Matcher.AT_MOST;
+    public boolean isEquality() {
+        return matcher == Matcher.EQUALS;
     }
 
     /** Whether the condition lists the value, rather than a range that includes it. */

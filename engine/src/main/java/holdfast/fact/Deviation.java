@@ -12,17 +12,17 @@ import java.util.Set;
  *     an item that must not exist
  * @param wanted for each of them, a value that satisfies all conditions; there is no entry if none can be derived, as
  *     for a pattern
- * @param limits for a missing item, the attributes that have only an upper limit, so that a lower value also complies
+ * @param exact for a missing item, the attributes that must equal their wanted value; otherwise empty
  */
 public record Deviation(
-        Optional<Observation> found, Set<String> attributes, Map<String, String> wanted, Set<String> limits) {
+        Optional<Observation> found, Set<String> attributes, Map<String, String> wanted, Set<String> exact) {
 
     public static final String EXISTS = "exists";
 
     public Deviation {
         attributes = Set.copyOf(attributes);
         wanted = Map.copyOf(wanted);
-        limits = Set.copyOf(limits);
+        exact = Set.copyOf(exact);
     }
 
     public Deviation(Optional<Observation> found, Set<String> attributes, Map<String, String> wanted) {

@@ -95,7 +95,7 @@ public sealed interface Probe<T> {
     }
 
     /**
-     * The use of a Perl command that reads the subjects of all checks at once; see {@link ProbeCommand#merge}.
+     * One check's subjects in a Perl command that reads those of all checks at once; see {@link ProbeCommand#merge}.
      *
      * @param all the same instance for all checks, so that its output is parsed once
      * @param subset reduces the value to what concerns the subjects. A finding is reused if this is equal

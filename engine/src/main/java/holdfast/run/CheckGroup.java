@@ -47,7 +47,7 @@ final class CheckGroup {
      * A check of the group.
      *
      * @param position its position among all node checks
-     * @param subsets its inputs if each is only a part of an output; otherwise empty
+     * @param subsets its inputs if each can be compared on its own; otherwise empty
      */
     record Entry(Check.OfNode<?> check, int position, List<Probe<?>> subsets) {
 

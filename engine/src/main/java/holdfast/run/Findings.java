@@ -67,7 +67,7 @@ final class Findings {
     Finding of(Check<?> check, Verdict result, Predicate<Waiver> applies, Policy policy, List<ScannedNode> evaluated) {
         Verdict verdict = ChecksVersion.apply(check.definition(), result, policy);
         boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
-        String suffix = (isCurrent ? "" : asOf(check, evaluated)).concat(subset(check, verdict, evaluated));
+        String suffix = (isCurrent ? "" : asOf(check, evaluated)).concat(coverage(check, verdict, evaluated));
         Optional<Waiver> waiver = verdict instanceof Verdict.Fail || verdict instanceof Verdict.Unknown
                 ? waiver(check.id(), applies, policy)
                 : Optional.empty();
@@ -174,7 +174,7 @@ final class Findings {
     }
 
     /** For a cluster's pass or skip that is based on only some of its members. */
-    private static String subset(Check<?> check, Verdict verdict, List<ScannedNode> evaluated) {
+    private static String coverage(Check<?> check, Verdict verdict, List<ScannedNode> evaluated) {
         if (!(check instanceof Check.OfCluster<?>)
                 || !(verdict instanceof Verdict.Pass || verdict instanceof Verdict.NotApplicable)) {
             return "";

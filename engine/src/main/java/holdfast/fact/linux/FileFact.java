@@ -174,8 +174,8 @@ public final class FileFact implements Fact<Rows> {
             }
             if (writes) {
                 Optional<String> mode = deviation.wanted("mode");
-                // A stricter default can replace an upper limit.
-                boolean isExact = mode.isPresent() && !deviation.limits().contains("mode");
+                // With a range or a list, another check or a stricter default can choose the mode.
+                boolean isExact = mode.isPresent() && deviation.exact().contains("mode");
                 changes.addAll(FileWrites.changes(
                         path,
                         new ReplaceContent(content.orElseThrow(), mode.orElse(FileWrites.defaultMode(path)), isExact)));

@@ -52,7 +52,7 @@ public final class ListeningFact implements Fact<Reading<List<ListeningFact.Sock
             CacheMode.NOTHING,
             ListeningFact::parse);
 
-    /** A socket, with its protocol and port in the form of a subject. Not a record: comparing costs more than evaluating. */
+    /** A socket. It has no {@code equals}, because comparing two nodes' sockets costs more than evaluating the checks. */
     public static final class Socket {
         private final String subject;
         private final Observation observation;

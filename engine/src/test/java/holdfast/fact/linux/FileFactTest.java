@@ -162,9 +162,18 @@ final class FileFactTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"mode: 0644, true", "min_mode: 0644, true", "max_mode: 0644, false", "type: file, false"})
-    void onlyAnUpperLimitAllowsAStricterDefaultMode(String condition, boolean isExplicit) {
-        Verdict verdict = run("{file: @/a.conf, contains: a, template: a, %s}".formatted(condition));
+    @CsvSource(delimiter = '|', textBlock = """
+            new | mode: 0644                   | true
+            new | max_mode: 0644               | false
+            new | min_mode: 0400               | false
+            new | mode: {one_of: [0644, 0600]} | false
+            new | type: file                   | false
+            old | mode: 0644                   | false
+            old | max_mode: 0644               | false
+            """)
+    void onlyTheExactModeOfANewFileIsExplicit(String name, String condition, boolean isExplicit) throws IOException {
+        file("old", "rw-rw-rw-", "");
+        Verdict verdict = run("{file: @/%s, contains: a, template: a, %s}".formatted(name, condition));
         assertThat(FactBench.changes(verdict, Change.EditFile.class)
                         .getFirst()
                         .edit()
