@@ -24,9 +24,9 @@ public interface Edit {
         return "0644";
     }
 
-    /** Whether the check states {@link #mode}, which then takes precedence over every default. */
-    default boolean isModeExplicit() {
-        return false;
+    /** Whether the check accepts this mode, instead of {@link #mode}, for a new file. */
+    default boolean allowsMode(String mode) {
+        return true;
     }
 
     /** Whether the path may contain a symbolic link. Where a user can create one, it could point to any file. */

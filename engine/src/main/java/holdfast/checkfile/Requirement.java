@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Conditions on the items that one query finds. Every item must satisfy every condition. */
@@ -163,16 +162,12 @@ final class Requirement<S> implements Rule {
         }
         Set<String> attributes = new HashSet<>(Set.of(Deviation.EXISTS));
         Map<String, String> wanted = targets(terms.conditions(), Optional.empty(), attributes);
-        Set<String> exact = terms.conditions().stream()
-                .filter(Condition::isEquality)
-                .map(one -> one.attribute().name())
-                .collect(Collectors.toSet());
         wanted.put(Deviation.EXISTS, "true");
         return failure(
                 List.of(message),
                 "missing",
                 List.of(FaultId.of("missing", fact.schema().name(), query.subject())),
-                List.of(new Deviation(Optional.empty(), attributes, wanted, exact)),
+                List.of(new Deviation(Optional.empty(), attributes, wanted, terms.conditions())),
                 observer);
     }
 

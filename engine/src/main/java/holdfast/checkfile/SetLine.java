@@ -17,6 +17,11 @@ import java.util.function.Predicate;
 record SetLine(String line, Optional<String> replaces, String mode, boolean isModeExplicit) implements Edit {
 
     @Override
+    public boolean allowsMode(String other) {
+        return !isModeExplicit || other.equals(mode);
+    }
+
+    @Override
     public boolean followsLinks() {
         return false;
     }

@@ -102,7 +102,7 @@ final class StepReader {
                 Optional<String> content = fields.required(map, "template").flatMap(fields::template);
                 yield path(value, "write")
                         .flatMap(path -> content.map(
-                                text -> write(path, new ReplaceContent(text, mode(map, path), hasMode(map)))));
+                                text -> write(map, path, new ReplaceContent(text, mode(map, path), hasMode(map)))));
             }
             case LINE -> line(map, value);
             case VALIDATE ->
@@ -122,9 +122,9 @@ final class StepReader {
     }
 
     /** An edit keeps the mode of an existing file, so the fix is refused if the step asks for another one. */
-    private static List<Change> write(String path, Edit edit) {
+    private static List<Change> write(Mapping step, String path, Edit edit) {
         List<Change> changes = new ArrayList<>(FileWrites.changes(path, edit));
-        if (edit.isModeExplicit()) {
+        if (hasMode(step)) {
             String file = Shell.word(path);
             changes.addFirst(new Change.Precondition(
                     "[ ! -e %s ] || [ \"$(stat -L -c %%04a %s)\" = %s ]".formatted(file, file, edit.mode()),
@@ -161,7 +161,7 @@ final class StepReader {
         return fields.required(map, "in")
                 .flatMap(file -> path(file, "in"))
                 .flatMap(path ->
-                        line.map(text -> write(path, new SetLine(text, replaces, mode(map, path), hasMode(map)))));
+                        line.map(text -> write(map, path, new SetLine(text, replaces, mode(map, path), hasMode(map)))));
     }
 
     private Optional<List<Change>> run(Mapping map, Value value) {

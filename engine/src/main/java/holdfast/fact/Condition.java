@@ -3,6 +3,7 @@ package holdfast.fact;
 import com.google.re2j.Pattern;
 import holdfast.text.Clean;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -65,10 +66,6 @@ public final class Condition {
             case MATCHES -> Optional.of(find(value) >= 0);
             case NOT_MATCHES -> Optional.of(find(value) < 0);
         };
-    }
-
-    public boolean isEquality() {
-        return matcher == Matcher.EQUALS;
     }
 
     /** Whether the condition lists the value, rather than a range that includes it. */
@@ -210,5 +207,18 @@ public final class Condition {
         }
         com.google.re2j.Matcher found = pattern.matcher(value);
         return found.find() ? found.start() : -1;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Condition that
+                && attribute.equals(that.attribute)
+                && matcher == that.matcher
+                && values.equals(that.values);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(attribute, matcher, values);
     }
 }

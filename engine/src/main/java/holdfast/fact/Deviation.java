@@ -1,5 +1,6 @@
 package holdfast.fact;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -12,21 +13,21 @@ import java.util.Set;
  *     an item that must not exist
  * @param wanted for each of them, a value that satisfies all conditions; there is no entry if none can be derived, as
  *     for a pattern
- * @param exact for a missing item, the attributes that must equal their wanted value; otherwise empty
+ * @param conditions for a missing item, the conditions that it must satisfy; otherwise empty
  */
 public record Deviation(
-        Optional<Observation> found, Set<String> attributes, Map<String, String> wanted, Set<String> exact) {
+        Optional<Observation> found, Set<String> attributes, Map<String, String> wanted, List<Condition> conditions) {
 
     public static final String EXISTS = "exists";
 
     public Deviation {
         attributes = Set.copyOf(attributes);
         wanted = Map.copyOf(wanted);
-        exact = Set.copyOf(exact);
+        conditions = List.copyOf(conditions);
     }
 
     public Deviation(Optional<Observation> found, Set<String> attributes, Map<String, String> wanted) {
-        this(found, attributes, wanted, Set.of());
+        this(found, attributes, wanted, List.of());
     }
 
     public Optional<String> wanted(String attribute) {

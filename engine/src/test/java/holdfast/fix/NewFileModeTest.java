@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.change.Change;
+import holdfast.fact.Attribute;
+import holdfast.fact.Condition;
+import holdfast.fact.Matcher;
+import holdfast.fact.ValueType;
 import holdfast.fact.linux.ReplaceContent;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NewFileModeTest {
 
@@ -23,6 +29,42 @@ class NewFileModeTest {
                 .isEqualTo("0600");
         assertThat(NewFileMode.of(DROP_IN, List.of(edit(DROP_IN, "0644", true))))
                 .isEqualTo("0644");
+    }
+
+    private static Change limited(String path, Matcher matcher, String mode) {
+        Condition limit = new Condition(new Attribute("mode", ValueType.MODE, ""), matcher, List.of(mode));
+        return new Change.EditFile(path, new ReplaceContent("a", mode, List.of(limit)), false);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AT_MOST, 0600", "AT_LEAST, 0644"})
+    void sshdDropInIsPrivateIfTheLimitAllowsIt(Matcher matcher, String expected) throws PlanException {
+        assertThat(NewFileMode.of(DROP_IN, List.of(limited(DROP_IN, matcher, "0644"))))
+                .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "AT_MOST, 0644, AT_MOST, 0640, 0640",
+        "AT_MOST, 0640, AT_MOST, 0644, 0640",
+        "AT_MOST, 0640, AT_MOST, 0604, 0600",
+        "AT_LEAST, 0400, AT_LEAST, 0440, 0440",
+        "AT_MOST, 0755, AT_LEAST, 0700, 0755"
+    })
+    void modeSatisfiesTheLimitsOfAllChecks(
+            Matcher first, String firstMode, Matcher second, String secondMode, String expected) throws PlanException {
+        assertThat(NewFileMode.of(FILE, List.of(limited(FILE, first, firstMode), limited(FILE, second, secondMode))))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void contradictoryLimitsAreRefused() {
+        List<Change> changes = List.of(
+                edit(FILE, "0644", false),
+                limited(FILE, Matcher.AT_MOST, "0600"),
+                limited(FILE, Matcher.AT_LEAST, "0640"));
+
+        assertThatThrownBy(() -> NewFileMode.of(FILE, changes)).hasMessageContaining("site.conf: 0600 and 0640");
     }
 
     @Test

@@ -3,6 +3,7 @@ package holdfast.fact.linux;
 import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.fact.Attribute;
+import holdfast.fact.Condition;
 import holdfast.fact.Deviation;
 import holdfast.fact.Fact;
 import holdfast.fact.FactProbe;
@@ -29,6 +30,8 @@ public final class FileFact implements Fact<Rows> {
     /** The option whose value the reader of a check file renders. */
     public static final String TEMPLATE = "template";
 
+    static final Attribute MODE = new Attribute("mode", ValueType.MODE, "The permissions, in octal");
+
     private static final FactSchema SCHEMA = new FactSchema(
             "file",
             "An absolute path, which may contain *, ?, [a-z] and **",
@@ -40,7 +43,7 @@ public final class FileFact implements Fact<Rows> {
                     new Attribute("group", ValueType.TEXT, "The group's name"),
                     new Attribute("uid", ValueType.NUMBER, "The owner's ID"),
                     new Attribute("gid", ValueType.NUMBER, "The group's ID"),
-                    new Attribute("mode", ValueType.MODE, "The permissions, in octal"),
+                    MODE,
                     new Attribute("age", ValueType.DURATION, "The time since the last modification"),
                     new Attribute("size", ValueType.NUMBER, "The size in bytes"),
                     new Attribute("link_target", ValueType.TEXT, "The target of a symbolic link; otherwise empty")),
@@ -173,12 +176,15 @@ public final class FileFact implements Fact<Rows> {
                 return Optional.of(Remedy.refused(refusal.get(), "change the file manually"));
             }
             if (writes) {
-                Optional<String> mode = deviation.wanted("mode");
-                // With a range or a list, another check or a stricter default can choose the mode.
-                boolean isExact = mode.isPresent() && deviation.exact().contains("mode");
-                changes.addAll(FileWrites.changes(
-                        path,
-                        new ReplaceContent(content.orElseThrow(), mode.orElse(FileWrites.defaultMode(path)), isExact)));
+                String mode = deviation.wanted("mode").orElse(FileWrites.defaultMode(path));
+                List<Condition> limits = deviation.conditions().stream()
+                        .filter(condition -> condition.attribute().equals(MODE))
+                        .toList();
+                ReplaceContent edit = new ReplaceContent(content.orElseThrow(), mode, limits);
+                if (!edit.allowsMode(mode)) {
+                    return Optional.empty();
+                }
+                changes.addAll(FileWrites.changes(path, edit));
             }
         }
         permissions.change().ifPresent(changes::add);

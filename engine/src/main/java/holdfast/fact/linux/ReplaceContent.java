@@ -2,10 +2,35 @@ package holdfast.fact.linux;
 
 import holdfast.change.Edit;
 import holdfast.change.EditException;
+import holdfast.fact.Condition;
+import holdfast.fact.Matcher;
+import java.util.List;
 import java.util.Optional;
 
-/** Replaces the entire content of a file. An existing file keeps its mode. */
-public record ReplaceContent(String content, String mode, boolean isModeExplicit) implements Edit {
+/**
+ * Replaces the entire content of a file. An existing file keeps its mode.
+ *
+ * @param modeConditions the conditions that the mode of a new file must satisfy
+ */
+public record ReplaceContent(String content, String mode, List<Condition> modeConditions) implements Edit {
+
+    public ReplaceContent {
+        modeConditions = List.copyOf(modeConditions);
+    }
+
+    /** Creates an edit that allows either only this mode, or any. */
+    public ReplaceContent(String content, String mode, boolean isModeExplicit) {
+        this(
+                content,
+                mode,
+                isModeExplicit ? List.of(new Condition(FileFact.MODE, Matcher.EQUALS, List.of(mode))) : List.of());
+    }
+
+    @Override
+    public boolean allowsMode(String other) {
+        return modeConditions.stream()
+                .allMatch(condition -> condition.test(other).orElse(false));
+    }
 
     @Override
     public boolean followsLinks() {

@@ -3,6 +3,7 @@ package holdfast.fact.linux;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.change.Change;
+import holdfast.change.Edit;
 import holdfast.change.EditException;
 import holdfast.change.Remedy;
 import holdfast.check.Verdict;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -163,22 +165,33 @@ final class FileFactTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            new | mode: 0644                   | true
-            new | max_mode: 0644               | false
-            new | min_mode: 0400               | false
-            new | mode: {one_of: [0644, 0600]} | false
-            new | type: file                   | false
-            old | mode: 0644                   | false
-            old | max_mode: 0644               | false
+            new | mode: 0644                   | 0644
+            new | max_mode: 0644               | 0600 0644
+            new | min_mode: 0640               | 0644 0664
+            new | mode: {one_of: [0664, 0600]} | 0600 0664
+            new | type: file                   | 0600 0644 0664
+            old | mode: 0644                   | 0600 0644 0664
+            old | max_mode: 0644               | 0600 0644 0664
             """)
-    void onlyTheExactModeOfANewFileIsExplicit(String name, String condition, boolean isExplicit) throws IOException {
+    void conditionsLimitTheModeOnlyOfANewFile(String name, String condition, String allowed) throws IOException {
         file("old", "rw-rw-rw-", "");
         Verdict verdict = run("{file: @/%s, contains: a, template: a, %s}".formatted(name, condition));
-        assertThat(FactBench.changes(verdict, Change.EditFile.class)
-                        .getFirst()
-                        .edit()
-                        .isModeExplicit())
-                .isEqualTo(isExplicit);
+        Edit edit = FactBench.changes(verdict, Change.EditFile.class).getFirst().edit();
+        assertThat(Stream.of("0600", "0644", "0664").filter(edit::allowsMode)).containsExactly(allowed.split(" "));
+    }
+
+    @Test
+    void equalChecksHaveEqualEdits() {
+        String check = "{file: @/new, contains: a, template: a, max_mode: 0640}";
+        assertThat(FactBench.changes(run(check), Change.EditFile.class))
+                .hasSize(1)
+                .isEqualTo(FactBench.changes(run(check), Change.EditFile.class));
+    }
+
+    @Test
+    void fileIsNotCreatedIfNoAllowedModeIsKnown() {
+        assertThat(((Verdict.Fail) run("{file: @/new, contains: a, template: a, mode: {not_equals: 0644}}")).remedy())
+                .isEmpty();
     }
 
     @Test
