@@ -17,6 +17,7 @@ import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -172,7 +173,7 @@ public final class SshdFact implements Fact<SshdFact.State> {
             Observation observation = Observation.of(
                             "sshd " + query.subject(),
                             Map.of("value", value, "words", value, "user", caller.user(), "caller", kind(caller)))
-                    .in(distinct.size() == 1 ? "" : "for %s from %s".formatted(caller.user(), from(caller)))
+                    .in(distinct.size() == 1 ? "" : context(caller, distinct.values()))
                     .from(winner(sshd, keyword, caller)
                             .map(line -> "set in " + line.place()
                                     + (line.match().isEmpty() ? "" : " under Match " + line.match()))
@@ -194,8 +195,13 @@ public final class SshdFact implements Fact<SshdFact.State> {
         };
     }
 
-    private static String from(Sshd.Caller caller) {
-        return caller.kind() == Sshd.Kind.MATCH ? caller.address() : caller.kind().description;
+    /** Describes a connection. It needs its address only if another one would get the same description. */
+    private static String context(Sshd.Caller caller, Collection<Sshd.Caller> all) {
+        boolean isAmbiguous = all.stream()
+                .anyMatch(other ->
+                        other.kind() == caller.kind() && other.user().equals(caller.user()) && !other.equals(caller));
+        String from = caller.kind() == Sshd.Kind.MATCH ? caller.address() : caller.kind().description;
+        return "for %s from %s".formatted(caller.user(), isAmbiguous ? caller.from() : from);
     }
 
     private static ConfigLines linesOf(Sshd sshd, String keyword) {

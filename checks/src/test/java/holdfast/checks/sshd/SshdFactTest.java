@@ -119,6 +119,26 @@ final class SshdFactTest {
     }
 
     @Test
+    void connectionsOfOneTypeWithDifferentValuesHaveTheirAddresses() {
+        SshdNode node = node().admin("10.0.0.1")
+                .admin("10.0.0.2")
+                .setting("maxsessions", "10")
+                .setting("root", "10.0.0.1", "maxsessions", "20")
+                .setting("root", "10.0.0.2", "maxsessions", "30")
+                .line(MAIN, 8, "match Address 10.0.0.1")
+                .line(MAIN, 9, "maxsessions 20")
+                .line(MAIN, 10, "match Address 10.0.0.2")
+                .line(MAIN, 11, "maxsessions 30");
+
+        assertThat(known(observe(node, "MaxSessions")))
+                .map(Observation::context)
+                .containsExactly(
+                        "for nobody from the holdfast controller",
+                        "for root from 10.0.0.1 (an admin network)",
+                        "for root from 10.0.0.2 (an admin network)");
+    }
+
+    @Test
     void matchBlockIsObservedAndNotOverridden() {
         SshdNode node = node().setting("x11forwarding", "no")
                 .setting("root", SshdNode.CLIENT, "x11forwarding", "yes")
