@@ -3,9 +3,11 @@ package holdfast.fix;
 import holdfast.change.Change;
 import holdfast.change.Edit;
 import holdfast.fact.ValueType;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Chooses the mode that a file gets if a fix creates it. */
 final class NewFileMode {
@@ -15,40 +17,48 @@ final class NewFileMode {
     private NewFileMode() {}
 
     /**
-     * Returns the first mode that all of the file's changes allow: the default for the path, the mode of one of the
-     * changes, or the permissions that these have in common.
+     * Returns the mode of the first change if all changes allow it. Otherwise, returns the allowed mode that adds the
+     * fewest permissions to it, and then removes the fewest.
      *
-     * @throws PlanException if they allow none of these
+     * @throws PlanException if there is no mode that all changes allow
      */
     static String of(String path, List<Change> changes) throws PlanException {
-        List<Edit> edits = new ArrayList<>();
-        List<String> modes = new ArrayList<>();
-        for (Change change : changes) {
-            if (change instanceof Change.EditFile file) {
-                edits.add(file.edit());
-                modes.add(file.edit().mode());
-            } else {
-                modes.add(DEFAULT);
-            }
+        List<Edit> edits = changes.stream()
+                .flatMap(change -> change instanceof Change.EditFile file ? Stream.of(file.edit()) : Stream.empty())
+                .toList();
+        String preferred = preferred(path, changes.getFirst());
+        if (edits.stream().allMatch(edit -> edit.allowsMode(preferred))) {
+            return preferred;
         }
-        modes.add(ValueType.mode(
-                modes.stream().mapToInt(mode -> Integer.parseInt(mode, 8)).reduce(07777, (a, b) -> a & b)));
+        int bits = Integer.parseInt(preferred, 8);
+        return allModes()
+                .sorted(Comparator.<Integer>comparingInt(mode -> Integer.bitCount(mode & ~bits))
+                        .thenComparingInt(mode -> Integer.bitCount(bits & ~mode))
+                        .thenComparingInt(mode -> bits & ~mode))
+                .map(ValueType::mode)
+                .filter(mode -> edits.stream().allMatch(edit -> edit.allowsMode(mode)))
+                .findFirst()
+                .orElseThrow(() -> conflict(path, edits));
+    }
+
+    private static String preferred(String path, Change first) {
+        String mode = first instanceof Change.EditFile file ? file.edit().mode() : DEFAULT;
         // Benchmarks require that only root can read the sshd configuration.
-        if (path.startsWith("/etc/ssh/sshd_config.d/") && modes.getFirst().equals(DEFAULT)) {
-            modes.addFirst("0600");
-        }
-        for (String mode : modes) {
-            if (edits.stream().allMatch(edit -> edit.allowsMode(mode))) {
-                return mode;
-            }
-        }
-        String required = edits.stream()
-                .filter(edit -> !modes.stream().allMatch(edit::allowsMode))
+        return path.startsWith("/etc/ssh/sshd_config.d/") && mode.equals(DEFAULT) ? "0600" : mode;
+    }
+
+    private static Stream<Integer> allModes() {
+        return IntStream.rangeClosed(0, 07777).boxed();
+    }
+
+    private static PlanException conflict(String path, List<Edit> edits) {
+        String modes = edits.stream()
+                .filter(edit -> !allModes().map(ValueType::mode).allMatch(edit::allowsMode))
                 .map(Edit::mode)
                 .distinct()
                 .collect(Collectors.joining(" and "));
-        throw new PlanException(
-                "the fixes require different modes for %s: %s".formatted(path, required),
-                "use the same mode in all checks that write this file");
+        return new PlanException(
+                "the fixes require different modes for %s: %s".formatted(path, modes),
+                "change the checks that write this file, so that one mode satisfies all of them");
     }
 }

@@ -49,12 +49,22 @@ class NewFileModeTest {
         "AT_MOST, 0640, AT_MOST, 0644, 0640",
         "AT_MOST, 0640, AT_MOST, 0604, 0600",
         "AT_LEAST, 0400, AT_LEAST, 0440, 0440",
+        "AT_LEAST, 0640, AT_LEAST, 0604, 0644",
+        "AT_LEAST, 0400, AT_MOST, 0666, 0400",
+        "AT_MOST, 0644, NOT_EQUALS, 0644, 0640",
         "AT_MOST, 0755, AT_LEAST, 0700, 0755"
     })
     void modeSatisfiesTheLimitsOfAllChecks(
             Matcher first, String firstMode, Matcher second, String secondMode, String expected) throws PlanException {
         assertThat(NewFileMode.of(FILE, List.of(limited(FILE, first, firstMode), limited(FILE, second, secondMode))))
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void sshdDropInGetsOnlyThePermissionsThatALaterCheckNeeds() throws PlanException {
+        List<Change> changes = List.of(edit(DROP_IN, "0644", false), limited(DROP_IN, Matcher.AT_LEAST, "0640"));
+
+        assertThat(NewFileMode.of(DROP_IN, changes)).isEqualTo("0640");
     }
 
     @Test

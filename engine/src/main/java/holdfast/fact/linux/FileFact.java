@@ -180,11 +180,7 @@ public final class FileFact implements Fact<Rows> {
                 List<Condition> limits = deviation.conditions().stream()
                         .filter(condition -> condition.attribute().equals(MODE))
                         .toList();
-                ReplaceContent edit = new ReplaceContent(content.orElseThrow(), mode, limits);
-                if (!edit.allowsMode(mode)) {
-                    return Optional.empty();
-                }
-                changes.addAll(FileWrites.changes(path, edit));
+                changes.addAll(FileWrites.changes(path, new ReplaceContent(content.orElseThrow(), mode, limits)));
             }
         }
         permissions.change().ifPresent(changes::add);

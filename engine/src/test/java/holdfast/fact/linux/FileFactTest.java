@@ -189,12 +189,6 @@ final class FileFactTest {
     }
 
     @Test
-    void fileIsNotCreatedIfNoAllowedModeIsKnown() {
-        assertThat(((Verdict.Fail) run("{file: @/new, contains: a, template: a, mode: {not_equals: 0644}}")).remedy())
-                .isEmpty();
-    }
-
-    @Test
     void limitOfARangeIsNotUsedAsTheOwner() throws IOException {
         file("a", "rw-r--r--", "");
         assertThat(((Verdict.Fail) run("{file: @/a, min_uid: 4000000000}")).remedy())
