@@ -110,9 +110,12 @@ public final class SshdFact implements Fact<SshdFact.State> {
                         : Reading.unknown("sshd could not be queried: %s", output.errorMessage()));
     }
 
-    /** An address affects this fact only if a Match block lists it or sets one of the keywords. */
+    /** An address affects this fact only if a Match block lists it or sets one of the keywords, perhaps by an alias. */
     private static Sshd withoutUnusedAddresses(Sshd sshd) {
-        if (sshd.written().lines().stream().anyMatch(line -> !line.match().isEmpty())) {
+        if (sshd.written().lines().stream().anyMatch(line -> !line.match().isEmpty())
+                || sshd.callers().stream()
+                        .anyMatch(one ->
+                                !one.settings().equals(sshd.callers().getFirst().settings()))) {
             return sshd;
         }
         return new Sshd(
@@ -198,10 +201,15 @@ public final class SshdFact implements Fact<SshdFact.State> {
     /** Describes a connection. It needs its address only if another one would get the same description. */
     private static String context(Sshd.Caller caller, Collection<Sshd.Caller> all) {
         boolean isAmbiguous = all.stream()
-                .anyMatch(other ->
-                        other.kind() == caller.kind() && other.user().equals(caller.user()) && !other.equals(caller));
-        String from = caller.kind() == Sshd.Kind.MATCH ? caller.address() : caller.kind().description;
-        return "for %s from %s".formatted(caller.user(), isAmbiguous ? caller.from() : from);
+                        .filter(other -> other.user().equals(caller.user())
+                                && from(other).equals(from(caller)))
+                        .count()
+                > 1;
+        return "for %s from %s".formatted(caller.user(), isAmbiguous ? caller.from() : from(caller));
+    }
+
+    private static String from(Sshd.Caller caller) {
+        return caller.kind() == Sshd.Kind.MATCH ? caller.address() : caller.kind().description;
     }
 
     private static ConfigLines linesOf(Sshd sshd, String keyword) {

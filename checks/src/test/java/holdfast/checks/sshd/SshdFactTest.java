@@ -139,6 +139,20 @@ final class SshdFactTest {
     }
 
     @Test
+    void addressesRemainIfValuesDifferWithoutAKnownLine() {
+        SshdNode node = node().admin("10.0.0.1")
+                .admin("10.0.0.2")
+                .setting("maxsessions", "10")
+                .setting("root", "10.0.0.1", "maxsessions", "20")
+                .setting("root", "10.0.0.2", "maxsessions", "30")
+                .line(MAIN, 8, "match Address 10.0.0.1,10.0.0.2");
+
+        assertThat(known(observe(node, "MaxSessions")))
+                .map(Observation::context)
+                .contains("for root from 10.0.0.2 (an admin network)");
+    }
+
+    @Test
     void matchBlockIsObservedAndNotOverridden() {
         SshdNode node = node().setting("x11forwarding", "no")
                 .setting("root", SshdNode.CLIENT, "x11forwarding", "yes")
