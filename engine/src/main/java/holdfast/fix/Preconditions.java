@@ -170,11 +170,11 @@ final class Preconditions {
                         || (admin.equals(self) && login(seen).byKey()));
         if (verified.isEmpty() && users.stream().allMatch("root"::equals)) {
             return Optional.of(new RefusalReason(
-                    "no break-glass login was verified on %s: only root can log in, and root's authorized_keys is on /etc/pve, which is unavailable if pve-cluster stops or hangs"
+                    "no break-glass login was verified on %s: sshd.break_glass names no user except root, and root's authorized_keys is on /etc/pve, which is unavailable if pve-cluster stops or hangs"
                             .formatted(target.name()),
                     List.of(
-                            "create a user with a key under /home and sudo access: adduser ops; add the key to ~ops/.ssh/authorized_keys; echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops",
-                            "add the user to the policy: sshd: { break_glass: [ops] }")));
+                            "if the node has no other administrator, create one with an SSH key under /home and sudo access without a password, or set host.admin_user and fix host.admin-account",
+                            "name that user in the policy (--policy FILE): sshd: { break_glass: [ops] }")));
         }
         for (String user : users) {
             if (user.equals("root") || verified.equals(Optional.of(user))) {
