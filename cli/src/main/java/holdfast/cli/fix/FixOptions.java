@@ -23,7 +23,7 @@ final class FixOptions {
 
     @Option(
             names = {"-D", "--diff"},
-            description = "Show a diff for each file (always shown before the confirmation prompt)")
+            description = "Show a diff for each file, and the exact commands")
     boolean diff;
 
     @Option(
