@@ -40,8 +40,8 @@ final class AutoFix {
                 .filter(result -> result.status() == Result.Status.UNKNOWN)
                 .findFirst()
                 .<Remedy>map(unknown -> Remedy.refused(
-                        "the fix could not be verified: " + unknown.messages().getFirst(),
-                        "resolve that first, then scan again"))
+                        "a fix cannot be verified while part of the check is unknown",
+                        "first resolve the unknown part: " + unknown.messages().getFirst()))
                 .or(() -> Optional.of(merged(parts)));
     }
 

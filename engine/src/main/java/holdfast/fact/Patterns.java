@@ -16,6 +16,9 @@ public final class Patterns {
     private static final java.util.regex.Pattern REPETITION =
             java.util.regex.Pattern.compile("(\\)?)\\{(?:\\d{0,9},)?(\\d{1,9}),?}");
 
+    private static final java.util.regex.Pattern UNSUPPORTED =
+            java.util.regex.Pattern.compile("\\(\\?<?[=!]|\\\\[1-9]");
+
     private Patterns() {}
 
     /**
@@ -32,10 +35,17 @@ public final class Patterns {
             return Pattern.compile(pattern, Pattern.MULTILINE);
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(
-                    "invalid pattern: %s (patterns use RE2 syntax, which has no lookaround or backreferences)"
-                            .formatted(e.getDescription()),
-                    e);
+                    "invalid pattern: %s (%s)".formatted(e.getDescription(), hint(pattern)), e);
         }
+    }
+
+    private static String hint(String pattern) {
+        if (pattern.startsWith("*")) {
+            return "this is a regular expression, not a glob: write .* for any text";
+        }
+        return UNSUPPORTED.matcher(pattern).find()
+                ? "patterns use RE2 syntax, which has no lookaround or backreferences"
+                : "patterns use RE2 syntax: put a backslash before a literal special character";
     }
 
     /** An upper bound that assumes that all repeated groups are nested. */

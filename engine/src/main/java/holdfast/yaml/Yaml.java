@@ -168,6 +168,9 @@ public final class Yaml {
         if (problem.contains("character '`'")) {
             return "a value cannot start with a backtick: quote the value, or remove the backtick if it was copied from Markdown";
         }
+        if (problem.contains("unknown escape character")) {
+            return "unknown escape sequence in double quotes: use single quotes, or double the backslash";
+        }
         if (problem.contains("undefined alias")) {
             return problem.replace("found ", "");
         }

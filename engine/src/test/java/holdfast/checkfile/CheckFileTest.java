@@ -52,8 +52,10 @@ final class CheckFileTest {
             {file: /a, mode: 0689}                      | 5:22: mode must be an octal mode
             {file: /a, max_age: soon}                   | must be a duration
             {file: /a, contains: ""}                    | needs text that is not empty
-            {file: /a, matches: "(a"}                   | 5:25: invalid pattern: missing closing )
-            {file: /a, matches: "(?=a)"}                | RE2 syntax
+            {file: /a, matches: "(a"}                   | 5:25: invalid pattern: missing closing ) (patterns use RE2 syntax: put a backslash
+            {file: /a, matches: "*a*"}                  | not a glob: write .* for any text
+            {file: /a, matches: "\\d"}                  | use single quotes, or double the backslash
+            {file: /a, matches: "(?=a)"}                | RE2 syntax, which has no lookaround
             {file: /a, matches: "((a{999}){999}){999}"} | the pattern is too large
             {file: /a, exists: false, owner: root}      | move them under 'where:'
             {file: /a, exists: true, if_missing: pass}  | not both

@@ -214,6 +214,17 @@ final class DataCheckTest {
     }
 
     @Test
+    void adviceNamesTheUnknownItemThatPreventsTheFix() throws IOException {
+        Path file = Files.writeString(root.resolve("conf"), "a\n");
+        DataCheck check = bench.load(
+                "require: [{file: %s, mode: 0001}, {command: no-such-program, equals: a}]\nfix: auto".formatted(file));
+        Remedy remedy = ((Verdict.Fail) run(check, FactBench.POLICY)).remedy().orElseThrow();
+
+        assertThat(remedy).isInstanceOf(Remedy.Refused.class);
+        assertThat(remedy.toString()).contains("first resolve the unknown part: command no-such-program");
+    }
+
+    @Test
     void authorSeesWhatTheAutomaticFixCannotCorrect() throws IOException {
         Path file = Files.writeString(root.resolve("conf"), "a\n");
         DataCheck check = bench.load("""
