@@ -31,6 +31,14 @@ final class SshdFactTest {
         return new SshdNode().line(MAIN, 1, "include /etc/ssh/sshd_config.d/*.conf");
     }
 
+    private static SshdNode adminsWithDifferentLimits() {
+        return node().admin("10.0.0.1")
+                .admin("10.0.0.2")
+                .setting("maxsessions", "10")
+                .setting("root", "10.0.0.1", "maxsessions", "20")
+                .setting("root", "10.0.0.2", "maxsessions", "30");
+    }
+
     private static <T> T known(Reading<T> reading) {
         assertThat(reading).isInstanceOf(Reading.Known.class);
         return ((Reading.Known<T>) reading).value();
@@ -120,11 +128,7 @@ final class SshdFactTest {
 
     @Test
     void connectionsOfOneTypeWithDifferentValuesHaveTheirAddresses() {
-        SshdNode node = node().admin("10.0.0.1")
-                .admin("10.0.0.2")
-                .setting("maxsessions", "10")
-                .setting("root", "10.0.0.1", "maxsessions", "20")
-                .setting("root", "10.0.0.2", "maxsessions", "30")
+        SshdNode node = adminsWithDifferentLimits()
                 .line(MAIN, 8, "match Address 10.0.0.1")
                 .line(MAIN, 9, "maxsessions 20")
                 .line(MAIN, 10, "match Address 10.0.0.2")
@@ -140,12 +144,7 @@ final class SshdFactTest {
 
     @Test
     void addressesRemainIfValuesDifferWithoutAKnownLine() {
-        SshdNode node = node().admin("10.0.0.1")
-                .admin("10.0.0.2")
-                .setting("maxsessions", "10")
-                .setting("root", "10.0.0.1", "maxsessions", "20")
-                .setting("root", "10.0.0.2", "maxsessions", "30")
-                .line(MAIN, 8, "match Address 10.0.0.1,10.0.0.2");
+        SshdNode node = adminsWithDifferentLimits().line(MAIN, 8, "match Address 10.0.0.1,10.0.0.2");
 
         assertThat(known(observe(node, "MaxSessions")))
                 .map(Observation::context)
