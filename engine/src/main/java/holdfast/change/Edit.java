@@ -29,6 +29,11 @@ public interface Edit {
         return true;
     }
 
+    /** Describes the modes that {@link #allowsMode} accepts, if it rejects any. */
+    default String requiredMode() {
+        return mode();
+    }
+
     /** Whether the path may contain a symbolic link. Where a user can create one, it could point to any file. */
     default boolean followsLinks() {
         return true;

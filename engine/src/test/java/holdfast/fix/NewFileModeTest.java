@@ -74,7 +74,8 @@ class NewFileModeTest {
                 limited(FILE, Matcher.AT_MOST, "0600"),
                 limited(FILE, Matcher.AT_LEAST, "0640"));
 
-        assertThatThrownBy(() -> NewFileMode.of(FILE, changes)).hasMessageContaining("site.conf: 0600 and 0640");
+        assertThatThrownBy(() -> NewFileMode.of(FILE, changes))
+                .hasMessageContaining("site.conf: at most 0600 and at least 0640");
     }
 
     @Test

@@ -6,6 +6,7 @@ import holdfast.fact.Condition;
 import holdfast.fact.Matcher;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Replaces the entire content of a file. An existing file keeps its mode.
@@ -30,6 +31,11 @@ public record ReplaceContent(String content, String mode, List<Condition> modeCo
     public boolean allowsMode(String other) {
         return modeConditions.stream()
                 .allMatch(condition -> condition.test(other).orElse(false));
+    }
+
+    @Override
+    public String requiredMode() {
+        return modeConditions.stream().map(Condition::expected).collect(Collectors.joining(" and "));
     }
 
     @Override
