@@ -205,7 +205,7 @@ final class Requirement<S> implements Rule {
                 Set<String> attributes = new HashSet<>();
                 Map<String, String> wanted =
                         targets(violations.stream().map(Violation::condition).toList(), Optional.of(item), attributes);
-                deviations.add(new Deviation(Optional.of(item), attributes, wanted));
+                deviations.add(new Deviation(Optional.of(item), attributes, wanted, terms.conditions()));
             }
         }
         if (!deviations.isEmpty()) {

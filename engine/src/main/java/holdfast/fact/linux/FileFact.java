@@ -176,15 +176,31 @@ public final class FileFact implements Fact<Rows> {
                 return Optional.of(Remedy.refused(refusal.get(), "change the file manually"));
             }
             if (writes) {
+                Optional<String> mismatch = mismatch(content.orElseThrow(), deviation);
+                if (mismatch.isPresent()) {
+                    return Optional.of(Remedy.refused(
+                            "the check would still fail for %s: %s".formatted(path, mismatch.get()),
+                            "correct the template or the conditions in the check file"));
+                }
                 String mode = deviation.wanted("mode").orElse(FileWrites.defaultMode(path));
                 List<Condition> limits = deviation.conditions().stream()
-                        .filter(condition -> condition.attribute().equals(MODE))
+                        .filter(condition -> deviation.found().isEmpty()
+                                && condition.attribute().equals(MODE))
                         .toList();
                 changes.addAll(FileWrites.changes(path, new ReplaceContent(content.orElseThrow(), mode, limits)));
             }
         }
         permissions.change().ifPresent(changes::add);
         return Optional.of(Remedy.steps(changes.toArray(Change[]::new)));
+    }
+
+    /** Describes the first condition that the new content of a file would violate. */
+    private static Optional<String> mismatch(String content, Deviation deviation) {
+        return deviation.conditions().stream()
+                .filter(condition -> condition.attribute().type() == ValueType.CONTENT
+                        && !condition.test(content).orElse(true))
+                .findFirst()
+                .map(condition -> condition.describe("the template", content));
     }
 
     @Override

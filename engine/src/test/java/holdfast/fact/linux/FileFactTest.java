@@ -180,6 +180,29 @@ final class FileFactTest {
         assertThat(Stream.of("0600", "0644", "0664").filter(edit::allowsMode)).containsExactly(allowed.split(" "));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            new | contains: Authorized               | the template does not contain Authorized
+            old | contains: Authorized               | the template does not contain Authorized
+            old | contains: Keep, not_matches: 'out$' | the template matches out$ on line 1
+            """)
+    void templateThatFailsTheConditionsIsRefused(String name, String conditions, String reason) throws IOException {
+        file("old", "rw-r--r--", "Welcome");
+        Verdict verdict = run("{file: @/%s, %s, template: Keep out}".formatted(name, conditions));
+        assertThat(((Verdict.Fail) verdict).remedy())
+                .get()
+                .isInstanceOfSatisfying(
+                        Remedy.Refused.class,
+                        refused -> assertThat(refused.why()).endsWith(reason));
+    }
+
+    @Test
+    void unusedTemplateDoesNotPreventAModeFix() throws IOException {
+        file("old", "rw-rw-rw-", "Authorized");
+        Verdict verdict = run("{file: @/old, contains: Authorized, max_mode: 0644, template: Keep out}");
+        assertThat(FactBench.changes(verdict, Change.Run.class)).hasSize(1);
+    }
+
     @Test
     void equalChecksHaveEqualEdits() {
         String check = "{file: @/new, contains: a, template: a, max_mode: 0640}";
