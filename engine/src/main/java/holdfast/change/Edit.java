@@ -1,5 +1,6 @@
 package holdfast.change;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -29,9 +30,9 @@ public interface Edit {
         return true;
     }
 
-    /** Describes the modes that {@link #allowsMode} accepts, if it rejects any. */
-    default String requiredMode() {
-        return mode();
+    /** Describes each condition of {@link #allowsMode}, if it rejects any mode. */
+    default List<String> modeLimits() {
+        return List.of(mode());
     }
 
     /** Whether the path may contain a symbolic link. Where a user can create one, it could point to any file. */

@@ -32,7 +32,9 @@ final class Trace {
                     && result.status() == Result.Status.FAIL
                     && rules.require().requirements().anyMatch(requirement::equals)
                     && result.remedy().get().isEmpty()) {
-                lines.add(INDENT + "'fix: auto' cannot derive steps for this failure: list them under 'fix'");
+                lines.add(
+                        INDENT
+                                + "'fix: auto' cannot derive steps for this failure: list them under 'fix', or add 'template' if a file must be written");
             }
         });
         return lines.stream().map(line -> Clean.line(line, 400)).toList();

@@ -54,7 +54,7 @@ final class NewFileMode {
     private static PlanException conflict(String path, List<Edit> edits) {
         String modes = edits.stream()
                 .filter(edit -> !allModes().map(ValueType::mode).allMatch(edit::allowsMode))
-                .map(Edit::requiredMode)
+                .flatMap(edit -> edit.modeLimits().stream())
                 .distinct()
                 .collect(Collectors.joining(" and "));
         return new PlanException(

@@ -31,9 +31,12 @@ class NewFileModeTest {
                 .isEqualTo("0644");
     }
 
+    private static Condition limit(Matcher matcher, String mode) {
+        return new Condition(new Attribute("mode", ValueType.MODE, ""), matcher, List.of(mode));
+    }
+
     private static Change limited(String path, Matcher matcher, String mode) {
-        Condition limit = new Condition(new Attribute("mode", ValueType.MODE, ""), matcher, List.of(mode));
-        return new Change.EditFile(path, new ReplaceContent("a", mode, List.of(limit)), false);
+        return new Change.EditFile(path, new ReplaceContent("a", mode, List.of(limit(matcher, mode))), false);
     }
 
     @ParameterizedTest
@@ -72,10 +75,14 @@ class NewFileModeTest {
         List<Change> changes = List.of(
                 edit(FILE, "0644", false),
                 limited(FILE, Matcher.AT_MOST, "0600"),
-                limited(FILE, Matcher.AT_LEAST, "0640"));
+                new Change.EditFile(
+                        FILE,
+                        new ReplaceContent(
+                                "a", "0640", List.of(limit(Matcher.AT_LEAST, "0640"), limit(Matcher.AT_MOST, "0600"))),
+                        false));
 
         assertThatThrownBy(() -> NewFileMode.of(FILE, changes))
-                .hasMessageContaining("site.conf: at most 0600 and at least 0640");
+                .hasMessageEndingWith("site.conf: at most 0600 and at least 0640");
     }
 
     @Test

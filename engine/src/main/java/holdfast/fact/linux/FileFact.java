@@ -179,8 +179,8 @@ public final class FileFact implements Fact<Rows> {
                 Optional<String> mismatch = mismatch(content.orElseThrow(), deviation);
                 if (mismatch.isPresent()) {
                     return Optional.of(Remedy.refused(
-                            "the check would still fail for %s: %s".formatted(path, mismatch.get()),
-                            "correct the template or the conditions in the check file"));
+                            "the new content of %s would violate a condition".formatted(path),
+                            "correct the check's template or its variables: " + mismatch.get()));
                 }
                 String mode = deviation.wanted("mode").orElse(FileWrites.defaultMode(path));
                 List<Condition> limits = deviation.conditions().stream()
@@ -200,7 +200,7 @@ public final class FileFact implements Fact<Rows> {
                 .filter(condition -> condition.attribute().type() == ValueType.CONTENT
                         && !condition.test(content).orElse(true))
                 .findFirst()
-                .map(condition -> condition.describe("the template", content));
+                .map(condition -> condition.describe("the new content", content));
     }
 
     @Override

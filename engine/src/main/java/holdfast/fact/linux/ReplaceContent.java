@@ -6,7 +6,6 @@ import holdfast.fact.Condition;
 import holdfast.fact.Matcher;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Replaces the entire content of a file. An existing file keeps its mode.
@@ -34,8 +33,8 @@ public record ReplaceContent(String content, String mode, List<Condition> modeCo
     }
 
     @Override
-    public String requiredMode() {
-        return modeConditions.stream().map(Condition::expected).collect(Collectors.joining(" and "));
+    public List<String> modeLimits() {
+        return modeConditions.stream().map(Condition::expected).toList();
     }
 
     @Override

@@ -182,18 +182,22 @@ final class FileFactTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            new | contains: Authorized               | the template does not contain Authorized
-            old | contains: Authorized               | the template does not contain Authorized
-            old | contains: Keep, not_matches: 'out$' | the template matches out$ on line 1
+            new | contains: Authorized, template: Keep out         | does not contain Authorized
+            old | contains: Authorized, template: Keep out         | does not contain Authorized
+            old | contains: Keep, not_matches: ut, template: Keep out | matches ut on line 1
             """)
     void templateThatFailsTheConditionsIsRefused(String name, String conditions, String reason) throws IOException {
         file("old", "rw-r--r--", "Welcome");
-        Verdict verdict = run("{file: @/%s, %s, template: Keep out}".formatted(name, conditions));
-        assertThat(((Verdict.Fail) verdict).remedy())
-                .get()
-                .isInstanceOfSatisfying(
-                        Remedy.Refused.class,
-                        refused -> assertThat(refused.why()).endsWith(reason));
+        assertThat(((Verdict.Fail) run("{file: @/%s, %s}".formatted(name, conditions))).remedy())
+                .contains(Remedy.refused(
+                        "the new content of %s would violate a condition".formatted(root.resolve(name)),
+                        "correct the check's template or its variables: the new content " + reason));
+    }
+
+    @Test
+    void alternativeWithAValidTemplateIsUsed() throws EditException {
+        Verdict verdict = run("{any: [{file: @/a, contains: A, template: X}, {file: @/b, contains: B, template: B}]}");
+        assertThat(FactBench.edited(verdict, Optional.empty())).isEqualTo("B\n");
     }
 
     @Test
