@@ -107,7 +107,7 @@ final class ChecksNewCommand implements Callable<Integer> {
         out.println(Clean.line("wrote " + file));
         out.println(Clean.line(
                 given == null
-                        ? "scan and fix load it from now on, so edit it first"
+                        ? "edit it before the next scan or fix, which load it automatically"
                         : "scan and fix load it with --checks-dir " + Shell.word(directory.toString())));
         out.println(Clean.line("next: %s checks test %s".formatted(RunOptions.program(), Shell.word(file.toString()))));
         return 0;
