@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Combines the fixes of failed rules. A fix is offered only if the check would pass after it. */
+/** Combines the fixes of failed rules. A fix is offered only if it covers every failure. */
 final class AutoFix {
 
     private AutoFix() {}

@@ -1,5 +1,6 @@
 package holdfast.checkfile;
 
+import holdfast.change.Remedy;
 import holdfast.check.FaultId;
 import holdfast.fact.Attribute;
 import holdfast.fact.Condition;
@@ -163,12 +164,28 @@ final class Requirement<S> implements Rule {
         Set<String> attributes = new HashSet<>(Set.of(Deviation.EXISTS));
         Map<String, String> wanted = targets(terms.conditions(), Optional.empty(), attributes);
         wanted.put(Deviation.EXISTS, "true");
-        return failure(
+        Result result = failure(
                 List.of(message),
                 "missing",
                 List.of(FaultId.of("missing", fact.schema().name(), query.subject())),
                 List.of(new Deviation(Optional.empty(), attributes, wanted, terms.conditions())),
                 observer);
+        return terms.filter().isEmpty() || observer.observe(this).equals(Reading.known(List.of()))
+                ? result
+                : excluded(result);
+    }
+
+    /** The fix for a missing item would replace an item that exists but does not pass the filter. */
+    private Result excluded(Result missing) {
+        return new Result(
+                missing.status(),
+                missing.messages(),
+                missing.faults(),
+                () -> missing.remedy()
+                        .get()
+                        .map(fix -> Remedy.refused(
+                                "%s exists, but the check's 'where' excludes it".formatted(subject()),
+                                "change %s manually, or move the conditions out of 'where'".formatted(subject()))));
     }
 
     private Result present(List<Observation> items, Observer observer) {
@@ -205,13 +222,21 @@ final class Requirement<S> implements Rule {
                 Set<String> attributes = new HashSet<>();
                 Map<String, String> wanted =
                         targets(violations.stream().map(Violation::condition).toList(), Optional.of(item), attributes);
-                deviations.add(new Deviation(Optional.of(item), attributes, wanted, terms.conditions()));
+                List<Condition> binding = mayLeaveSelection(attributes) ? List.of() : terms.conditions();
+                deviations.add(new Deviation(Optional.of(item), attributes, wanted, binding));
             }
         }
         if (!deviations.isEmpty()) {
             return failure(messages, actual, ids, deviations, observer);
         }
         return unknown.isEmpty() ? Result.PASS : new Result(Result.Status.UNKNOWN, unknown, List.of(), Optional::empty);
+    }
+
+    /** Whether a change of these attributes can satisfy the requirement by making the item fail the filter. */
+    boolean mayLeaveSelection(Set<String> attributes) {
+        return (terms.presence() == Presence.PASS || terms.presence() == Presence.SKIP)
+                && terms.filter().stream()
+                        .anyMatch(one -> attributes.contains(one.attribute().name()));
     }
 
     private record Violation(Condition condition, String value) {}

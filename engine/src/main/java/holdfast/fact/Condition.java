@@ -176,7 +176,7 @@ public final class Condition {
             case MATCHES -> "has no match for " + show(values.getFirst());
             case NOT_MATCHES -> "matches " + show(values.getFirst()) + line(content, find(content));
             case NOT_EQUALS, NOT_ONE_OF -> "has content that is not allowed";
-            default -> "does not have the required content";
+            default -> "differs from the required content";
         };
     }
 

@@ -13,7 +13,7 @@ import java.util.Set;
  *     an item that must not exist
  * @param wanted for each of them, a value that satisfies all conditions; there is no entry if none can be derived, as
  *     for a pattern
- * @param conditions all conditions that the item must satisfy; empty for an item that must not exist
+ * @param conditions all conditions that the item must satisfy after any fix; empty for an item that must not exist
  */
 public record Deviation(
         Optional<Observation> found, Set<String> attributes, Map<String, String> wanted, List<Condition> conditions) {

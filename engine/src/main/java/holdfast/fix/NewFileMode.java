@@ -56,7 +56,7 @@ final class NewFileMode {
                 .filter(edit -> !allModes().map(ValueType::mode).allMatch(edit::allowsMode))
                 .flatMap(edit -> edit.modeLimits().stream())
                 .distinct()
-                .collect(Collectors.joining(" and "));
+                .collect(Collectors.joining("; "));
         return new PlanException(
                 "the fixes require different modes for %s: %s".formatted(path, modes),
                 "change the checks that write this file, so that one mode satisfies all of them");

@@ -82,7 +82,7 @@ class NewFileModeTest {
                         false));
 
         assertThatThrownBy(() -> NewFileMode.of(FILE, changes))
-                .hasMessageEndingWith("site.conf: at most 0600 and at least 0640");
+                .hasMessageEndingWith("site.conf: at most 0600; at least 0640");
     }
 
     @Test

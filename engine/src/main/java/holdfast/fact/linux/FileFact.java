@@ -1,5 +1,7 @@
 package holdfast.fact.linux;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.fact.Attribute;
@@ -176,11 +178,11 @@ public final class FileFact implements Fact<Rows> {
                 return Optional.of(Remedy.refused(refusal.get(), "change the file manually"));
             }
             if (writes) {
-                Optional<String> mismatch = mismatch(content.orElseThrow(), deviation);
+                Optional<String> mismatch = mismatch(content.orElseThrow(), deviation.conditions());
                 if (mismatch.isPresent()) {
                     return Optional.of(Remedy.refused(
                             "the new content of %s would violate a condition".formatted(path),
-                            "correct the check's template or its variables: " + mismatch.get()));
+                            "correct the check file or its variables: " + mismatch.get()));
                 }
                 String mode = deviation.wanted("mode").orElse(FileWrites.defaultMode(path));
                 List<Condition> limits = deviation.conditions().stream()
@@ -195,12 +197,18 @@ public final class FileFact implements Fact<Rows> {
     }
 
     /** Describes the first condition that the new content of a file would violate. */
-    private static Optional<String> mismatch(String content, Deviation deviation) {
-        return deviation.conditions().stream()
-                .filter(condition -> condition.attribute().type() == ValueType.CONTENT
-                        && !condition.test(content).orElse(true))
-                .findFirst()
-                .map(condition -> condition.describe("the new content", content));
+    public static Optional<String> mismatch(String content, List<Condition> conditions) {
+        String size = Integer.toString(content.getBytes(UTF_8).length);
+        for (Condition condition : conditions) {
+            String attribute = condition.attribute().name();
+            if (attribute.equals("content") && !condition.test(content).orElse(true)) {
+                return Optional.of(condition.describe("the new content", content));
+            }
+            if (attribute.equals("size") && !condition.test(size).orElse(true)) {
+                return Optional.of(condition.describe("the size of the new content", size));
+            }
+        }
+        return Optional.empty();
     }
 
     @Override

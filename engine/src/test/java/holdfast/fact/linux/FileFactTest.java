@@ -191,7 +191,40 @@ final class FileFactTest {
         assertThat(((Verdict.Fail) run("{file: @/%s, %s}".formatted(name, conditions))).remedy())
                 .contains(Remedy.refused(
                         "the new content of %s would violate a condition".formatted(root.resolve(name)),
-                        "correct the check's template or its variables: the new content " + reason));
+                        "correct the check file or its variables: the new content " + reason));
+    }
+
+    @Test
+    void templateThatIsTooLargeIsRefused() {
+        Verdict verdict = run("{file: @/new, max_size: 4, template: Grüß}");
+        assertThat(((Verdict.Fail) verdict).remedy())
+                .get()
+                .isInstanceOf(Remedy.Refused.class)
+                .asString()
+                .contains("the size of the new content is 7, expected at most 4");
+    }
+
+    @Test
+    void fileThatTheFilterExcludesIsNotReplaced() throws IOException, EditException {
+        String item = "{file: @/conf, where: {contains: managed}, contains: A, template: managed A}";
+        assertThat(FactBench.edited(run(item), Optional.empty())).isEqualTo("managed A\n");
+
+        file("conf", "rw-r--r--", "Welcome");
+
+        assertThat(((Verdict.Fail) run(item)).remedy())
+                .get()
+                .isInstanceOfSatisfying(
+                        Remedy.Refused.class,
+                        refused -> assertThat(refused.why()).endsWith("exists, but the check's 'where' excludes it"));
+    }
+
+    @Test
+    void templateMayTakeAnOptionalFileOutOfTheSelection() throws IOException, EditException {
+        file("conf", "rw-r--r--", "Welcome");
+        String item = "{file: @/conf, where: {contains: Welcome}, contains: Authorized, template: Plain%s}";
+        assertThat(FactBench.edited(run(item.formatted(", if_missing: pass")), Optional.of("Welcome")))
+                .isEqualTo("Plain\n");
+        assertThat(((Verdict.Fail) run(item.formatted(""))).remedy()).get().isInstanceOf(Remedy.Refused.class);
     }
 
     @Test
