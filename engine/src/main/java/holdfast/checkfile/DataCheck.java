@@ -123,13 +123,9 @@ public final class DataCheck {
                 .forEach(problem -> problems.add(problem.where(), problem.message() + " (with the policy's vars)"));
     }
 
-    /** The required items that {@code fix: auto} never corrects. */
-    public List<String> itemsWithoutFix() {
-        return defaults.require()
-                .requirements()
-                .filter(one -> defaults.fixesAutomatically() && !one.canHaveFix())
-                .map(Requirement::summary)
-                .toList();
+    /** Describes the parts of the fix that cannot work with the default variables. */
+    public List<String> fixNotes() {
+        return FixNotes.of(defaults);
     }
 
     /** Runs the cases under {@code tests:}. */

@@ -25,7 +25,9 @@ import java.util.regex.Pattern;
 /** Reads the values of a check file for one set of variables, and reports errors with their locations. */
 final class Fields {
 
-    private static final Pattern REFERENCE = Pattern.compile("(\\$?)\\$\\{(" + PolicyVariables.NAME + ")}");
+    /** A variable, or the escape for a literal dollar sign and brace, which has no group. */
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\$\\{|\\$\\{(" + PolicyVariables.NAME + ")}");
+
     private static final Pattern IN_SHELL = Pattern.compile("\\$\\{?#?(" + PolicyVariables.NAME + ")");
 
     final Problems problems;
@@ -165,8 +167,8 @@ final class Fields {
         Optional<String> list = REFERENCE
                 .matcher(text)
                 .results()
-                .filter(found -> found.group(1).isEmpty())
-                .map(found -> found.group(2))
+                .filter(found -> found.group(1) != null)
+                .map(found -> found.group(1))
                 .filter(name ->
                         variables.values().getOrDefault(name, List.of("")).size() != 1)
                 .findFirst();
@@ -182,8 +184,8 @@ final class Fields {
         for (Value item : value instanceof Sequence list ? list.items() : List.of(value)) {
             Optional<List<String>> found = literal(item, key).flatMap(text -> {
                 java.util.regex.Matcher reference = REFERENCE.matcher(text);
-                return reference.matches() && reference.group(1).isEmpty()
-                        ? variable(item.where(), reference.group(2))
+                return reference.matches() && reference.group(1) != null
+                        ? variable(item.where(), reference.group(1))
                         : text(item, key).map(List::of);
             });
             isComplete &= found.isPresent();
@@ -230,9 +232,9 @@ final class Fields {
         StringBuilder result = new StringBuilder();
         int from = 0;
         while (reference.find()) {
-            Optional<String> part = reference.group(1).isEmpty()
-                    ? variable(where, reference.group(2)).map(items -> quote.apply(String.join(" ", items)))
-                    : Optional.of(reference.group().substring(1));
+            Optional<String> part = reference.group(1) != null
+                    ? variable(where, reference.group(1)).map(items -> quote.apply(String.join(" ", items)))
+                    : Optional.of("${");
             if (part.isEmpty()) {
                 return Optional.empty();
             }

@@ -1,5 +1,6 @@
 package holdfast.checkfile;
 
+import holdfast.text.Clean;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,6 +20,7 @@ sealed interface Rule permits Rule.Group, Requirement {
     /** Rules of which all, or at least one, must hold. A skipped rule does not count. */
     record Group(boolean isAny, List<Rule> rules) implements Rule {
 
+        private static final String NO_ALTERNATIVE = "no alternative is satisfied: ";
         private static final List<Result.Status> ALL_PRECEDENCE =
                 List.of(Result.Status.FAIL, Result.Status.UNKNOWN, Result.Status.PASS, Result.Status.SKIP);
         private static final List<Result.Status> ANY_PRECEDENCE =
@@ -31,7 +33,25 @@ sealed interface Rule permits Rule.Group, Requirement {
             }
             List<Result> results = new ArrayList<>(rules.size());
             rules.forEach(rule -> results.add(rule.evaluate(observer)));
-            return combine(isAny, results);
+            Result result = combine(isAny, results);
+            return hasAlternatives() && result.status() == Result.Status.FAIL ? asAlternatives(result) : result;
+        }
+
+        boolean hasAlternatives() {
+            return isAny && rules.size() > 1;
+        }
+
+        /** Without this, the failures would read as if each of them had to be corrected. */
+        private Result asAlternatives(Result failed) {
+            List<String> messages = new ArrayList<>(failed.messages());
+            if (!messages.getFirst().startsWith(NO_ALTERNATIVE)) {
+                messages.set(0, NO_ALTERNATIVE + messages.getFirst());
+            }
+            String expected = Clean.line(summary(), 300);
+            List<Result.Fault> faults = failed.faults().stream()
+                    .map(fault -> new Result.Fault(expected, fault.actual(), fault.ids(), fault.advice()))
+                    .toList();
+            return new Result(failed.status(), messages, faults, failed.remedy());
         }
 
         static Result combine(boolean isAny, List<Result> results) {

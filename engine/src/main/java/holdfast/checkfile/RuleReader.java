@@ -63,8 +63,16 @@ final class RuleReader {
                 return kind(map).flatMap(fact -> requirements(fact, map, isNegated, isNested));
             }
             String key = group.get();
-            fields.allowOnly(map, List.of(key), "'" + key + "'");
             Value inner = map.get(key).orElseThrow();
+            Optional<String> other = map.entries().keySet().stream()
+                    .filter(name -> !name.equals(key))
+                    .findFirst();
+            if (other.isPresent()) {
+                return fields.error(
+                        map.where(),
+                        "'%s' cannot be combined with '%s': make '%1$s' an item of its own, with complete items below it"
+                                .formatted(key, other.get()));
+            }
             if (!key.equals("not")) {
                 return Optional.of(group(inner, key, isNegated, isNested || key.equals("any")));
             }

@@ -94,13 +94,16 @@ record Rules(
                 new Verdict.Pass("as required: " + Clean.line(require.summary(), 300)));
     }
 
-    /** The requirements to read; none while a variable is unset. */
-    Stream<Requirement<?>> requirements() {
+    /** The rules to read; none while a variable is unset. */
+    Stream<Rule.Group> groups() {
         return unset.isEmpty()
                 ? Stream.of(when, Optional.of(require), recognized, exception.map(Exemption::when))
                         .flatMap(Optional::stream)
-                        .flatMap(Rule::requirements)
                 : Stream.empty();
+    }
+
+    Stream<Requirement<?>> requirements() {
+        return groups().flatMap(Rule::requirements);
     }
 
     /** Returns the result if the check does not apply, or if it is unknown whether it does. */

@@ -23,21 +23,51 @@ final class Trace {
 
     static List<String> lines(Rules rules, Observer observer) {
         List<String> lines = new ArrayList<>();
-        rules.requirements().forEach(requirement -> {
-            Result result = requirement.evaluate(observer);
-            String status = result.status().name().toLowerCase(Locale.ROOT);
-            lines.add("%-8s%s".formatted(status, requirement.summary()));
-            found(requirement, observer).forEach(line -> lines.add(INDENT + line));
-            if (rules.fixesAutomatically()
-                    && result.status() == Result.Status.FAIL
-                    && rules.require().requirements().anyMatch(requirement::equals)
-                    && result.remedy().get().isEmpty()) {
-                lines.add(
-                        INDENT
-                                + "'fix: auto' cannot derive steps for this failure: list them under 'fix', or add 'template' if a file must be written");
-            }
-        });
+        rules.groups()
+                .forEach(group -> lines.addAll(
+                        lines(group, observer, rules.fixesAutomatically() && group.equals(rules.require()))));
         return lines.stream().map(line -> Clean.line(line, 400)).toList();
+    }
+
+    private static List<String> lines(Rule rule, Observer observer, boolean needsFix) {
+        if (rule instanceof Rule.Group group && !group.hasAlternatives()) {
+            return group.rules().stream()
+                    .flatMap(part -> lines(part, observer, needsFix).stream())
+                    .toList();
+        }
+        Result result = rule.evaluate(observer);
+        List<String> lines = new ArrayList<>();
+        switch (rule) {
+            case Requirement<?> requirement -> {
+                lines.add(heading(result, requirement.summary()));
+                found(requirement, observer).forEach(line -> lines.add(INDENT + line));
+            }
+            case Rule.Group group -> {
+                lines.add(heading(result, "any of:"));
+                group.rules().forEach(part -> alternative(part, observer).forEach(line -> lines.add(INDENT + line)));
+            }
+        }
+        if (needsFix
+                && result.status() == Result.Status.FAIL
+                && result.remedy().get().isEmpty()) {
+            lines.add(INDENT + "'fix: auto' cannot derive steps for this failure: list them under 'fix'");
+        }
+        return lines;
+    }
+
+    private static List<String> alternative(Rule rule, Observer observer) {
+        List<String> lines = lines(rule, observer, false);
+        if (rule instanceof Rule.Group group && !group.isAny() && group.rules().size() > 1) {
+            return Stream.concat(
+                            Stream.of(heading(group.evaluate(observer), "all of:")),
+                            lines.stream().map(INDENT::concat))
+                    .toList();
+        }
+        return lines;
+    }
+
+    private static String heading(Result result, String text) {
+        return "%-8s%s".formatted(result.status().name().toLowerCase(Locale.ROOT), text);
     }
 
     private static List<String> found(Requirement<?> requirement, Observer observer) {

@@ -43,8 +43,14 @@ public final class InlineTemplate {
             // Most templates are plain text, and starting FreeMarker takes noticeable time.
             return Optional.of(source);
         }
-        TemplateSyntax syntax = TemplateSyntax.read(source);
-        syntax.violations().forEach(one -> problems.add(where, located(one.line(), one.message())));
+        // As in the other values of a check file, $${ is a literal ${.
+        String escaped = source.replace("$${", "${\"$\"}{");
+        TemplateSyntax syntax = TemplateSyntax.read(escaped);
+        for (TemplateSyntax.Violation one : syntax.violations()) {
+            boolean hasReference = source.split("\n", -1)[one.line() - 1].contains("${");
+            problems.add(
+                    where, located(one.line(), one.message() + (hasReference ? "; for a literal ${, write $${" : "")));
+        }
         Map<String, Object> model = new HashMap<>();
         boolean isComplete = syntax.violations().isEmpty();
         int longest = 1;
@@ -60,7 +66,7 @@ public final class InlineTemplate {
             problems.add(where, "the template has too many nested loops: use fewer <#list> levels");
             return Optional.empty();
         }
-        return isComplete ? process(where, source, model, problems) : Optional.empty();
+        return isComplete ? process(where, escaped, model, problems) : Optional.empty();
     }
 
     private static Optional<String> process(

@@ -231,11 +231,55 @@ final class DataCheckTest {
                 applies_to: {when: [{command: 'false', exit_code: 0}]}
                 require: [{file: %1$s, contains: b}, {file: %1$s, mode: 0001}, {command: echo a, equals: a}]
                 fix: auto""".formatted(file));
-        assertThat(check.itemsWithoutFix()).singleElement().asString().startsWith("command echo a");
         List<String> trace =
                 check.trace(FactBench.collect(check, FactBench.POLICY, new ScriptNode(root)::run), FactBench.POLICY);
         assertThat(trace).filteredOn(line -> line.contains("cannot derive")).hasSize(1);
         assertThat(String.join("\n", trace)).containsSubsequence("conf: contains b", "cannot derive", "mode 0001");
+    }
+
+    @Test
+    void alternativesAreShownAsAGroup() {
+        DataCheck check = bench.load("""
+                require:
+                  - any:
+                      - {file: %1$s/a, contains: A, template: A}
+                      - {file: [%1$s/b, %1$s/c], contains: B}
+                fix: auto""".formatted(root));
+        FakeSource node = FactBench.collect(check, FactBench.POLICY, new ScriptNode(root)::run);
+
+        assertThat(check.trace(node, FactBench.POLICY))
+                .filteredOn(line -> !line.contains("nothing found"))
+                .map(line -> line.replace(root + "/", ""))
+                .containsExactly(
+                        "fail    any of:",
+                        "          fail    file a: contains A",
+                        "          fail    all of:",
+                        "                    fail    file b: contains B",
+                        "                    fail    file c: contains B");
+        Verdict.Fail fail = (Verdict.Fail) FactBench.evaluate(check, node, FactBench.POLICY);
+        assertThat(fail.because()).startsWith("no alternative is satisfied: " + root + "/a does not exist; ");
+        assertThat(fail.expected()).contains("/a: contains A or (file ");
+    }
+
+    @Test
+    void groupInsideAnItemIsOneError() {
+        assertThat(bench.errors("require: [{file: /a, any: [{contains: A}, {contains: B}], template: A}]"))
+                .singleElement()
+                .asString()
+                .endsWith("'any' cannot be combined with 'file': make 'any' an item of its own, with complete items"
+                        + " below it");
+    }
+
+    @Test
+    void templateCanContainAShellVariable() throws EditException {
+        String check = "vars: {dir: bin}\nrequire: [{file: %s/a, contains: '$${HOME}', template: '%s/${dir}'}]\nfix: auto";
+        assertThat(FactBench.edited(
+                        run(bench.load(check.formatted(root, "$${HOME}")), FactBench.POLICY), Optional.empty()))
+                .isEqualTo("${HOME}/bin\n");
+        assertThat(bench.errors(check.formatted(root, "${HOME}")))
+                .singleElement()
+                .asString()
+                .endsWith("for a literal ${, write $${");
     }
 
     @Test

@@ -132,7 +132,7 @@ final class ChecksTestCommand implements Callable<Integer> {
                                                     Plural.count(results.size(), "test case"))));
             wrong.forEach(result -> print("  %s: %s: expected %s, but the result is %s: %s"
                     .formatted(result.where(), result.name(), result.expected(), result.actual(), result.message())));
-            check.itemsWithoutFix().forEach(item -> print("  note: 'fix: auto' has no fix for " + item));
+            check.fixNotes().forEach(note -> print("  note: " + note));
             passed += results.size() - wrong.size();
             failed += wrong.size();
         }

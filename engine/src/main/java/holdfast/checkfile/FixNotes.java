@@ -1,0 +1,101 @@
+package holdfast.checkfile;
+
+import holdfast.change.Change;
+import holdfast.change.Edit;
+import holdfast.change.EditException;
+import holdfast.fact.Condition;
+import holdfast.fact.Query;
+import holdfast.fact.ValueType;
+import holdfast.fact.linux.FileFact;
+import holdfast.fact.linux.ReplaceContent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds the parts of a fix that cannot work on any node, for the check's author. */
+final class FixNotes {
+
+    private FixNotes() {}
+
+    static List<String> of(Rules rules) {
+        Set<Requirement<?>> mandatory = Set.copyOf(mandatory(rules.require()).toList());
+        List<String> notes = new ArrayList<>();
+        rules.require().requirements().forEach(item -> {
+            if (rules.fixesAutomatically() && !item.canHaveFix()) {
+                notes.add("'fix: auto' has no fix for " + item.summary());
+            } else if (item.fact() instanceof FileFact
+                    && !item.terms().isNegated()
+                    && rules.unset().isEmpty()) {
+                onFile(rules, item, mandatory.contains(item)).ifPresent(notes::add);
+            }
+        });
+        return notes.stream().distinct().toList();
+    }
+
+    /** Returns the requirements that have no alternative. */
+    private static Stream<Requirement<?>> mandatory(Rule rule) {
+        if (rule instanceof Rule.Group group) {
+            return group.hasAlternatives() ? Stream.empty() : group.rules().stream().flatMap(FixNotes::mandatory);
+        }
+        return rule.requirements();
+    }
+
+    private static Optional<String> onFile(Rules rules, Requirement<?> item, boolean isMandatory) {
+        Optional<String> template = item.query().option(FileFact.TEMPLATE);
+        if (template.isPresent()) {
+            return rules.fixesAutomatically()
+                    ? mismatch(item, template.get())
+                    : Optional.of("the template of %s is used only with 'fix: auto'".formatted(item.subject()));
+        }
+        if (!isMandatory) {
+            return Optional.empty();
+        }
+        if (rules.fixesAutomatically() && needsTemplate(item)) {
+            return Optional.of("'fix: auto' needs a 'template' to correct the content of " + item.subject());
+        }
+        return rules.steps()
+                .flatMap(steps -> written(steps.changes(), item.query().subject()))
+                .flatMap(content -> mismatch(item, content));
+    }
+
+    private static Optional<String> mismatch(Requirement<?> item, String content) {
+        return item.mayLeaveSelection(Set.of("content", "size"))
+                ? Optional.empty()
+                : FileFact.mismatch(content, item.terms().conditions())
+                        .map(why -> "the fix would not satisfy %s: %s".formatted(item.subject(), why));
+    }
+
+    private static boolean needsTemplate(Requirement<?> item) {
+        List<Condition> onContent = item.terms().conditions().stream()
+                .filter(condition -> condition.attribute().type() == ValueType.CONTENT)
+                .toList();
+        boolean namesContent = Condition.target(onContent, Optional.empty())
+                .filter(content -> onContent.stream().anyMatch(condition -> condition.names(content)))
+                .isPresent();
+        Query withTemplate = new Query(item.query().subject(), Map.of(FileFact.TEMPLATE, ""), Set.of());
+        return !onContent.isEmpty()
+                && !namesContent
+                && item.fact().problem(withTemplate).isEmpty();
+    }
+
+    /** Returns the content of a file after the steps, if a {@code write:} makes it the same on every node. */
+    private static Optional<String> written(List<Change> steps, String path) {
+        Optional<String> content = Optional.empty();
+        for (Change step : steps) {
+            if (step instanceof Change.EditFile file && file.path().equals(path)) {
+                Edit edit = file.edit();
+                try {
+                    if (edit instanceof ReplaceContent || content.isPresent()) {
+                        content = Optional.of(edit.apply(content));
+                    }
+                } catch (EditException e) {
+                    return Optional.empty();
+                }
+            }
+        }
+        return content;
+    }
+}
