@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import holdfast.node.NodeException;
 import holdfast.session.RootSession;
 import holdfast.text.Clean;
+import holdfast.text.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
@@ -36,9 +37,12 @@ final class RemoteFiles {
         NodeScript script = new NodeScript("planning");
         shown.forEach(path -> script.call("look", path, "shown"));
         kept.forEach(path -> script.call("look", path, "kept"));
-        RootSession.ScriptResult result = session.run(script.text(), LIMIT, OUTPUT_LIMIT);
+        return parse(session.run(script.text(), LIMIT, OUTPUT_LIMIT).output(), shown);
+    }
+
+    static Map<String, RemoteFile> parse(String output, Set<String> shown) throws PlanException {
         Map<String, RemoteFile> looks = new HashMap<>();
-        for (String block : result.output().split("(?m)^(?=@look )")) {
+        for (String block : output.split("(?m)^(?=@look )")) {
             Optional<String> path = NodeScript.value(block, "look");
             Optional<String> kind = NodeScript.value(block, "kind");
             Optional<String> real = NodeScript.value(block, "real");
@@ -55,14 +59,15 @@ final class RemoteFiles {
                 case "absent" ->
                     looks.put(path.get(), new RemoteFile(real.get(), PlannedFile.ABSENT, Optional.empty()));
                 case "file" -> {
-                    Optional<String> content = NodeScript.value(block, "content");
+                    String content = NodeScript.value(block, "content").orElse("");
+                    String digest = NodeScript.value(block, "digest").orElse("");
                     looks.put(
                             path.get(),
                             new RemoteFile(
                                     real.get(),
-                                    NodeScript.value(block, "digest").orElse(""),
+                                    digest,
                                     shown.contains(path.get())
-                                            ? Optional.of(decoded(path.get(), content.orElse("")))
+                                            ? Optional.of(decoded(path.get(), content, digest))
                                             : Optional.empty()));
                 }
                 default ->
@@ -75,12 +80,23 @@ final class RemoteFiles {
         return looks;
     }
 
-    private static String decoded(String path, String base64) throws PlanException {
+    /** A read that failed or ended early would otherwise be edited and written back as the entire file. */
+    private static String decoded(String path, String base64, String digest) throws PlanException {
+        byte[] bytes;
         try {
-            return UTF_8.newDecoder()
-                    .decode(ByteBuffer.wrap(Base64.getDecoder().decode(base64)))
-                    .toString();
-        } catch (CharacterCodingException | IllegalArgumentException e) {
+            bytes = Base64.getDecoder().decode(base64);
+        } catch (IllegalArgumentException e) {
+            throw new PlanException(
+                    "%s could not be read: the output is not recognized".formatted(path), "inspect the file on the node");
+        }
+        if (!Digests.sha256(bytes).equals(digest)) {
+            throw new PlanException(
+                    "%s could not be read completely, or changed while it was read".formatted(path),
+                    "run the command again");
+        }
+        try {
+            return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        } catch (CharacterCodingException e) {
             throw new PlanException("%s is not valid UTF-8 text".formatted(path), "inspect the file on the node");
         }
     }
