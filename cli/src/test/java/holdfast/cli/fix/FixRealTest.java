@@ -122,7 +122,7 @@ class FixRealTest {
         assertThat(before.differences(NodeState.of(node)))
                 .as("the main file's PermitRootLogin yes stays")
                 .hasSize(2)
-                .allMatch(line -> line.matches(".*/00-holdfast-.*: null -> 644 root:root .*"));
+                .allMatch(line -> line.matches(".*/00-holdfast-.*: null -> 600 root:root .*"));
         assertThat(node.readFile("/etc/ssh/sshd_config")).contains("\nPermitRootLogin yes\n");
         for (String path : List.of(ROOT_LOGIN, PASSWORDS)) {
             assertThat(shown.out())

@@ -98,6 +98,7 @@ final class NodeDirectory {
             "cmp",
             "cp",
             "cut",
+            "dd",
             "dirname",
             "du",
             "egrep",
