@@ -73,10 +73,14 @@ final class SurvivalRealTest {
         node.sh(
                 "cp /var/lib/dpkg/status /root/status && sed -i '/^Package: pve-qemu-kvm$/,/^$/s/^Version: .*/Version: 8.1.5-6/' /var/lib/dpkg/status");
 
-        Invocation run = bench.fix("ops", "{}", "-b", "--check", "--checks", "cluster.versions");
+        try {
+            Invocation run = bench.fix("ops", "{}", "-b", "--check", "--checks", "cluster.versions");
 
-        assertThat(words(run)).contains("upgrade pve2, one at a time");
-        node.sh("mv /root/status /var/lib/dpkg/status");
+            assertThat(words(run)).contains("upgrade pve2, one node at a time");
+        } finally {
+            // SharedCluster does not restore this file.
+            node.sh("mv /root/status /var/lib/dpkg/status");
+        }
     }
 
     private static void hostnameResolvingToLoopback(RealNode node, RealFix bench) {

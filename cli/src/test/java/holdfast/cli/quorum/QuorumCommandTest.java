@@ -148,7 +148,7 @@ final class QuorumCommandTest {
             SimulatedNode hung = cluster.node(3).hangClusterFiles();
             String[] ops = {"-u", "ops", "-b"};
             assertThat(reason(cluster, 1, ops))
-                    .contains("pve3: /etc/pve is not responding", "next: ", "on pve3: systemctl restart pve-cluster");
+                    .contains("pve3: /etc/pve is not responding", "next: ", "on pve3 (guests keep running): systemctl restart pve-cluster");
             assertThat(reason(cluster, 0, "-u", "ops", "-b", "--without", "pve3"))
                     .contains("2 of 3 votes would remain");
             assertThat(reason(cluster, 1, "-u", "ops", "-b", "--without", "pve1"))
@@ -170,7 +170,7 @@ final class QuorumCommandTest {
                     .contains(
                             "the login to pve3 hangs; for root, this can mean that /etc/pve is hung",
                             "corosync sees it as online",
-                            "on the console of pve3: systemctl restart pve-cluster");
+                            "on the console of pve3 (guests keep running): systemctl restart pve-cluster");
             assertThat(reason(cluster, 0, "--without", "pve3")).contains("2 of 3 votes would remain");
         }
     }
