@@ -74,7 +74,8 @@ class RealPve9Test {
                             "pve1 host.privileged-users",
                             "pve1 sshd.crypto",
                             "pve1 sshd.password-authentication",
-                            "pve1 sshd.root-login");
+                            "pve1 sshd.root-login",
+                            "pve1 updates.possible");
             assertThat(run.with("skip"))
                     .filteredOn(finding -> !finding.startsWith("pve1 access."))
                     .hasSize(18)

@@ -566,6 +566,10 @@ public final class RealCluster implements AutoCloseable {
         onEveryNode(RealNode::recordBackup);
         onEveryNode(RealNode::useMirror);
         onEveryNode(RealNode::awaitFirewall);
+        if (volume.isPresent()) {
+            // HA's daemons write their first status up to five seconds after a new cluster has quorum.
+            onEveryNode(node -> node.await("running HA", "ls /etc/pve/ha/manager_status /etc/pve/local/lrm_status"));
+        }
     }
 
     /** Runs on one member of a cluster, or on every standalone node. */
