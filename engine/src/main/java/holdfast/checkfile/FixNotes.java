@@ -38,7 +38,9 @@ final class FixNotes {
     /** Returns the requirements that have no alternative. */
     private static Stream<Requirement<?>> mandatory(Rule rule) {
         if (rule instanceof Rule.Group group) {
-            return group.hasAlternatives() ? Stream.empty() : group.rules().stream().flatMap(FixNotes::mandatory);
+            return group.hasAlternatives()
+                    ? Stream.empty()
+                    : group.rules().stream().flatMap(FixNotes::mandatory);
         }
         return rule.requirements();
     }

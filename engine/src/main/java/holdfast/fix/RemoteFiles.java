@@ -87,7 +87,8 @@ final class RemoteFiles {
             bytes = Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
             throw new PlanException(
-                    "%s could not be read: the output is not recognized".formatted(path), "inspect the file on the node");
+                    "%s could not be read: the output is not recognized".formatted(path),
+                    "inspect the file on the node");
         }
         if (!Digests.sha256(bytes).equals(digest)) {
             throw new PlanException(

@@ -272,7 +272,8 @@ final class DataCheckTest {
 
     @Test
     void templateCanContainAShellVariable() throws EditException {
-        String check = "vars: {dir: bin}\nrequire: [{file: %s/a, contains: '$${HOME}', template: '%s/${dir}'}]\nfix: auto";
+        String check =
+                "vars: {dir: bin}\nrequire: [{file: %s/a, contains: '$${HOME}', template: '%s/${dir}'}]\nfix: auto";
         assertThat(FactBench.edited(
                         run(bench.load(check.formatted(root, "$${HOME}")), FactBench.POLICY), Optional.empty()))
                 .isEqualTo("${HOME}/bin\n");

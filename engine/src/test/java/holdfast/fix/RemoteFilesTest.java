@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.text.Digests;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -16,8 +17,10 @@ final class RemoteFilesTest {
     private static final String PATH = "/home/ops/.ssh/authorized_keys";
 
     private static Optional<String> read(String digest, String base64) throws PlanException {
-        String output = "@look %1$s\n@real %1$s\n@kind file\n@digest %2$s\n@content %3$s\n".formatted(PATH, digest, base64);
-        return RemoteFiles.parse(output, Set.of(PATH)).get(PATH).text();
+        String output =
+                "@look %1$s\n@real %1$s\n@kind file\n@digest %2$s\n@content %3$s\n".formatted(PATH, digest, base64);
+        return Objects.requireNonNull(RemoteFiles.parse(output, Set.of(PATH)).get(PATH))
+                .text();
     }
 
     @Test
