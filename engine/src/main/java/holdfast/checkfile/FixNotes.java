@@ -64,9 +64,9 @@ final class FixNotes {
     }
 
     private static Optional<String> mismatch(Requirement<?> item, String content) {
-        return item.mayLeaveSelection(Set.of("content", "size"))
+        return item.terms().presence() == Requirement.Presence.FORBIDDEN
                 ? Optional.empty()
-                : FileFact.mismatch(content, item.terms().conditions())
+                : FileFact.mismatch(content, item.conditionsAfterWriting(content))
                         .map(why -> "the fix would not satisfy %s: %s".formatted(item.subject(), why));
     }
 
@@ -77,16 +77,29 @@ final class FixNotes {
         boolean namesContent = Condition.target(onContent, Optional.empty())
                 .filter(content -> onContent.stream().anyMatch(condition -> condition.names(content)))
                 .isPresent();
-        Query withTemplate = new Query(item.query().subject(), Map.of(FileFact.TEMPLATE, ""), Set.of());
         return !onContent.isEmpty()
                 && !namesContent
-                && item.fact().problem(withTemplate).isEmpty();
+                && couldTakeTemplate(item);
+    }
+
+    /** Whether the item is a file without a template that {@code fix: auto} could write. */
+    static boolean couldTakeTemplate(Requirement<?> item) {
+        return item.fact() instanceof FileFact files
+                && item.canHaveFix()
+                && item.terms().presence() != Requirement.Presence.FORBIDDEN
+                && item.query().option(FileFact.TEMPLATE).isEmpty()
+                && files.problem(new Query(item.query().subject(), Map.of(FileFact.TEMPLATE, ""), Set.of()))
+                        .isEmpty();
     }
 
     /** Returns the content of a file after the steps, if a {@code write:} makes it the same on every node. */
     private static Optional<String> written(List<Change> steps, String path) {
         Optional<String> content = Optional.empty();
         for (Change step : steps) {
+            if (step instanceof Change.Run) {
+                // A command may complete the file.
+                return Optional.empty();
+            }
             if (step instanceof Change.EditFile file && file.path().equals(path)) {
                 Edit edit = file.edit();
                 try {

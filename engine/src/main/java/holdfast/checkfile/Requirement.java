@@ -9,6 +9,7 @@ import holdfast.fact.Fact;
 import holdfast.fact.Observation;
 import holdfast.fact.Query;
 import holdfast.fact.ValueType;
+import holdfast.fact.linux.FileFact;
 import holdfast.probe.Reading;
 import holdfast.text.Clean;
 import java.util.ArrayList;
@@ -168,7 +169,7 @@ final class Requirement<S> implements Rule {
                 List.of(message),
                 "missing",
                 List.of(FaultId.of("missing", fact.schema().name(), query.subject())),
-                List.of(new Deviation(Optional.empty(), attributes, wanted, terms.conditions())),
+                List.of(new Deviation(Optional.empty(), attributes, wanted, conditionsAfterFix())),
                 observer);
         return terms.filter().isEmpty() || observer.observe(this).equals(Reading.known(List.of()))
                 ? result
@@ -222,8 +223,7 @@ final class Requirement<S> implements Rule {
                 Set<String> attributes = new HashSet<>();
                 Map<String, String> wanted =
                         targets(violations.stream().map(Violation::condition).toList(), Optional.of(item), attributes);
-                List<Condition> binding = mayLeaveSelection(attributes) ? List.of() : terms.conditions();
-                deviations.add(new Deviation(Optional.of(item), attributes, wanted, binding));
+                deviations.add(new Deviation(Optional.of(item), attributes, wanted, conditionsAfterFix()));
             }
         }
         if (!deviations.isEmpty()) {
@@ -232,11 +232,17 @@ final class Requirement<S> implements Rule {
         return unknown.isEmpty() ? Result.PASS : new Result(Result.Status.UNKNOWN, unknown, List.of(), Optional::empty);
     }
 
-    /** Whether a change of these attributes can satisfy the requirement by making the item fail the filter. */
-    boolean mayLeaveSelection(Set<String> attributes) {
-        return (terms.presence() == Presence.PASS || terms.presence() == Presence.SKIP)
-                && terms.filter().stream()
-                        .anyMatch(one -> attributes.contains(one.attribute().name()));
+    /** Returns the conditions that an item must satisfy after {@code fix: auto}. */
+    private List<Condition> conditionsAfterFix() {
+        return query.option(FileFact.TEMPLATE).map(this::conditionsAfterWriting).orElse(terms.conditions());
+    }
+
+    /** A required file must still pass the filter. For an optional one that fails it, no condition applies. */
+    List<Condition> conditionsAfterWriting(String content) {
+        if (terms.presence() == Presence.PASS || terms.presence() == Presence.SKIP) {
+            return FileFact.mismatch(content, terms.filter()).isPresent() ? List.of() : terms.conditions();
+        }
+        return Stream.concat(terms.filter().stream(), terms.conditions().stream()).toList();
     }
 
     private record Violation(Condition condition, String value) {}

@@ -20,7 +20,6 @@ sealed interface Rule permits Rule.Group, Requirement {
     /** Rules of which all, or at least one, must hold. A skipped rule does not count. */
     record Group(boolean isAny, List<Rule> rules) implements Rule {
 
-        private static final String NO_ALTERNATIVE = "no alternative is satisfied: ";
         private static final List<Result.Status> ALL_PRECEDENCE =
                 List.of(Result.Status.FAIL, Result.Status.UNKNOWN, Result.Status.PASS, Result.Status.SKIP);
         private static final List<Result.Status> ANY_PRECEDENCE =
@@ -43,15 +42,13 @@ sealed interface Rule permits Rule.Group, Requirement {
 
         /** Without this, the failures would read as if each of them had to be corrected. */
         private Result asAlternatives(Result failed) {
-            List<String> messages = new ArrayList<>(failed.messages());
-            if (!messages.getFirst().startsWith(NO_ALTERNATIVE)) {
-                messages.set(0, NO_ALTERNATIVE + messages.getFirst());
-            }
+            String message = "no alternative is satisfied (%s)"
+                    .formatted(Rules.sentence(failed.messages().stream().distinct().toList()));
             String expected = Clean.line(summary(), 300);
             List<Result.Fault> faults = failed.faults().stream()
                     .map(fault -> new Result.Fault(expected, fault.actual(), fault.ids(), fault.advice()))
                     .toList();
-            return new Result(failed.status(), messages, faults, failed.remedy());
+            return new Result(failed.status(), List.of(message), faults, failed.remedy());
         }
 
         static Result combine(boolean isAny, List<Result> results) {

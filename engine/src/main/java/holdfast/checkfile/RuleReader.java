@@ -70,7 +70,7 @@ final class RuleReader {
             if (other.isPresent()) {
                 return fields.error(
                         map.where(),
-                        "'%s' cannot be combined with '%s': make '%1$s' an item of its own, with complete items below it"
+                        "'%s' cannot be combined with '%s': move '%2$s' into each item below '%1$s', or remove it"
                                 .formatted(key, other.get()));
             }
             if (!key.equals("not")) {

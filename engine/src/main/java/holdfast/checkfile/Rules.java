@@ -187,7 +187,7 @@ record Rules(
         return new Verdict.Unknown(sentence(messages), messages.size() > 1 ? messages : List.of());
     }
 
-    private static String sentence(List<String> messages) {
+    static String sentence(List<String> messages) {
         return String.join("; ", messages.subList(0, Math.min(SHOWN, messages.size())))
                 + Plural.moreClauses(messages.size(), SHOWN);
     }

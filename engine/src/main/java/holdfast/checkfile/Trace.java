@@ -50,7 +50,8 @@ final class Trace {
         if (needsFix
                 && result.status() == Result.Status.FAIL
                 && result.remedy().get().isEmpty()) {
-            lines.add(INDENT + "'fix: auto' cannot derive steps for this failure: list them under 'fix'");
+            lines.add(INDENT + "'fix: auto' cannot derive steps for this failure: list them under 'fix'"
+                    + (rule.requirements().anyMatch(FixNotes::couldTakeTemplate) ? ", or add 'template'" : ""));
         }
         return lines;
     }

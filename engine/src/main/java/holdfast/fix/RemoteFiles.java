@@ -93,7 +93,7 @@ final class RemoteFiles {
         if (!Digests.sha256(bytes).equals(digest)) {
             throw new PlanException(
                     "%s could not be read completely, or changed while it was read".formatted(path),
-                    "run the command again");
+                    "run the command again; if the error persists, inspect the file on the node");
         }
         try {
             return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 public final class InlineTemplate {
 
     private static final Pattern MARKUP = Pattern.compile("</?[#@]|[$#]\\{");
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^}]*}?");
     private static final Pattern INTEGER = Pattern.compile("0|-?[1-9]\\d{0,17}");
 
     /** Three nested loops over long lists would otherwise take minutes. */
@@ -47,9 +48,12 @@ public final class InlineTemplate {
         String escaped = source.replace("$${", "${\"$\"}{");
         TemplateSyntax syntax = TemplateSyntax.read(escaped);
         for (TemplateSyntax.Violation one : syntax.violations()) {
-            boolean hasReference = source.split("\n", -1)[one.line() - 1].contains("${");
+            boolean isInReference = REFERENCE
+                    .matcher(escaped.split("\n", -1)[one.line() - 1])
+                    .results()
+                    .anyMatch(reference -> reference.start() < one.column() && one.column() <= reference.end());
             problems.add(
-                    where, located(one.line(), one.message() + (hasReference ? "; for a literal ${, write $${" : "")));
+                    where, located(one.line(), one.message() + (isInReference ? "; for a literal ${, write $${" : "")));
         }
         Map<String, Object> model = new HashMap<>();
         boolean isComplete = syntax.violations().isEmpty();

@@ -234,7 +234,7 @@ final class DataCheckTest {
         List<String> trace =
                 check.trace(FactBench.collect(check, FactBench.POLICY, new ScriptNode(root)::run), FactBench.POLICY);
         assertThat(trace).filteredOn(line -> line.contains("cannot derive")).hasSize(1);
-        assertThat(String.join("\n", trace)).containsSubsequence("conf: contains b", "cannot derive", "mode 0001");
+        assertThat(String.join("\n", trace)).containsSubsequence("conf: contains b", "cannot derive", "add 'template'", "mode 0001");
     }
 
     @Test
@@ -257,7 +257,7 @@ final class DataCheckTest {
                         "                    fail    file b: contains B",
                         "                    fail    file c: contains B");
         Verdict.Fail fail = (Verdict.Fail) FactBench.evaluate(check, node, FactBench.POLICY);
-        assertThat(fail.because()).startsWith("no alternative is satisfied: " + root + "/a does not exist; ");
+        assertThat(fail.because()).startsWith("no alternative is satisfied (" + root + "/a does not exist; ").endsWith("/c does not exist)");
         assertThat(fail.expected()).contains("/a: contains A or (file ");
     }
 
@@ -266,8 +266,7 @@ final class DataCheckTest {
         assertThat(bench.errors("require: [{file: /a, any: [{contains: A}, {contains: B}], template: A}]"))
                 .singleElement()
                 .asString()
-                .endsWith("'any' cannot be combined with 'file': make 'any' an item of its own, with complete items"
-                        + " below it");
+                .endsWith("'any' cannot be combined with 'file': move 'file' into each item below 'any', or remove it");
     }
 
     @Test
@@ -281,6 +280,10 @@ final class DataCheckTest {
                 .singleElement()
                 .asString()
                 .endsWith("for a literal ${, write $${");
+        assertThat(bench.errors(check.formatted(root, "${dir} <#include \"x\">")))
+                .singleElement()
+                .asString()
+                .doesNotContain("literal");
     }
 
     @Test

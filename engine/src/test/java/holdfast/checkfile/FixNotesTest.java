@@ -38,6 +38,8 @@ final class FixNotesTest {
             {file: /a/*, contains: A, mode: 0600} | auto
             {file: /a, contains: A} |
             {file: /a, contains: A} | [{line: B, in: /a}]
+            {file: /a, contains: A} | [{write: /a, template: B}, {run: echo A >>/a, undo: ls}]
+            {file: /a, where: {contains: A}, exists: false} | [{write: /a, template: B}]
             {file: /a, contains: A} | [{write: /b, template: B}]
             {file: /a, contains: [A, B]} | [{write: /a, template: A}, {line: B, in: /a}]
             {not: {file: /a, contains: A}} | [{write: /a, template: B}]

@@ -221,10 +221,25 @@ final class FileFactTest {
     @Test
     void templateMayTakeAnOptionalFileOutOfTheSelection() throws IOException, EditException {
         file("conf", "rw-r--r--", "Welcome");
-        String item = "{file: @/conf, where: {contains: Welcome}, contains: Authorized, template: Plain%s}";
-        assertThat(FactBench.edited(run(item.formatted(", if_missing: pass")), Optional.of("Welcome")))
+        String item = "{file: @/conf, where: {contains: Welcome}, contains: Authorized, template: Plain, if_missing: pass}";
+        assertThat(FactBench.edited(run(item), Optional.of("Welcome")))
                 .isEqualTo("Plain\n");
-        assertThat(((Verdict.Fail) run(item.formatted(""))).remedy()).get().isInstanceOf(Remedy.Refused.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "old, 'template: managed B, if_missing: pass', does not contain A",
+        "old, 'template: A', does not contain managed",
+        "new, 'template: A', does not contain managed"
+    })
+    void templateIsComparedWithTheFilter(String name, String keys, String reason) throws IOException {
+        file("old", "rw-r--r--", "managed old");
+        Verdict verdict = run("{file: @/%s, where: {contains: managed}, contains: A, %s}".formatted(name, keys));
+        assertThat(((Verdict.Fail) verdict).remedy())
+                .get()
+                .isInstanceOf(Remedy.Refused.class)
+                .asString()
+                .contains(reason);
     }
 
     @Test
