@@ -77,9 +77,7 @@ final class FixNotes {
         boolean namesContent = Condition.target(onContent, Optional.empty())
                 .filter(content -> onContent.stream().anyMatch(condition -> condition.names(content)))
                 .isPresent();
-        return !onContent.isEmpty()
-                && !namesContent
-                && couldTakeTemplate(item);
+        return !onContent.isEmpty() && !namesContent && couldTakeTemplate(item);
     }
 
     /** Whether the item is a file without a template that {@code fix: auto} could write. */

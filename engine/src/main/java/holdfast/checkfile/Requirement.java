@@ -242,7 +242,8 @@ final class Requirement<S> implements Rule {
         if (terms.presence() == Presence.PASS || terms.presence() == Presence.SKIP) {
             return FileFact.mismatch(content, terms.filter()).isPresent() ? List.of() : terms.conditions();
         }
-        return Stream.concat(terms.filter().stream(), terms.conditions().stream()).toList();
+        return Stream.concat(terms.filter().stream(), terms.conditions().stream())
+                .toList();
     }
 
     private record Violation(Condition condition, String value) {}

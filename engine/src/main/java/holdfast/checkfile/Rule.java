@@ -43,7 +43,8 @@ sealed interface Rule permits Rule.Group, Requirement {
         /** Without this, the failures would read as if each of them had to be corrected. */
         private Result asAlternatives(Result failed) {
             String message = "no alternative is satisfied (%s)"
-                    .formatted(Rules.sentence(failed.messages().stream().distinct().toList()));
+                    .formatted(
+                            Rules.sentence(failed.messages().stream().distinct().toList()));
             String expected = Clean.line(summary(), 300);
             List<Result.Fault> faults = failed.faults().stream()
                     .map(fault -> new Result.Fault(expected, fault.actual(), fault.ids(), fault.advice()))

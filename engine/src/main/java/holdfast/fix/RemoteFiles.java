@@ -29,8 +29,9 @@ final class RemoteFiles {
      * The state of a file on a node.
      *
      * @param digest {@link PlannedFile#ABSENT} if the file does not exist
+     * @param mode the octal permissions, without the setuid, setgid and sticky bits
      */
-    record RemoteFile(String real, String digest, Optional<String> text) {}
+    record RemoteFile(String real, String digest, Optional<String> text, Optional<String> mode) {}
 
     static Map<String, RemoteFile> inspect(RootSession session, Set<String> shown, Set<String> kept)
             throws NodeException, PlanException {
@@ -57,7 +58,9 @@ final class RemoteFiles {
             }
             switch (kind.get()) {
                 case "absent" ->
-                    looks.put(path.get(), new RemoteFile(real.get(), PlannedFile.ABSENT, Optional.empty()));
+                    looks.put(
+                            path.get(),
+                            new RemoteFile(real.get(), PlannedFile.ABSENT, Optional.empty(), Optional.empty()));
                 case "file" -> {
                     String content = NodeScript.value(block, "content").orElse("");
                     String digest = NodeScript.value(block, "digest").orElse("");
@@ -68,7 +71,8 @@ final class RemoteFiles {
                                     digest,
                                     shown.contains(path.get())
                                             ? Optional.of(decoded(path.get(), content, digest))
-                                            : Optional.empty()));
+                                            : Optional.empty(),
+                                    mode(block)));
                 }
                 default ->
                     throw new PlanException(
@@ -78,6 +82,13 @@ final class RemoteFiles {
             }
         }
         return looks;
+    }
+
+    private static Optional<String> mode(String block) {
+        return NodeScript.value(block, "attributes")
+                .map(attributes -> attributes.split(" ", 2)[0])
+                .filter(octal -> octal.matches("[0-7]{1,4}"))
+                .map(octal -> "%04o".formatted(Integer.parseInt(octal, 8) & 0777));
     }
 
     /** A read that failed or ended early would otherwise be edited and written back as the entire file. */

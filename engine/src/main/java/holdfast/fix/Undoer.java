@@ -277,6 +277,15 @@ public final class Undoer {
         Set<String> shown = new LinkedHashSet<>();
         Set<String> kept = new LinkedHashSet<>();
         entry.files().forEach(file -> (file.keptOnNode() ? kept : shown).add(file.path()));
+        // The journal has no modes, so a removed file gets the mode of its backup on the node.
+        Map<String, String> backups = new HashMap<>();
+        for (int i = 0; i < entry.files().size(); i++) {
+            Entry.FileChange file = entry.files().get(i);
+            if (file.before().isPresent() && file.after().isEmpty()) {
+                backups.put(file.path(), backup(run, entry, i) + "/content");
+            }
+        }
+        kept.addAll(backups.values());
         Map<String, RemoteFiles.RemoteFile> looks = RemoteFiles.inspect(session, shown, kept);
         List<PlannedFile> files = new ArrayList<>();
         for (Entry.FileChange file : entry.files()) {
@@ -333,10 +342,19 @@ public final class Undoer {
                     file.live() ? look.text() : before,
                     before,
                     look.digest(),
-                    "0644",
+                    Optional.ofNullable(backups.get(file.path()))
+                            .map(looks::get)
+                            .flatMap(RemoteFiles.RemoteFile::mode)
+                            .orElse("0644"),
                     false));
         }
         return files;
+    }
+
+    /** The directory on the node with the backup of one file. */
+    private static String backup(RecordedRun run, Entry.Planned entry, int file) {
+        return "%s/%s/files/%s"
+                .formatted(NodeScript.BASE, NodeScript.state(run.id(), stage(entry)), NodeScript.number(file));
     }
 
     private static String text(String base64) {
@@ -348,8 +366,7 @@ public final class Undoer {
         for (int i = 0; i < entry.files().size(); i++) {
             Entry.FileChange file = entry.files().get(i);
             if (file.keptOnNode()) {
-                String kept = "%s/%s/files/%s"
-                        .formatted(NodeScript.BASE, NodeScript.state(run.id(), stage(entry)), NodeScript.number(i));
+                String kept = backup(run, entry, i);
                 commands.add(new PlannedCommand(
                         "COPY=" + Shell.quote(kept) + " FILE=" + Shell.quote(file.path()) + "\n" + RESTORE_SCRIPT,
                         "restore %s from the backup on the node".formatted(file.path()),

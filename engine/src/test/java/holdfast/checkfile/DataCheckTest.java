@@ -234,7 +234,8 @@ final class DataCheckTest {
         List<String> trace =
                 check.trace(FactBench.collect(check, FactBench.POLICY, new ScriptNode(root)::run), FactBench.POLICY);
         assertThat(trace).filteredOn(line -> line.contains("cannot derive")).hasSize(1);
-        assertThat(String.join("\n", trace)).containsSubsequence("conf: contains b", "cannot derive", "add 'template'", "mode 0001");
+        assertThat(String.join("\n", trace))
+                .containsSubsequence("conf: contains b", "cannot derive", "add 'template'", "mode 0001");
     }
 
     @Test
@@ -257,7 +258,9 @@ final class DataCheckTest {
                         "                    fail    file b: contains B",
                         "                    fail    file c: contains B");
         Verdict.Fail fail = (Verdict.Fail) FactBench.evaluate(check, node, FactBench.POLICY);
-        assertThat(fail.because()).startsWith("no alternative is satisfied (" + root + "/a does not exist; ").endsWith("/c does not exist)");
+        assertThat(fail.because())
+                .startsWith("no alternative is satisfied (" + root + "/a does not exist; ")
+                .endsWith("/c does not exist)");
         assertThat(fail.expected()).contains("/a: contains A or (file ");
     }
 

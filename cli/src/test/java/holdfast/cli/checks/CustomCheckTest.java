@@ -85,6 +85,22 @@ final class CustomCheckTest {
     }
 
     @Test
+    void redoRecreatesAFileWithItsMode() throws IOException {
+        Files.writeString(file, CHECK + "  - {write: /etc/site-private, template: private, mode: '0640'}\n");
+        text(run("fix --yes -t site --checks-dir CHECKS"), 0);
+        SortedMap<String, String> fixed = FixBench.configuration(cluster.node(1));
+        assertThat(fixed).containsEntry("/etc/site-private", "rw-r----- private\n");
+        String undone = text(local("undo last --yes"), 0);
+
+        text(
+                local("undo --yes "
+                        + undone.substring(undone.lastIndexOf("holdfast undo ")).split("\\s+")[2]),
+                0);
+
+        assertThat(FixBench.configuration(cluster.node(1))).isEqualTo(fixed);
+    }
+
+    @Test
     void failedCommandIsNamedOnce() throws IOException {
         Files.writeString(file, CHECK + "  - {run: exit 7, undo: 'true'}\n");
         assertThat(run("fix --yes -v -t site --checks-dir CHECKS").out())

@@ -221,9 +221,9 @@ final class FileFactTest {
     @Test
     void templateMayTakeAnOptionalFileOutOfTheSelection() throws IOException, EditException {
         file("conf", "rw-r--r--", "Welcome");
-        String item = "{file: @/conf, where: {contains: Welcome}, contains: Authorized, template: Plain, if_missing: pass}";
-        assertThat(FactBench.edited(run(item), Optional.of("Welcome")))
-                .isEqualTo("Plain\n");
+        String item =
+                "{file: @/conf, where: {contains: Welcome}, contains: Authorized, template: Plain, if_missing: pass}";
+        assertThat(FactBench.edited(run(item), Optional.of("Welcome"))).isEqualTo("Plain\n");
     }
 
     @ParameterizedTest
