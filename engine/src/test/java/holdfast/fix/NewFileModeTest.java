@@ -95,6 +95,6 @@ class NewFileModeTest {
     void differentModesAreRefused() {
         assertThatThrownBy(() -> NewFileMode.of(FILE, List.of(edit(FILE, "0640", true), edit(FILE, "0600", true))))
                 .isInstanceOf(PlanException.class)
-                .hasMessageContaining("different modes for /etc/site.conf: 0640 and 0600");
+                .hasMessageContaining("different modes for /etc/site.conf: 0640; 0600");
     }
 }
