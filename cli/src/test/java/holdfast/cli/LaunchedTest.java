@@ -8,6 +8,7 @@ import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -27,13 +28,16 @@ final class LaunchedTest extends OwnState {
     /** Copies a simulated cluster's client files to the test's directory, so that relative paths can be used. */
     private void copyClientFiles(SimulatedCluster cluster) throws IOException {
         OrdinaryUser.give(cluster.directory());
+        // The nodes' files are below this directory. In another account's directory they are read with dd, which a
+        // simulated node does not have.
+        Files.setOwner(cluster.directory(), Files.getOwner(directory));
+        Files.setPosixFilePermissions(cluster.directory(), PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.copy(cluster.inventory(), directory.resolve("fleet.yml"));
         Files.writeString(
                 directory.resolve("ssh_config"),
                 Files.readString(cluster.sshConfig()).replaceFirst("(?m)^ *IdentityFile .*\n", ""));
         Files.copy(cluster.directory().resolve("id_ed25519"), directory.resolve("key"));
-        Files.setPosixFilePermissions(
-                directory.resolve("key"), java.nio.file.attribute.PosixFilePermissions.fromString("rw-------"));
+        Files.setPosixFilePermissions(directory.resolve("key"), PosixFilePermissions.fromString("rw-------"));
         Files.writeString(directory.resolve("policy.yml"), "sshd: { break_glass: [ops] }\n");
     }
 

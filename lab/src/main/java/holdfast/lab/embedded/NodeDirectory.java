@@ -98,7 +98,6 @@ final class NodeDirectory {
             "cmp",
             "cp",
             "cut",
-            "dd",
             "dirname",
             "du",
             "egrep",
