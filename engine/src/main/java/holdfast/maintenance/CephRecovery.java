@@ -6,6 +6,7 @@ import holdfast.text.Plural;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import tools.jackson.core.JacksonException;
@@ -28,6 +29,18 @@ record CephRecovery(List<String> faults, Set<String> noout) {
     private static final Set<String> HARMLESS =
             Set.of("active", "clean", "scrubbing", "deep", "snaptrim", "snaptrim_wait");
 
+    /** Ceph 19.2.6 and 20.2.4 report these until the keys are migrated, which needs all nodes upgraded first. */
+    static final Set<String> KEY_MIGRATION = Set.of(
+            "AUTH_INSECURE_KEYS_ALLOWED",
+            "AUTH_INSECURE_KEYS_CREATABLE",
+            "AUTH_INSECURE_SERVICE_TICKETS",
+            "AUTH_INSECURE_CLIENT_KEY_TYPE",
+            "AUTH_INSECURE_SERVICE_KEY_TYPE",
+            "AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE");
+
+    /** A destroyed OSD has no UUID after its state (Ceph, OSDMap.cc). */
+    static final String OSD_COLUMNS = "awk '/^osd\\./ { print $1, $2, $3, ($NF ~ /exists/ ? $NF : $(NF - 1)) }'";
+
     /** The JSON form of the OSD map is too large for big clusters. */
     static final Probe<CephRecovery> PROBE = Probe.both(
             Probe.command(
@@ -37,7 +50,7 @@ record CephRecovery(List<String> faults, Set<String> noout) {
                     Output::stdout),
             Probe.command(
                     "maintenance.osds",
-                    "ceph osd dump --connect-timeout 10 | awk '/^osd\\./ { print $1, $2, $3, $(NF - 1) }'",
+                    "ceph osd dump --connect-timeout 10 | " + OSD_COLUMNS,
                     Duration.ofSeconds(30),
                     Output::stdout),
             CephRecovery::parse);
@@ -51,8 +64,16 @@ record CephRecovery(List<String> faults, Set<String> noout) {
         }
         List<String> faults = new ArrayList<>();
         String health = status.path("health").path("status").asString("no health status");
-        if (!health.equals("HEALTH_OK") && !health.equals("HEALTH_WARN")) {
-            faults.add("Ceph reports " + health);
+        List<String> errors = status.path("health").path("checks").properties().stream()
+                .filter(check -> !check.getValue().path("severity").asString("").equals("HEALTH_WARN")
+                        && !check.getValue().path("muted").asBoolean(false))
+                .map(Map.Entry::getKey)
+                .toList();
+        List<String> others =
+                errors.stream().filter(code -> !KEY_MIGRATION.contains(code)).toList();
+        boolean isExpected = health.equals("HEALTH_ERR") && !errors.isEmpty() && others.isEmpty();
+        if (!health.equals("HEALTH_OK") && !health.equals("HEALTH_WARN") && !isExpected) {
+            faults.add("Ceph reports " + health + (others.isEmpty() ? "" : ": " + Plural.list(others, 6)));
         }
         if (status.path("quorum").size()
                 != status.path("monmap").path("num_mons").asInt(-1)) {

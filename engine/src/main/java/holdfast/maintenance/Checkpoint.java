@@ -8,7 +8,9 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The step that a node has reached, and everything needed to continue or abort from there. */
 record Checkpoint(Step step, Map<String, List<String>> values) {
@@ -22,17 +24,32 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         /** How many runs of this maintenance preceded this one. */
         ATTEMPT,
         REQUEST,
+        LOCAL_DISKS,
+        PAUSE,
+        DEADLINE,
+        ACCEPT_CHANGES,
+        ALLOWED_REMOVALS,
         /** Present once {@code --abort} was given. */
         ABORTED,
         /** The member name, the cluster name, and the peers. */
         NODE,
-        /** The restarts and shutdowns in the confirmed plan. */
+        /** The restarts, shutdowns and package removals in the confirmed plan. */
         APPROVED,
         /** Present if the node is a QDevice server. */
         QUORUM_SERVER,
         /** Present if the gate found nothing to do. */
         UNCHANGED,
         GUESTS,
+        /** The guests whose migration back has failed. */
+        NOT_RETURNED,
+        /** The guests that are no longer returned or started. */
+        IGNORED,
+        /** The VMs that were paused or suspended before the maintenance. */
+        SUSPENDED,
+        /** Present once the run has paused with the node drained. */
+        PAUSED,
+        /** When HA could begin to return the guests. */
+        CLEARED_AT,
         /** Present while holdfast's request for HA maintenance mode may be in effect. */
         HA_MAINTENANCE,
         /** The OSDs on which holdfast may have set {@code noout}. */
@@ -43,9 +60,25 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         CEPH_DAEMONS,
         /** The findings before the maintenance. */
         FINDINGS,
+        /** The digests of their faults. */
+        FAULTS,
+        /** The interfaces and storages that worked before the maintenance. */
+        WORKING,
+        /** The storages that became inactive when guests were shut down. */
+        SERVED_BY_GUESTS,
+        /** The packages that were not fully installed before the maintenance. */
+        UNFINISHED,
         /** The boot ID before the reboot. */
         BOOT_ID,
-        PACKAGES
+        /** The kernel that the reboot must start. */
+        KERNEL,
+        PACKAGES,
+        /** This and the following keys are each a {@link Remark}. */
+        GUEST_CHANGES,
+        DIFFERENCES,
+        KEPT_BACK,
+        NEW_FILES,
+        WARNINGS
     }
 
     Checkpoint {
@@ -67,6 +100,19 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         return new Checkpoint(step, changed);
     }
 
+    Checkpoint with(Key key, boolean isSet) {
+        return with(key, isSet ? List.of("true") : List.of());
+    }
+
+    Checkpoint adding(Key key, Collection<String> more) {
+        return with(
+                key, Stream.concat(get(key).stream(), more.stream()).distinct().toList());
+    }
+
+    Optional<String> first(Key key) {
+        return get(key).stream().findFirst();
+    }
+
     Checkpoint at(Step other) {
         return new Checkpoint(other, values);
     }
@@ -86,7 +132,7 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         }
         if (step.holdsNode() && has(Key.GUESTS)) {
             set.add("guests that may not be back: "
-                    + Plural.list(guests().stream().map(GuestMove::whereabouts).toList(), 20));
+                    + Plural.list(guests().stream().map(GuestMove::guest).toList(), 20));
         }
         return set;
     }

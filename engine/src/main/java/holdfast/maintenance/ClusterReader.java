@@ -12,7 +12,6 @@ import holdfast.proxmox.ClusterFiles;
 import holdfast.proxmox.HighAvailability;
 import holdfast.proxmox.MemberLoad;
 import holdfast.quorum.ClusterState;
-import holdfast.quorum.Headroom;
 import holdfast.quorum.MaintenanceOrder;
 import holdfast.quorum.QuorumDecision;
 import holdfast.run.Progress;
@@ -142,7 +141,7 @@ public final class ClusterReader {
         }
     }
 
-    private static <T> T known(String node, Reading<T> reading) throws NodeException {
+    static <T> T known(String node, Reading<T> reading) throws NodeException {
         return switch (reading) {
             case Reading.Known<T>(var value) -> value;
             case Reading.Unknown<T>(var why) ->
@@ -164,7 +163,14 @@ public final class ClusterReader {
         run.unplaced().forEach(node -> reasons.add("%s: %s".formatted(node.node(), node.why())));
         run.clusters().stream()
                 .filter(cluster -> cluster.decision() != QuorumDecision.Decision.GO)
-                .forEach(cluster -> reasons.addAll(cluster.answer().reasons()));
+                .forEach(cluster -> {
+                    ClusterState state = cluster.cluster().state();
+                    reasons.addAll(
+                            state.unseen().isEmpty()
+                                    ? cluster.answer().reasons()
+                                    : List.of("every member must be present; missing: "
+                                            + String.join(", ", state.unseen())));
+                });
         if (reasons.isEmpty()
                 && (run.clusters().size() != 1 || !run.standalone().isEmpty())) {
             reasons.add("the members no longer form one cluster");
@@ -180,7 +186,7 @@ public final class ClusterReader {
         return reasons(new CephPoll(sessions, members).query(evaluate(poll(members), List.of(node.name()))));
     }
 
-    /** Returns the status of a node without other members, whose guests cannot move. */
+    /** Returns the status of a node without other members. */
     ClusterStatus alone(MaintainedNode node, NodeStatus status) throws NodeException {
         Set<String> guests = status.guests();
         CephRecovery ceph =
@@ -188,22 +194,22 @@ public final class ClusterReader {
         HighAvailability ha = guests.isEmpty()
                 ? NO_HA
                 : known(node.name(), read(node.name(), ClusterFiles.PROBE).highAvailability());
-        Map<String, String> stranded =
-                guests.stream().collect(Collectors.toMap(guest -> guest, guest -> "there is no other member"));
         Map<String, String> running = guests.stream().collect(Collectors.toMap(guest -> guest, guest -> node.name()));
-        return new ClusterStatus(ceph.faults(), Map.of(), stranded, running, ha, ceph.noout());
+        return new ClusterStatus(ceph.faults(), running, ha, ceph.noout());
+    }
+
+    /** Polls the node's cluster, which must have all its members. */
+    QuorumPoll.Polled complete(MaintainedNode node) throws NodeException, InterruptedException {
+        QuorumPoll.Result polled = poll(members(node));
+        List<String> faults = reasons(evaluate(polled, List.of()));
+        if (!faults.isEmpty()) {
+            throw new NodeException(Phase.PROBE, "%s", String.join("; ", faults));
+        }
+        return polled.clusters().getFirst();
     }
 
     ClusterStatus status(MaintainedNode node) throws NodeException, InterruptedException {
-        QuorumPoll.Result polled = poll(members(node));
-        List<String> faults = reasons(evaluate(polled, List.of()));
-        List<QuorumRun.ClusterQuorum> without =
-                evaluate(polled, List.of(node.name())).clusters();
-        if (!faults.isEmpty() || without.size() != 1) {
-            throw new NodeException(
-                    Phase.PROBE, "%s", faults.isEmpty() ? "the node is no longer a member" : String.join("; ", faults));
-        }
-        QuorumPoll.Polled cluster = without.getFirst().cluster();
+        QuorumPoll.Polled cluster = complete(node);
         Map<String, String> running = new TreeMap<>();
         Optional<String> cephNode = Optional.empty();
         for (Map.Entry<Integer, Reading<MemberLoad>> member : new TreeMap<>(cluster.loads()).entrySet()) {
@@ -216,18 +222,7 @@ public final class ClusterReader {
             }
         }
         CephRecovery ceph = cephNode.isEmpty() ? CephRecovery.ABSENT : read(cephNode.get(), CephRecovery.PROBE);
-        Headroom headroom = without.getFirst().headroom().orElseThrow();
-        if (headroom.decision() == QuorumDecision.Decision.CANNOT_TELL) {
-            throw new NodeException(Phase.PROBE, "%s", String.join("; ", headroom.reasons()));
-        }
         return new ClusterStatus(
-                ceph.faults(),
-                headroom.targets(),
-                headroom.stranded().entrySet().stream()
-                        .collect(Collectors.toMap(
-                                Map.Entry::getKey, lack -> "the other members lack " + lack.getValue())),
-                running,
-                known("the HA status", cluster.state().highAvailability()),
-                ceph.noout());
+                ceph.faults(), running, known("the HA status", cluster.state().highAvailability()), ceph.noout());
     }
 }

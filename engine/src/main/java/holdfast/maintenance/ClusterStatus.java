@@ -9,18 +9,10 @@ import java.util.Set;
  * The current state of a node's cluster.
  *
  * @param faults why Ceph is not clean
- * @param targets a destination for each running guest of the node that can move
- * @param stranded the reason for each running guest of the node that cannot move
  * @param running the inventory name of the member on which each guest runs
  * @param noout the OSDs that have their own {@code noout} flag
  */
-public record ClusterStatus(
-        List<String> faults,
-        Map<String, String> targets,
-        Map<String, String> stranded,
-        Map<String, String> running,
-        HighAvailability ha,
-        Set<String> noout) {
+public record ClusterStatus(List<String> faults, Map<String, String> running, HighAvailability ha, Set<String> noout) {
 
     /** The states in which HA has no pending work for a resource (pve-ha-manager, Manager.pm). */
     private static final Set<String> SETTLED = Set.of("started", "stopped", "error");

@@ -2,10 +2,11 @@ package holdfast.maintenance;
 
 import holdfast.node.NodeException;
 import holdfast.proxmox.HighAvailability;
-import holdfast.text.Shell;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -13,8 +14,9 @@ import java.util.Set;
 record Gate(Operations operations, MaintenanceRequest request) {
 
     static final String BOOTS = "host.boots";
-    private static final String MEMBER_LOGIN = "cluster.member-login";
+    static final String MEMBER_LOGIN = "cluster.member-login";
     static final String RUNNING = "updates.running";
+    private static final String REPOSITORIES = "updates.possible";
 
     /** Returns the plan to show before a run. Tasks are not considered, because the run waits for them. */
     NodePlan preview(MaintainedNode node) throws InterruptedException {
@@ -23,7 +25,7 @@ record Gate(Operations operations, MaintenanceRequest request) {
             if (holder.isPresent()) {
                 return NodePlan.refused(node, holder.get());
             }
-            NodePlan plan = plan(node, request.upgrade() ? operations.simulate(node.name(), true) : List.of());
+            NodePlan plan = plan(node, request.upgrade() ? operations.simulate(node.name(), true) : Simulation.NOTHING);
             return plan.hasWork() ? plan.refusing(unready(node)) : plan;
         } catch (NodeException e) {
             return NodePlan.refused(node, e.why());
@@ -41,50 +43,66 @@ record Gate(Operations operations, MaintenanceRequest request) {
         return reasons.isEmpty() ? operations.obstacles(node) : reasons;
     }
 
-    NodePlan plan(MaintainedNode node, List<PackageChange> packages) throws NodeException, InterruptedException {
+    boolean hasWork(MaintainedNode node, Simulation simulation) throws NodeException, InterruptedException {
+        return hasWork(simulation, rebootReason(operations.status(node.name()), readiness(node)));
+    }
+
+    private boolean hasWork(Simulation simulation, Optional<String> reboot) {
+        return !simulation.changes().isEmpty()
+                || reboot.isPresent()
+                || request.command().isPresent()
+                || request.pause() == MaintenanceRequest.Pause.DRAINED;
+    }
+
+    NodePlan plan(MaintainedNode node, Simulation simulation) throws NodeException, InterruptedException {
         NodeStatus status = operations.status(node.name());
         List<OpenFinding> findings = readiness(node);
         Optional<String> reboot = rebootReason(status, findings);
-        if (packages.isEmpty() && reboot.isEmpty() && request.command().isEmpty()) {
-            return new NodePlan(node, List.of(), packages, reboot, List.of(), List.of(), false, false);
+        Map<Remark, List<String>> remarks = new EnumMap<>(Remark.class);
+        remarks.put(Remark.KEPT_BACK, simulation.keptBack());
+        if (findings.stream().anyMatch(finding -> finding.faults().contains("no-proxmox-repository="))) {
+            remarks.put(
+                    Remark.WARNINGS,
+                    List.of("no Proxmox VE repository is enabled, so Proxmox VE gets no updates; see the check "
+                            + REPOSITORIES));
         }
-        ClusterStatus cluster = operations.cluster(node);
-        List<GuestMove> guests = GuestMove.of(cluster);
-        List<String> refusals = new ArrayList<>();
-        if (status.isController()) {
-            refusals.add(
-                    "holdfast is running on this node; run it on a machine outside the cluster, or exclude the node with --limit");
+        if (!hasWork(simulation, reboot)) {
+            return new NodePlan(
+                    node, List.of(), List.of(), List.of(), reboot, List.of(), List.of(), remarks, false, false);
         }
-        for (GuestMove move : guests) {
-            if (move.interrupts() && status.controllerGuests().contains(move.guest())) {
-                refusals.add(
-                        "holdfast is running in %s, which would be shut down; run it on a machine outside the cluster"
-                                .formatted(move.guest()));
-            } else {
-                move.refusal(request).ifPresent(refusals::add);
-            }
-        }
-        refusals.addAll(haRefusals(node, cluster.ha()));
-        boolean mayReboot = request.reboot() != MaintenanceRequest.Reboot.NEVER
-                || request.command().isPresent();
-        findings.stream()
-                .filter(finding -> finding.check().equals(MEMBER_LOGIN)
-                        || (mayReboot && finding.check().equals(BOOTS)))
-                .forEach(finding -> refusals.add(finding.describe()));
-        packages.forEach(change -> change.refusal().ifPresent(refusals::add));
+        HighAvailability ha = operations.cluster(node).ha();
+        GuestPlan guests = operations.guests(node, ha, request.localDisks());
+        remarks.put(Remark.STARTED_AT_BOOT, request.mayReboot() ? guests.startedAtBoot() : List.of());
+        boolean shutsDown = guests.moves().stream().anyMatch(move -> move.action() == GuestMove.Action.SHUTDOWN);
+        Blockers blockers = new Blockers(
+                node,
+                request,
+                status,
+                ha,
+                guests,
+                shutsDown ? operations.suspended(node.name()) : Map.of(),
+                !guests.locks().isEmpty()
+                        && !operations.tasks(node.withoutPeers()).isEmpty(),
+                findings,
+                simulation);
         return new NodePlan(
                 node,
-                guests,
-                packages,
+                guests.moves(),
+                simulation.changes(),
+                simulation.refusals().isEmpty() ? simulation.removals(request) : List.of(),
                 reboot,
                 osds(status.cephDaemons()),
-                refusals,
+                blockers.all(),
+                remarks,
                 status.quorumServer().isPresent(),
                 true);
     }
 
     List<OpenFinding> readiness(MaintainedNode node) throws NodeException, InterruptedException {
-        return operations.scan(node, Set.of(BOOTS, MEMBER_LOGIN, RUNNING)::contains);
+        return operations.scan(
+                node,
+                check -> Set.of(BOOTS, MEMBER_LOGIN, RUNNING).contains(check)
+                        || (request.upgrade() && check.equals(REPOSITORIES)));
     }
 
     /** If it is unknown whether the installed versions are running, a reboot is the only way to be sure. */
@@ -107,18 +125,6 @@ record Gate(Operations operations, MaintenanceRequest request) {
         return daemons.stream()
                 .filter(daemon -> daemon.matches("osd\\.\\d+"))
                 .sorted()
-                .toList();
-    }
-
-    private static List<String> haRefusals(MaintainedNode node, HighAvailability ha) {
-        if (ha.disarmed() && !ha.services().isEmpty()) {
-            return List.of("HA is disarmed and moves no guests; arm it first: ha-manager crm-command arm-ha");
-        }
-        return ha.on(node.member()).stream()
-                .filter(service -> service.state().equals("error"))
-                .map(service ->
-                        "HA resource %s is in state error, so HA will not move it; disable it first: ha-manager set %s --state disabled"
-                                .formatted(service.id(), Shell.word(service.id())))
                 .toList();
     }
 }

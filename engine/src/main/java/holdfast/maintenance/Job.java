@@ -11,8 +11,17 @@ public sealed interface Job {
 
     String command();
 
-    /** Upgrades all packages, and keeps modified configuration files. */
-    record Upgrade() implements Job {
+    /** How long the job waits for a guest to shut down. */
+    default Duration shutdownLimit() {
+        return Duration.ZERO;
+    }
+
+    /**
+     * Upgrades all packages, and keeps modified configuration files.
+     *
+     * @param removes whether the simulation had a removal; if not, apt refuses any
+     */
+    record Upgrade(boolean removes) implements Job {
         @Override
         public String name() {
             return "upgrade";
@@ -21,7 +30,8 @@ public sealed interface Job {
         @Override
         public String command() {
             return "DEBIAN_FRONTEND=noninteractive APT_LISTCHANGES_FRONTEND=none NEEDRESTART_MODE=l apt-get -q -y"
-                    + " -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold dist-upgrade";
+                    + " -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold"
+                    + (removes ? "" : " --no-remove") + " dist-upgrade";
         }
     }
 
@@ -34,19 +44,26 @@ public sealed interface Job {
 
         @Override
         public String command() {
-            // Replicated disks are local, and only guests with shared or replicated disks are migrated.
+            // Replicated disks are local too. The gate has refused other local disks, unless they may be copied.
             return "%s %s %s"
                     .formatted(
                             tool(guest, "migrate"),
                             Shell.quote(member),
                             guest.startsWith("ct:")
                                     ? "--restart 1 --timeout " + shutdownLimit.toSeconds()
-                                    : "--online 1 --with-local-disks 1");
+                                    : "--online 1 --with-local-disks 1 " + conntrack());
+        }
+
+        /** Keeps the VM's connections open in the firewall if both members support that, as the web interface does. */
+        private String conntrack() {
+            return """
+                    $(for member in localhost %s; do pvesh get "/nodes/$member/capabilities/qemu/migration" --output-format json; done 2>&1 \
+                    | grep -cE '"has-dbus-vmstate":(1|true)' | sed -n 's/^2$/--with-conntrack-state 1/p')""".formatted(Shell.quote(member));
         }
     }
 
     /** Shuts down a guest; with {@code force}, it is powered off after the limit. */
-    record Shutdown(String guest, Duration limit, boolean force) implements Job {
+    record Shutdown(String guest, Duration shutdownLimit, boolean force) implements Job {
         @Override
         public String name() {
             return "shutdown-" + id(guest);
@@ -55,7 +72,7 @@ public sealed interface Job {
         @Override
         public String command() {
             return "%s --timeout %d --forceStop %d"
-                    .formatted(tool(guest, "shutdown"), limit.toSeconds(), force ? 1 : 0);
+                    .formatted(tool(guest, "shutdown"), shutdownLimit.toSeconds(), force ? 1 : 0);
         }
     }
 
@@ -76,7 +93,8 @@ public sealed interface Job {
         return "%s %s %d".formatted(guest.startsWith("ct:") ? "pct" : "qm", action, id(guest));
     }
 
-    private static long id(String guest) {
+    /** The number of a guest such as {@code vm:100}. */
+    static long id(String guest) {
         return Long.parseLong(guest.substring(guest.indexOf(':') + 1));
     }
 }

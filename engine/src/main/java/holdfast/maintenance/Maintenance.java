@@ -23,6 +23,7 @@ public final class Maintenance {
     private final Pacing pacing;
     private final int forks;
     private final Map<String, NodeOutcome> outcomes = new ConcurrentHashMap<>();
+    private volatile boolean paused;
 
     /** Receives the progress. Called from several threads. */
     public interface Listener {
@@ -53,7 +54,7 @@ public final class Maintenance {
         return Parallel.map(8, nodes, new Gate(operations, request)::preview);
     }
 
-    /** Returns the plans of the clusters in which no node is refused. */
+    /** Returns the plans of the clusters in which no node is refused. A node with an unfinished upgrade comes first. */
     public static List<NodePlan> possible(List<NodePlan> plans) {
         Set<String> refused = plans.stream()
                 .filter(plan -> !plan.refusals().isEmpty())
@@ -61,6 +62,7 @@ public final class Maintenance {
                 .collect(Collectors.toSet());
         return plans.stream()
                 .filter(plan -> plan.hasWork() && !refused.contains(plan.node().name()))
+                .sorted(Comparator.comparing(plan -> plan.packages().stream().noneMatch(PackageChange::isUnfinished)))
                 .toList();
     }
 
@@ -76,7 +78,10 @@ public final class Maintenance {
         // A QDevice server and a member that it serves could each pass the gate just before the other goes down.
         Map<Boolean, List<MaintainedNode>> serving =
                 state.nodes().stream().collect(Collectors.partitioningBy(this::clusterServesQuorum));
-        runLanes(forks, serving.getOrDefault(false, List.of()), mayProceed);
+        runLanes(
+                state.request().pause() == MaintenanceRequest.Pause.NEVER ? forks : 1,
+                serving.getOrDefault(false, List.of()),
+                mayProceed);
         runLanes(1, serving.getOrDefault(true, List.of()), mayProceed);
         return state.nodes().stream().map(this::outcome).toList();
     }
@@ -112,8 +117,8 @@ public final class Maintenance {
                 .toList()) {
             if (!hasFailed(node)) {
                 NodeOutcome.Status status = finish(maintain(node)).status();
-                if (status == NodeOutcome.Status.DONE || status == NodeOutcome.Status.STOPPED) {
-                    return status == NodeOutcome.Status.DONE;
+                if (paused || status == NodeOutcome.Status.DONE || status == NodeOutcome.Status.STOPPED) {
+                    return status != NodeOutcome.Status.STOPPED;
                 }
             }
         }
@@ -130,6 +135,16 @@ public final class Maintenance {
 
     private NodeOutcome notStarted(MaintainedNode node) {
         return NodeOutcome.of(node, NodeOutcome.Status.NOT_STARTED, state.checkpoint(node.name()), List.of());
+    }
+
+    /** Returns why no further node is started in this run. */
+    private List<String> postponement() {
+        if (paused) {
+            return List.of("the run is paused");
+        }
+        return state.request().deadline().filter(pacing.now()::isAfter).isPresent()
+                ? List.of("the deadline has passed")
+                : List.of();
     }
 
     private NodeOutcome outcome(MaintainedNode node) {
@@ -150,27 +165,48 @@ public final class Maintenance {
                 machine.abort();
                 return NodeOutcome.of(node, NodeOutcome.Status.ABORTED, tracker.state(), List.of());
             }
-            if (state.step(node) != Step.DONE) {
-                machine.run();
+            if (state.step(node) != Step.DONE
+                    && (state.step(node) != Step.GATE || postponement().isEmpty())) {
+                machine.run(() -> postponement().isEmpty());
             }
-            boolean unchanged = tracker.state().has(Checkpoint.Key.UNCHANGED);
-            return NodeOutcome.of(
-                    node,
-                    unchanged ? NodeOutcome.Status.UNCHANGED : NodeOutcome.Status.DONE,
-                    tracker.state(),
-                    List.of());
+            return ended(node, tracker.state());
         } catch (StopException | NodeException e) {
             reason = String.valueOf(e.getMessage());
         } catch (InterruptedException e) {
-            reason = "interrupted";
+            reason = "interrupted\n" + String.join("\n", OperatorCommand.stillRunning(state.origin()));
         } catch (RuntimeException e) {
             // Other clusters continue, and the operator must still learn what is set on this one.
             reason = "internal error: " + e;
         }
         NodeOutcome.Status status =
                 tracker.state().step() == Step.GATE ? NodeOutcome.Status.REFUSED : NodeOutcome.Status.STOPPED;
-        NodeOutcome outcome =
-                NodeOutcome.of(node, status, tracker.state(), reason.lines().toList());
+        return withLock(
+                NodeOutcome.of(node, status, tracker.state(), reason.lines().toList()));
+    }
+
+    /** Returns the outcome for a node whose steps have ended without an error, and begins a pause if one is due. */
+    private NodeOutcome ended(MaintainedNode node, Checkpoint reached) {
+        if (reached.step() == Step.GATE) {
+            return NodeOutcome.of(node, NodeOutcome.Status.NOT_STARTED, reached, postponement());
+        }
+        if (reached.step() != Step.DONE) {
+            paused = true;
+            return withLock(NodeOutcome.of(
+                    node,
+                    NodeOutcome.Status.PAUSED,
+                    reached,
+                    List.of("the node is drained, and may be shut down or rebooted now")));
+        }
+        if (reached.has(Checkpoint.Key.UNCHANGED)) {
+            return NodeOutcome.of(node, NodeOutcome.Status.UNCHANGED, reached, List.of());
+        }
+        if (state.step(node) != Step.DONE && state.request().pause() == MaintenanceRequest.Pause.DONE) {
+            paused = true;
+        }
+        return NodeOutcome.of(node, NodeOutcome.Status.DONE, reached, List.of());
+    }
+
+    private NodeOutcome withLock(NodeOutcome outcome) {
         return keepsLock(outcome) ? outcome.alsoSet("the maintenance lock") : outcome;
     }
 

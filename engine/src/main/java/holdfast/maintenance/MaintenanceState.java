@@ -42,8 +42,8 @@ public final class MaintenanceState {
                                     Checkpoint.Key.NODE,
                                     Stream.concat(Stream.of(node.member(), node.cluster()), node.peers().stream())
                                             .toList())
-                            .with(Checkpoint.Key.QUORUM_SERVER, plan.servesQuorum() ? List.of("true") : List.of())
-                            .with(Checkpoint.Key.APPROVED, plan.interrupted()));
+                            .with(Checkpoint.Key.QUORUM_SERVER, plan.servesQuorum())
+                            .with(Checkpoint.Key.APPROVED, plan.approvals()));
         }
         return new MaintenanceState(checkpoints);
     }
@@ -138,7 +138,7 @@ public final class MaintenanceState {
                 RUN,
                 request.addTo(checkpoint(RUN))
                         .with(Checkpoint.Key.ATTEMPT, List.of(String.valueOf(attempt() + 1)))
-                        .with(Checkpoint.Key.ABORTED, abort ? List.of("true") : List.of()));
+                        .with(Checkpoint.Key.ABORTED, abort));
         return new MaintenanceState(next);
     }
 

@@ -2,31 +2,33 @@ package holdfast.maintenance;
 
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
-import holdfast.text.Plural;
+import holdfast.quorum.Headroom;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** The state machine for one node. It continues from any checkpoint, because each step first reads the actual state. */
 final class NodeMaintenance {
 
-    /** How long a node may take after its return to pass its checks, such as to synchronize its clock. */
-    private static final Duration SETTLING = Duration.ofMinutes(3);
-
     private static final Duration RESTARTING = Duration.ofMinutes(1);
-
-    /** An older simulation is repeated, because a timer may have updated the package lists. */
-    private static final Duration SIMULATION_AGE = Duration.ofMinutes(2);
 
     private final MaintainedNode node;
     private final MaintenanceRequest request;
     private final Operations operations;
     private final NodeTracker tracker;
     private final Gate gate;
-    private final GuestMover guests;
+    private final JobRunner jobs;
+    private final HaMaintenance ha;
+    private final GuestDrain drain;
+    private final GuestReturn guests;
+    private final Upgrader upgrader;
+    private final NodeComparison comparison;
+    private final FindingComparison findings;
 
     NodeMaintenance(MaintainedNode node, MaintenanceRequest request, Operations operations, NodeTracker tracker) {
         this.node = node;
@@ -34,42 +36,99 @@ final class NodeMaintenance {
         this.operations = operations;
         this.tracker = tracker;
         this.gate = new Gate(operations, request);
-        this.guests = new GuestMover(node, request, operations, tracker);
+        this.jobs = new JobRunner(operations, tracker);
+        this.ha = new HaMaintenance(node, operations, tracker);
+        this.drain = new GuestDrain(node, request, operations, tracker);
+        this.guests = new GuestReturn(node, request, operations, tracker);
+        this.upgrader = new Upgrader(node, request, operations, tracker);
+        this.comparison = new NodeComparison(node, request, operations, tracker);
+        this.findings = new FindingComparison(node, request, operations, tracker);
     }
 
-    /** Performs the remaining steps. */
-    void run() throws StopException, InterruptedException, NodeException {
+    /**
+     * Performs the remaining steps. It ends at {@link Step#NOOUT} for a pause.
+     *
+     * @param mayStart checked after the gate, which may have waited for long; if false, it ends at {@link Step#GATE}
+     */
+    void run(BooleanSupplier mayStart) throws StopException, InterruptedException, NodeException {
         lock();
+        Step resumed = tracker.state().step();
+        if (resumed.holdsNode()) {
+            acceptChanges();
+        }
+        if (resumed == Step.CLEAR || resumed == Step.MOVE_BACK) {
+            comparison.require();
+        }
         while (tracker.state().step() != Step.DONE) {
             Step step = tracker.state().step();
             switch (step) {
                 case GATE -> {
                     if (!passGate()) {
                         tracker.save(tracker.state()
-                                .with(Checkpoint.Key.UNCHANGED, List.of("true"))
+                                .with(Checkpoint.Key.UNCHANGED, true)
                                 .at(Step.DONE));
                         return;
                     }
+                    if (!mayStart.getAsBoolean()) {
+                        return;
+                    }
                 }
-                case DRAIN -> guests.drain();
-                case NOOUT -> setNoout();
-                case UPGRADE -> upgrade();
+                case DRAIN -> {
+                    drain.drain();
+                    if (tracker.state().guests().stream()
+                            .anyMatch(move -> move.action() == GuestMove.Action.SHUTDOWN)) {
+                        comparison.deferStoragesOfGuests();
+                    }
+                }
+                case NOOUT -> {
+                    setNoout();
+                    if (request.pause() == MaintenanceRequest.Pause.DRAINED
+                            && !tracker.state().has(Checkpoint.Key.PAUSED)) {
+                        awaitSafe();
+                        tracker.save(tracker.state().with(Checkpoint.Key.PAUSED, true));
+                        return;
+                    }
+                }
+                case UPGRADE -> {
+                    if (request.upgrade()) {
+                        upgrader.upgrade(this::awaitSafe);
+                    }
+                }
                 case RUN -> runCommand();
                 case REBOOT -> reboot();
-                case REJOIN -> rejoin();
+                case REJOIN -> {
+                    rejoin();
+                    comparison.require();
+                }
                 case CLEAR -> {
                     clearNoout();
-                    clearHaMaintenance(true);
+                    guests.requireSpaceForHa();
+                    ha.disable(true);
                 }
-                case MOVE_BACK -> guests.moveBack();
-                case SCAN -> scan();
+                case MOVE_BACK -> {
+                    guests.moveBack();
+                    comparison.requireStoragesOfGuests();
+                    guests.report();
+                }
+                case SCAN -> findings.require();
                 case DONE -> throw new IllegalStateException();
             }
             tracker.save(tracker.state().at(step.next()));
         }
     }
 
-    /** Clears what holdfast set. The guests return only to a node that is up. */
+    private void acceptChanges() throws StopException, InterruptedException {
+        if (request.acceptChanges()) {
+            // Interfaces and storages of a node that is still booting, and packages of a running upgrade, are no
+            // changes.
+            tracker.await(() -> operations.status(node.name()).notUp());
+            jobs.awaitEarlier(List.of(node.name()));
+            comparison.accept();
+            guests.accept();
+        }
+    }
+
+    /** Clears what holdfast set. The guests return only to a node that is up, and that works as before. */
     void abort() throws StopException, InterruptedException, NodeException {
         if (!tracker.state().step().holdsNode()) {
             return;
@@ -78,16 +137,29 @@ final class NodeMaintenance {
         tracker.announce("abort the maintenance at this step");
         boolean reachable = isUp();
         if (reachable) {
-            guests.awaitJobs(List.of(node.name()));
-            guests.awaitQueuedRequests();
+            jobs.awaitEarlier(List.of(node.name()));
+            drain.awaitQueuedRequests();
+            acceptChanges();
         }
-        boolean hadHaMaintenance = tracker.state().has(Checkpoint.Key.HA_MAINTENANCE);
+        boolean hadHaMaintenance = ha.isOwn();
+        boolean hasGuests = tracker.state().has(Checkpoint.Key.GUESTS);
         tracker.save(tracker.state().at(Step.CLEAR));
         clearNoout();
+        List<String> differences =
+                reachable ? comparison.remaining(Collections.min(List.of(RESTARTING, request.waitLimit()))) : List.of();
+        if (hasGuests && !differences.isEmpty()) {
+            // The end of its maintenance mode would return HA's guests.
+            tracker.save(tracker.state().at(hadHaMaintenance ? Step.CLEAR : Step.MOVE_BACK));
+            throw new StopException(String.join("\n", differences) + "\n" + NodeComparison.ADVICE);
+        }
+        tracker.add(Checkpoint.Key.DIFFERENCES, differences);
+        if (reachable && hadHaMaintenance) {
+            guests.requireSpaceForHa();
+        }
         // The cluster's state cannot be read while any member is down, and that must not keep the lock.
-        clearHaMaintenance(false);
+        ha.disable(false);
         tracker.save(tracker.state().at(Step.MOVE_BACK));
-        if (tracker.state().has(Checkpoint.Key.GUESTS)) {
+        if (hasGuests) {
             if (!reachable) {
                 throw new StopException(
                         "the node is not up, so its guests were not returned; abort again when it is up");
@@ -98,9 +170,12 @@ final class NodeMaintenance {
                 return cluster.faults().isEmpty() ? cluster.haActivity() : cluster.faults();
             });
             if (hadHaMaintenance) {
-                awaitEndOfHaMaintenance();
+                ha.awaitMode(false);
             }
             guests.moveBack();
+        }
+        if (reachable) {
+            guests.report();
         }
         tracker.save(tracker.state().at(Step.GATE));
     }
@@ -136,38 +211,60 @@ final class NodeMaintenance {
 
     private boolean passGate() throws StopException, InterruptedException, NodeException {
         tracker.announce("check the node and its cluster");
-        guests.awaitJobs(node.members());
-        List<PackageChange> packages = request.upgrade() ? operations.simulate(node.name(), false) : List.of();
-        if (!tracker.retry(() -> gate.plan(node, packages)).hasWork()) {
+        jobs.awaitEarlier(node.members());
+        Simulation simulation = request.upgrade() ? upgrader.simulate() : Simulation.NOTHING;
+        if (!tracker.retry(() -> gate.hasWork(node, simulation))) {
+            tracker.save(Checkpoint.Key.KEPT_BACK, simulation.keptBack());
             return false;
         }
-        List<OpenFinding> findings = tracker.retry(() -> operations.scan(node, check -> true));
-        tracker.await(() -> {
-            List<String> tasks = operations.tasks(node);
-            return tasks.isEmpty() ? gate.unready(node) : tasks;
-        });
-        NodePlan plan = tracker.retry(() -> gate.plan(node, packages));
+        List<OpenFinding> before = findings.before();
+        NodePlan plan = awaitPlan(simulation);
         StopException.throwIfAny(plan.refusals());
-        StopException.throwIfAny(plan.interrupted().stream()
-                .filter(guest -> !tracker.state().get(Checkpoint.Key.APPROVED).contains(guest))
-                .map(
-                        "the confirmed plan did not include this action, which is now needed: %s; start a new run"
-                                ::formatted)
+        StopException.throwIfAny(upgrader.refusals(simulation));
+        StopException.throwIfAny(unapproved(plan)
+                .map(move -> "the confirmed plan did not include this action, which is now needed: %s; start a new run"
+                        .formatted(move.approval()))
                 .toList());
         NodeStatus status = status();
-        tracker.save(tracker.state()
+        tracker.save(comparison
+                .record(FindingComparison.record(tracker.state(), before))
                 .with(
                         Checkpoint.Key.GUESTS,
                         plan.guests().stream().map(GuestMove::text).toList())
+                .with(
+                        Checkpoint.Key.SUSPENDED,
+                        plan.guests().isEmpty()
+                                ? List.of()
+                                : tracker.retry(() -> operations.suspended(node.name()))
+                                        .keySet())
                 .with(Checkpoint.Key.FAILED_UNITS, status.failedUnits())
                 .with(Checkpoint.Key.CEPH_DAEMONS, status.cephDaemons())
-                .with(
-                        Checkpoint.Key.FINDINGS,
-                        findings.stream()
-                                .filter(OpenFinding::severe)
-                                .map(OpenFinding::key)
-                                .toList()));
+                .with(Checkpoint.Key.WARNINGS, plan.remarks().getOrDefault(Remark.WARNINGS, List.of())));
         return true;
+    }
+
+    /** The reboot of the previous member can have failed a replication job, which is repeated after some minutes. */
+    private NodePlan awaitPlan(Simulation simulation) throws StopException, InterruptedException {
+        List<NodePlan> plans = new ArrayList<>();
+        tracker.await(() -> {
+            List<String> tasks = operations.tasks(node);
+            List<String> unready = tasks.isEmpty() ? gate.unready(node) : tasks;
+            if (!unready.isEmpty()) {
+                return unready;
+            }
+            plans.addFirst(gate.plan(node, simulation));
+            return unapproved(plans.getFirst())
+                    .filter(move -> move.detail().contains(Headroom.REPLICA))
+                    .map(move -> "%s cannot move: %s; see pvesr status".formatted(move.guest(), move.detail()))
+                    .toList();
+        });
+        return plans.getFirst();
+    }
+
+    private Stream<GuestMove> unapproved(NodePlan plan) {
+        return plan.guests().stream()
+                .filter(move -> move.interrupts()
+                        && !tracker.state().get(Checkpoint.Key.APPROVED).contains(move.approval()));
     }
 
     private NodeStatus status() throws StopException, InterruptedException {
@@ -178,7 +275,7 @@ final class NodeMaintenance {
     private void awaitSafe() throws StopException, InterruptedException, NodeException {
         tracker.await(() -> operations.status(node.name()).notUp());
         if (!status().guests().isEmpty()) {
-            guests.drain();
+            drain.drain();
         }
         // One condition, so that no pause separates these queries from each other or from the action.
         tracker.await(() -> {
@@ -188,7 +285,7 @@ final class NodeMaintenance {
                 unmet.addAll(operations.obstacles(node));
             }
             NodeStatus status = operations.status(node.name());
-            GuestMover.refuseStarted(status.guests());
+            GuestDrain.refuseStarted(status.guests());
             unmet.addAll(status.neededElsewhere());
             return unmet;
         });
@@ -210,50 +307,13 @@ final class NodeMaintenance {
         }
     }
 
-    private void upgrade() throws StopException, InterruptedException, NodeException {
-        if (!request.upgrade()) {
-            return;
-        }
-        guests.awaitJobs(List.of(node.name()));
-        List<PackageChange> packages;
-        Instant simulated;
-        do {
-            packages = operations.simulate(node.name(), false);
-            simulated = tracker.now();
-            StopException.throwIfAny(packages.stream()
-                    .flatMap(change -> change.refusal().stream())
-                    .toList());
-            awaitSafe();
-        } while (tracker.now().isAfter(simulated.plus(SIMULATION_AGE))
-                && !packages.equals(operations.simulate(node.name(), false)));
-        tracker.announce("upgrade " + Plural.count(packages.size(), "package"));
-        try {
-            guests.finish(node.name(), new Job.Upgrade());
-        } catch (StopException e) {
-            // A failed upgrade may have changed some packages.
-            try {
-                savePackages(operations.upgraded(node.name()));
-            } catch (NodeException unreadable) {
-                e.addSuppressed(unreadable);
-            }
-            throw e;
-        }
-        savePackages(tracker.retry(() -> operations.upgraded(node.name())));
-    }
-
-    private void savePackages(List<PackageChange> changes) throws StopException {
-        tracker.save(
-                Checkpoint.Key.PACKAGES,
-                changes.stream().map(PackageChange::text).toList());
-    }
-
     private void runCommand() throws StopException, InterruptedException, NodeException {
         if (request.command().isEmpty()) {
             return;
         }
         awaitSafe();
         tracker.announce("run " + request.command().get());
-        int exit = operations.runCommand(node, request.command().get());
+        int exit = operations.runCommand(node, request.command().get(), tracker.pacing());
         if (exit != 0) {
             throw new StopException("the command exited with status %d; a resumed run starts it again".formatted(exit));
         }
@@ -269,19 +329,23 @@ final class NodeMaintenance {
         if (!before.isEmpty() && !before.contains(status.bootId())) {
             return;
         }
-        List<OpenFinding> findings = tracker.retry(() -> gate.readiness(node));
-        Optional<String> reason = gate.rebootReason(status, findings);
+        List<OpenFinding> readiness = tracker.retry(() -> gate.readiness(node));
+        Optional<String> reason = gate.rebootReason(status, readiness);
         if (reason.isEmpty() && before.isEmpty()) {
             tracker.announce("no reboot is needed");
             return;
         }
         // The upgrade may have damaged the boot configuration.
-        StopException.throwIfAny(findings.stream()
+        StopException.throwIfAny(readiness.stream()
                 .filter(finding -> finding.check().equals(Gate.BOOTS))
                 .map(OpenFinding::describe)
                 .toList());
+        Optional<String> kernel =
+                tracker.retry(() -> operations.kernels(node.name())).next();
         awaitSafe();
-        tracker.save(Checkpoint.Key.BOOT_ID, List.of(status.bootId()));
+        tracker.save(tracker.state()
+                .with(Checkpoint.Key.BOOT_ID, List.of(status.bootId()))
+                .with(Checkpoint.Key.KERNEL, kernel.stream().toList()));
         tracker.announce("reboot" + reason.map(" (%s)"::formatted).orElse(""));
         operations.reboot(node.name(), status.bootId());
         tracker.await(() -> {
@@ -339,32 +403,5 @@ final class NodeMaintenance {
             operations.setNoout(node, osds, false);
             tracker.save(Checkpoint.Key.NOOUT, List.of());
         }
-    }
-
-    private void clearHaMaintenance(boolean confirm) throws StopException, InterruptedException, NodeException {
-        if (tracker.state().has(Checkpoint.Key.HA_MAINTENANCE)) {
-            tracker.announce("disable HA maintenance mode");
-            operations.setHaMaintenance(node, false);
-            if (confirm) {
-                awaitEndOfHaMaintenance();
-            }
-            tracker.save(Checkpoint.Key.HA_MAINTENANCE, List.of());
-        }
-    }
-
-    private void awaitEndOfHaMaintenance() throws StopException, InterruptedException {
-        tracker.await(() -> operations.cluster(node).ha().inMaintenance(node.member())
-                ? List.of("HA has not processed the request yet")
-                : List.of());
-    }
-
-    private void scan() throws StopException, InterruptedException {
-        tracker.announce("scan the node and its cluster");
-        tracker.await(
-                SETTLING.compareTo(request.waitLimit()) < 0 ? SETTLING : request.waitLimit(),
-                () -> operations.scan(node, check -> true).stream()
-                        .filter(finding -> finding.isNew(tracker.state().get(Checkpoint.Key.FINDINGS)))
-                        .map(finding -> "new finding: " + finding.describe())
-                        .toList());
     }
 }

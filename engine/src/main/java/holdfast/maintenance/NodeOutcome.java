@@ -3,6 +3,7 @@ package holdfast.maintenance;
 import holdfast.journal.Entry;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -10,7 +11,7 @@ import java.util.stream.Stream;
  * The result of a run for one node.
  *
  * @param step the step at which it stopped, or {@link Step#DONE}
- * @param reasons why it stopped
+ * @param reasons why it stopped; for a node that was not started, the pause or deadline that postponed it
  * @param stillSet what holdfast has set and not cleared
  * @param packages the packages that changed
  */
@@ -21,6 +22,7 @@ public record NodeOutcome(
         List<String> reasons,
         List<String> stillSet,
         List<PackageChange> packages,
+        Map<Remark, List<String>> remarks,
         boolean rebooted) {
 
     private static final String STOP = "stopped";
@@ -34,6 +36,8 @@ public record NodeOutcome(
         REFUSED,
         /** A step failed or was interrupted. */
         STOPPED,
+        /** The node is drained, and waits for the operator. */
+        PAUSED,
         NOT_STARTED,
         /** Everything that holdfast had set was cleared. */
         ABORTED
@@ -49,11 +53,22 @@ public record NodeOutcome(
                 state.get(Checkpoint.Key.PACKAGES).stream()
                         .map(PackageChange::parse)
                         .toList(),
+                Map.of(
+                        Remark.GUEST_CHANGES, state.get(Checkpoint.Key.GUEST_CHANGES),
+                        Remark.DIFFERENCES, state.get(Checkpoint.Key.DIFFERENCES),
+                        Remark.KEPT_BACK, state.get(Checkpoint.Key.KEPT_BACK),
+                        Remark.NEW_FILES, state.get(Checkpoint.Key.NEW_FILES),
+                        Remark.WARNINGS, state.get(Checkpoint.Key.WARNINGS)),
                 state.has(Checkpoint.Key.BOOT_ID) && state.step().compareTo(Step.REBOOT) > 0);
     }
 
     public boolean failed() {
         return status == Status.REFUSED || status == Status.STOPPED;
+    }
+
+    /** Whether only {@code --pause} or {@code --deadline} keeps the node from being done. */
+    public boolean isPaused() {
+        return status == Status.PAUSED || (status == Status.NOT_STARTED && !reasons.isEmpty());
     }
 
     NodeOutcome alsoSet(String what) {
@@ -64,6 +79,7 @@ public record NodeOutcome(
                 reasons,
                 Stream.concat(stillSet.stream(), Stream.of(what)).toList(),
                 packages,
+                remarks,
                 rebooted);
     }
 
@@ -83,8 +99,8 @@ public record NodeOutcome(
                         at, node.name(), Entry.State.APPLIED, "the abort cleared what the maintenance had set");
             case UNCHANGED -> new Entry.Finished(at, node.name(), Entry.State.UNCHANGED, "");
             case REFUSED -> new Entry.Finished(at, node.name(), Entry.State.REFUSED, why);
-            case NOT_STARTED -> new Entry.Finished(at, node.name(), Entry.State.NOT_TOUCHED, "");
-            case STOPPED ->
+            case NOT_STARTED -> new Entry.Finished(at, node.name(), Entry.State.NOT_TOUCHED, why);
+            case STOPPED, PAUSED ->
                 new Entry.Step(
                         at,
                         node.name(),

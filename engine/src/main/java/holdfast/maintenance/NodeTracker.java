@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 
 /** Records one node's progress in the journal, reports it, and waits for conditions. */
@@ -57,6 +58,16 @@ final class NodeTracker {
         save(state.with(key, values));
     }
 
+    void add(Checkpoint.Key key, Collection<String> values) throws StopException {
+        if (!values.isEmpty()) {
+            save(state.adding(key, values));
+        }
+    }
+
+    Pacing pacing() {
+        return pacing;
+    }
+
     /** Records and reports an action that is about to start. */
     void announce(String action) throws StopException, InterruptedException {
         pacing.checkInterrupt();
@@ -85,6 +96,18 @@ final class NodeTracker {
 
     void await(Condition condition) throws StopException, InterruptedException {
         await(limit, condition);
+    }
+
+    /** Also allows for a shutdown that may take longer than other conditions. */
+    void awaitShutdown(Duration shutdownLimit, Condition condition) throws StopException, InterruptedException {
+        await(
+                shutdownLimit.isZero() ? limit : Collections.max(List.of(limit, shutdownLimit.plusMinutes(1))),
+                condition);
+    }
+
+    /** Waits until this time. */
+    void sleepUntil(Instant end, String reason) throws StopException, InterruptedException {
+        await(Duration.between(now(), end).plusMinutes(1), () -> now().isBefore(end) ? List.of(reason) : List.of());
     }
 
     /** Polls until the condition holds. A node that cannot be read does not meet any condition. */

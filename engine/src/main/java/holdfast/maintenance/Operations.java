@@ -1,16 +1,47 @@
 package holdfast.maintenance;
 
 import holdfast.node.NodeException;
+import holdfast.proxmox.HighAvailability;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Everything that maintenance reads from and does to nodes. Every change can safely be repeated. */
 public interface Operations {
 
+    /** In place of a member's name, the node that is queried. */
+    String LOCALHOST = "localhost";
+
     NodeStatus status(String node) throws NodeException;
 
     ClusterStatus cluster(MaintainedNode node) throws NodeException, InterruptedException;
+
+    /** Decides what happens to the node's guests. */
+    GuestPlan guests(MaintainedNode node, HighAvailability ha, boolean copiesDisks)
+            throws NodeException, InterruptedException;
+
+    /** Returns the state of each VM that has a process but is not running, such as {@code paused}. */
+    Map<String, String> suspended(String node) throws NodeException;
+
+    /** Returns the full size of a VM's local disks, by storage. */
+    Map<String, Long> localDisks(String node, String vm) throws NodeException, InterruptedException;
+
+    /** Returns a member's active storages, each with the bytes that copied disks may take. */
+    Map<String, Long> storages(String node, String member) throws NodeException;
+
+    /** Returns the rows {@code up NAME}, {@code carrier NAME} and {@code port NAME MASTER} of the configured interfaces. */
+    Set<String> interfaces(String node) throws NodeException;
+
+    /** Returns the packages that are not fully installed. */
+    Set<String> unfinished(String node) throws NodeException;
+
+    Kernels kernels(String node) throws NodeException;
+
+    /** Returns the resources that HA has failed to move within this time. */
+    Set<String> haFailures(MaintainedNode node, Duration within) throws NodeException;
 
     /** Returns why quorum or Ceph would not survive without the node. Another absent member is also a reason. */
     List<String> obstacles(MaintainedNode node) throws NodeException, InterruptedException;
@@ -26,10 +57,13 @@ public interface Operations {
      *
      * @param readOnly whether to download into a temporary directory, which leaves the node unchanged
      */
-    List<PackageChange> simulate(String node, boolean readOnly) throws NodeException;
+    Simulation simulate(String node, boolean readOnly) throws NodeException;
 
     /** Returns the packages that have changed since this maintenance first started an upgrade on the node. */
     List<PackageChange> upgraded(String node) throws NodeException;
+
+    /** Returns the new {@code .dpkg-dist} and {@code .ucf-dist} files since then. */
+    List<String> newFiles(String node) throws NodeException;
 
     /** Returns the other run that holds the cluster's lock, if any. */
     Optional<String> lockHolder(MaintainedNode node) throws NodeException;
@@ -54,7 +88,7 @@ public interface Operations {
     Optional<JobResult> result(String node, Job job) throws NodeException;
 
     /** Runs the operator's command on the controller, and returns its exit status. */
-    int runCommand(MaintainedNode node, String command) throws NodeException, InterruptedException;
+    int runCommand(MaintainedNode node, String command, Pacing pacing) throws NodeException, InterruptedException;
 
     /** Reboots the node, unless its boot ID has already changed. */
     void reboot(String node, String bootId) throws NodeException;

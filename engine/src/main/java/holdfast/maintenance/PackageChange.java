@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * A package that an upgrade installs, replaces or removes.
  *
  * @param before the installed version; empty for a new package
- * @param after the new version; empty for a removed package
+ * @param after the new version; empty for a removed package, and the same for one that is only configured
  */
 public record PackageChange(String name, String before, String after) {
 
@@ -98,12 +98,24 @@ public record PackageChange(String name, String before, String after) {
         return version.replaceFirst("^\\d+:", "").replaceFirst("\\D.*", "");
     }
 
+    /** Whether an earlier upgrade left the package unconfigured. */
+    boolean isUnfinished() {
+        return before.equals(after);
+    }
+
+    /** Whether the operator must see it even in a short list. */
+    public boolean needsAttention() {
+        return after.isEmpty() || isUnfinished();
+    }
+
     public String describe() {
         return before.isEmpty()
                 ? "%s %s (new)".formatted(name, after)
                 : after.isEmpty()
                         ? "%s %s (removed)".formatted(name, before)
-                        : "%s %s -> %s".formatted(name, before, after);
+                        : isUnfinished()
+                                ? "%s %s (not fully installed)".formatted(name, before)
+                                : "%s %s -> %s".formatted(name, before, after);
     }
 
     String text() {

@@ -4,9 +4,12 @@ import holdfast.check.Check;
 import holdfast.inventory.Assignment;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
+import holdfast.probe.Perl;
 import holdfast.probe.Probe;
+import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
-import holdfast.process.Subprocess;
+import holdfast.probe.Sections;
+import holdfast.proxmox.HighAvailability;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
 import holdfast.run.Progress;
@@ -24,19 +27,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
-/** Performs the operations on real nodes. Each uses a new connection, because nodes restart in between. */
+/** Performs the operations on real nodes. */
 public final class SshOperations implements Operations {
 
-    private static final String SCRIPT = ScriptFile.beside(SshOperations.class, "maintain.sh");
-    private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final Probe<Set<String>> INTERFACES = Probe.command(
+            "maintenance.interfaces",
+            Perl.command(ScriptFile.beside(SshOperations.class, "interfaces.pl")),
+            Duration.ofSeconds(20),
+            output -> Sections.parse(output.stdout())
+                    .finished()
+                    .required("working")
+                    .lines()
+                    .filter(line -> !line.isEmpty())
+                    .collect(Collectors.toSet()));
+
     private static final Duration APT_LIMIT = Duration.ofMinutes(10);
     private static final int LOCKED = 3;
 
@@ -49,6 +61,8 @@ public final class SshOperations implements Operations {
     private final ClusterReader clusters;
     private final Settings settings;
     private final Probe<NodeStatus> status;
+    private final NodeShell shell;
+    private final GuestPlanner planner;
 
     /**
      * The settings of one maintenance.
@@ -62,6 +76,7 @@ public final class SshOperations implements Operations {
             String holder,
             Controller controller,
             List<Check<?>> checks,
+            Probe<Kernels> kernels,
             Templates templates,
             Path directory) {}
 
@@ -70,6 +85,8 @@ public final class SshOperations implements Operations {
         this.clusters = clusters;
         this.settings = settings;
         this.status = StatusProbe.of(settings.controller());
+        this.shell = new NodeShell(sessions, clusters, settings.origin());
+        this.planner = new GuestPlanner(clusters, shell);
     }
 
     @Override
@@ -83,6 +100,65 @@ public final class SshOperations implements Operations {
     }
 
     @Override
+    public GuestPlan guests(MaintainedNode node, HighAvailability ha, boolean copiesDisks)
+            throws NodeException, InterruptedException {
+        return shell.call(node.name(), "[ -d /etc/pve ] || echo other").isBlank()
+                ? planner.plan(node, ha, copiesDisks)
+                : new GuestPlan(List.of(), Map.of(), List.of());
+    }
+
+    @Override
+    public Map<String, String> suspended(String node) throws NodeException {
+        Map<String, String> states = new TreeMap<>();
+        for (JsonNode vm : shell.list(node, "/nodes/localhost/qemu", "--full 1")) {
+            String state = vm.path("qmpstatus").asString("running");
+            if (vm.path("status").asString("").equals("running") && !state.equals("running")) {
+                states.put("vm:" + vm.path("vmid").asString(""), state);
+            }
+        }
+        return states;
+    }
+
+    @Override
+    public Map<String, Long> localDisks(String node, String vm) throws NodeException, InterruptedException {
+        return planner.localDisks(node, vm);
+    }
+
+    @Override
+    public Map<String, Long> storages(String node, String member) throws NodeException {
+        return planner.storages(node, member);
+    }
+
+    @Override
+    public Set<String> interfaces(String node) throws NodeException {
+        return clusters.read(node, INTERFACES);
+    }
+
+    @Override
+    public Set<String> unfinished(String node) throws NodeException {
+        return Simulation.rows(shell.call(node, "unfinished"), "Unfinished").keySet();
+    }
+
+    /** A boot configuration that cannot be read is the concern of {@code host.boots}, which can be waived. */
+    @Override
+    public Kernels kernels(String node) throws NodeException {
+        return clusters.read(node, Probe.attempt(settings.kernels())) instanceof Reading.Known<Kernels>(var known)
+                ? known
+                : new Kernels("", Optional.empty());
+    }
+
+    @Override
+    public Set<String> haFailures(MaintainedNode node, Duration within) throws NodeException {
+        Set<String> failed = new TreeSet<>();
+        for (String member : node.members()) {
+            failed.addAll(shell.call(member, "ha_failures " + Math.max(1, within.toSeconds() + 1))
+                    .lines()
+                    .toList());
+        }
+        return failed;
+    }
+
+    @Override
     public List<String> obstacles(MaintainedNode node) throws NodeException, InterruptedException {
         return clusters.obstacles(node);
     }
@@ -91,7 +167,7 @@ public final class SshOperations implements Operations {
     public List<String> tasks(MaintainedNode node) throws NodeException {
         List<String> tasks = new ArrayList<>();
         for (String member : node.members()) {
-            tasks.addAll(tasks(member, member.equals(node.name()), call(member, "tasks")));
+            tasks.addAll(tasks(member, member.equals(node.name()), shell.call(member, "tasks")));
         }
         return tasks;
     }
@@ -101,26 +177,22 @@ public final class SshOperations implements Operations {
             return List.of("run %s holds the lock on %s"
                     .formatted(output.substring(4).lines().findFirst().orElse(""), member));
         }
-        try {
-            JsonNode list = JSON.readTree(output);
-            if (!list.isArray()) {
-                throw new NodeException(Phase.PROBE, "the active tasks of %s are not a JSON array", member);
-            }
-            List<String> tasks = new ArrayList<>();
-            for (JsonNode task : list) {
-                String type = task.path("type").asString("");
-                if (!task.has("endtime")
-                        && (all
-                                ? !CONSOLE.matcher(type).matches()
-                                : CLUSTER_TASK.matcher(type).matches())) {
-                    tasks.add("the task %s is running on %s"
-                            .formatted((type + " " + task.path("id").asString("")).strip(), member));
-                }
-            }
-            return tasks;
-        } catch (JacksonException e) {
-            throw new NodeException(e, Phase.PROBE, "the active tasks of %s are not valid JSON", member);
+        JsonNode list = NodeShell.json(member, output);
+        if (!list.isArray()) {
+            throw new NodeException(Phase.PROBE, "the active tasks of %s are not a JSON array", member);
         }
+        List<String> tasks = new ArrayList<>();
+        for (JsonNode task : list) {
+            String type = task.path("type").asString("");
+            if (!task.has("endtime")
+                    && (all
+                            ? !CONSOLE.matcher(type).matches()
+                            : CLUSTER_TASK.matcher(type).matches())) {
+                tasks.add("the task %s is running on %s"
+                        .formatted((type + " " + task.path("id").asString("")).strip(), member));
+            }
+        }
+        return tasks;
     }
 
     @Override
@@ -132,8 +204,9 @@ public final class SshOperations implements Operations {
                     .filter(check -> selected.test(check.id()) && (check instanceof Check.OfCluster<?>) == ofCluster)
                     .toList();
             List<Assignment> nodes = ofCluster ? clusters.members(node) : List.of(clusters.assignment(node.name()));
-            Scan.Result result =
-                    new Scan(sessions, checks, nodes.size(), Progress.NONE, settings.templates()).run(nodes);
+            Scan.Result result = new Scan(sessions, checks, nodes.size(), Progress.NONE, settings.templates())
+                    .forFix()
+                    .run(nodes);
             for (NodeResult scanned : result.nodes()) {
                 if (scanned.error().isPresent()) {
                     throw new NodeException(
@@ -150,10 +223,11 @@ public final class SshOperations implements Operations {
     }
 
     @Override
-    public List<PackageChange> simulate(String node, boolean readOnly) throws NodeException {
+    public Simulation simulate(String node, boolean readOnly) throws NodeException {
+        String output =
+                NodeShell.output(node, shell.execute(node, APT_LIMIT, readOnly ? "simulate read-only" : "simulate"));
         try {
-            return PackageChange.simulated(
-                    output(node, execute(node, APT_LIMIT, readOnly ? "simulate read-only" : "simulate")));
+            return Simulation.parse(output, kernels(node));
         } catch (IllegalArgumentException e) {
             throw new NodeException(
                     e, Phase.PROBE, "the upgrade could not be simulated: %s", String.valueOf(e.getMessage()));
@@ -162,7 +236,12 @@ public final class SshOperations implements Operations {
 
     @Override
     public List<PackageChange> upgraded(String node) throws NodeException {
-        return PackageChange.between(call(node, "cat \"$S/packages\""), call(node, "packages"));
+        return PackageChange.between(shell.call(node, "cat \"$S/packages\""), shell.call(node, "packages"));
+    }
+
+    @Override
+    public List<String> newFiles(String node) throws NodeException {
+        return shell.call(node, "new_files").lines().sorted().toList();
     }
 
     @Override
@@ -192,17 +271,17 @@ public final class SshOperations implements Operations {
 
     @Override
     public void unlock(MaintainedNode node) throws NodeException {
-        output(node.name(), onAnyMember(node, "unlock"));
+        NodeShell.output(node.name(), onAnyMember(node, "unlock"));
     }
 
     @Override
     public void testWrite(String node) throws NodeException {
-        call(node, "test_write");
+        shell.call(node, "test_write");
     }
 
     @Override
     public void setHaMaintenance(MaintainedNode node, boolean enabled) throws NodeException {
-        output(
+        NodeShell.output(
                 node.name(),
                 onAnyMember(
                         node,
@@ -212,7 +291,7 @@ public final class SshOperations implements Operations {
 
     @Override
     public void setNoout(MaintainedNode node, List<String> osds, boolean enabled) throws NodeException {
-        output(
+        NodeShell.output(
                 node.name(),
                 onAnyMember(
                         node,
@@ -224,32 +303,27 @@ public final class SshOperations implements Operations {
 
     @Override
     public void start(String node, Job job) throws NodeException {
-        call(node, "start %s %s".formatted(Shell.quote(job.name()), Shell.quote(job.command())));
+        shell.call(node, "start %s %s".formatted(Shell.quote(job.name()), Shell.quote(job.command())));
     }
 
     @Override
     public Optional<JobResult> result(String node, Job job) throws NodeException {
-        String[] parts = call(node, "result " + Shell.quote(job.name())).split("\n", 2);
+        String[] parts = shell.call(node, "result " + Shell.quote(job.name())).split("\n", 2);
         return parts[0].equals("running")
                 ? Optional.empty()
                 : Optional.of(new JobResult(parts[0].equals("0"), parts[parts.length - 1].strip()));
     }
 
     @Override
-    public int runCommand(MaintainedNode node, String command) throws NodeException, InterruptedException {
-        // Standard output is reserved for the report.
-        ProcessBuilder program = new ProcessBuilder("/bin/sh", "-c", "exec >&2 </dev/null\n" + command)
-                .directory(settings.directory().toFile())
-                .redirectError(ProcessBuilder.Redirect.INHERIT);
-        program.environment()
-                .putAll(Map.of(
-                        "HOLDFAST_NODE", node.name(),
-                        "HOLDFAST_ADDRESS",
-                                clusters.assignment(node.name()).target().host(),
-                        "HOLDFAST_CLUSTER", node.cluster(),
-                        "HOLDFAST_RUN", settings.origin()));
-        try (Subprocess running = Subprocess.start(program)) {
-            return running.waitFor();
+    public int runCommand(MaintainedNode node, String command, Pacing pacing)
+            throws NodeException, InterruptedException {
+        Map<String, String> variables = Map.of(
+                "HOLDFAST_NODE", node.name(),
+                "HOLDFAST_ADDRESS", clusters.assignment(node.name()).target().host(),
+                "HOLDFAST_CLUSTER", node.cluster(),
+                "HOLDFAST_RUN", settings.origin());
+        try {
+            return OperatorCommand.run(settings.origin(), command, settings.directory(), variables, pacing);
         } catch (IOException e) {
             throw new NodeException(
                     e, Phase.PROBE, "the command could not be started in %s: %s", settings.directory(), Reasons.of(e));
@@ -258,7 +332,7 @@ public final class SshOperations implements Operations {
 
     @Override
     public void reboot(String node, String bootId) throws NodeException {
-        call(node, "reboot_from " + Shell.quote(bootId));
+        shell.call(node, "reboot_from " + Shell.quote(bootId));
     }
 
     /** Returns the first conclusive result. The node itself comes last, because it may be down. */
@@ -266,9 +340,9 @@ public final class SshOperations implements Operations {
         NodeException failure = null;
         for (String member : node.members().reversed()) {
             try {
-                RootSession.ScriptResult result = execute(member, LIMIT, command);
+                RootSession.ScriptResult result = shell.execute(member, NodeShell.LIMIT, command);
                 if (result.exit() != LOCKED || !command.startsWith("lock")) {
-                    output(member, result);
+                    NodeShell.output(member, result);
                 }
                 return result;
             } catch (NodeException e) {
@@ -276,31 +350,5 @@ public final class SshOperations implements Operations {
             }
         }
         throw Objects.requireNonNull(failure);
-    }
-
-    private String call(String node, String command) throws NodeException {
-        return output(node, execute(node, LIMIT, command));
-    }
-
-    private RootSession.ScriptResult execute(String node, Duration limit, String command) throws NodeException {
-        try (RootSession session = sessions.open(clusters.assignment(node).target())) {
-            return session.run(
-                    "RUN=%s\n%s\n%s".formatted(Shell.quote(settings.origin()), SCRIPT, command), limit, 4 << 20);
-        }
-    }
-
-    private static String output(String node, RootSession.ScriptResult result) throws NodeException {
-        if (!result.ok()) {
-            List<String> lines =
-                    result.output().lines().filter(line -> !line.isBlank()).toList();
-            throw new NodeException(
-                    Phase.PROBE,
-                    "on %s: %s",
-                    node,
-                    lines.isEmpty()
-                            ? "exit status " + result.exit()
-                            : String.join("\n", lines.subList(Math.max(0, lines.size() - 8), lines.size())));
-        }
-        return result.output();
     }
 }

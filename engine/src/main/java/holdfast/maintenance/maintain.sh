@@ -52,15 +52,27 @@ test_write() {
 # Prints the node's active tasks as JSON, preceded by the run of a fix that holds the node's lock.
 tasks() {
     if [ -e "$BASE/lock" ]; then printf 'fix %s\n' "$(sed -n 's/^run=//p' "$BASE/lock")"; fi
-    if [ -d /etc/pve ]; then
-        name=$(uname -n)
-        timeout 40 pvesh get "/nodes/${name%%.*}/tasks" --source active --limit 1000 --output-format json 2>/dev/null || die 'pvesh cannot list the active tasks'
-    else
-        echo '[]'
-    fi
+    list /nodes/localhost/tasks --source active --limit 1000
 }
 
-# simulate [read-only]
+# api PATH [OPTION...]: prints the JSON result, or the error. Exits with 124 after a timeout.
+api() {
+    { error=$(timeout 50 pvesh get "$@" --output-format json 2>&1 >&3) && return; } 3>&1
+    status=$?
+    printf '%s\n' "${error:-pvesh timed out}"
+    exit $status
+}
+
+# list PATH [OPTION...]: like api, but a host without Proxmox VE has an empty list.
+list() { if [ -d /etc/pve ]; then api "$@"; else echo '[]'; fi; }
+
+# ha_failures SECONDS: prints the resources whose migration has failed since then, if this member was the HA master.
+ha_failures() {
+    log=$(journalctl --quiet --output cat --priority err --identifier pve-ha-crm --since "-$1s") || exit 1
+    printf '%s\n' "$log" | sed -n "s/^service '\([^']*\)' - migration failed.*/\1/p"
+}
+
+# simulate [read-only]: Simulation.java describes the output.
 simulate() {
     if [ $# -gt 0 ]; then
         copy=$(mktemp -d /var/tmp/holdfast.XXXXXX) || exit 1
@@ -69,11 +81,35 @@ simulate() {
         # The hooks would record that the real lists were updated.
         printf '#clear APT::Update;\nDir::State::Lists "%s/lists";\nDir::Cache::pkgcache "";\nDir::Cache::srcpkgcache "";\n' "$copy" >"$copy/apt.conf"
         set -- -c "$copy/apt.conf"
+    else
+        # A simulation ignores these locks, but its result is outdated when their holder ends.
+        held=$(timeout 20 lslocks --noheadings --raw --output PATH,PID,COMMAND | awk '$1 ~ "^/var/(lib/dpkg|cache/apt/archives)/lock" { print $1 ". It is held by process " $2 " (" $3 ")"; exit }')
+        [ -z "$held" ] || die "Could not get lock $held"
     fi
     # By default, an unreachable repository is only a warning.
     error=$(apt-get "$@" -qq -o APT::Update::Error-Mode=any update 2>&1) || die "apt-get update failed (see the check updates.possible): $error"
-    apt-get "$@" --simulate dist-upgrade
+    plan=$(apt-get "$@" --simulate dist-upgrade 2>&1) || die "$plan"
+    printf '%s\n' "$plan"
+    unfinished
+    removed=$(printf '%s\n' "$plan" | awk '/^(Remv|Purg) / { print $2 }')
+    [ -n "$removed" ] || return 0
+    # shellcheck disable=SC2016 # dpkg's variables
+    printf '%s\n' "$removed" | xargs dpkg-query -W -f 'Removed ${Package} ${source:Package}\n' || exit 1
+    printf '%s\n' "$plan" | sed -n 's/^Inst \([^ ]*\) [^(]*(\([^ ]*\) .*/\1=\2/p' | xargs -r apt-cache "$@" show | grep -E '^(Package|Source|Replaces): '
+    for pin in /etc/kernel/next-boot-pin /etc/kernel/proxmox-boot-pin; do
+        if [ -e $pin ]; then printf 'Pinned %s\n' "$(head -n 1 $pin)"; fi
+    done
 }
+
+# Prints the packages that are not fully installed.
+unfinished() {
+    # shellcheck disable=SC2016 # dpkg's variables
+    all=$(dpkg-query -W -f '${db:Status-Status} ${db:Status-Eflag} ${Package} ${Version}\n') || exit 1
+    printf '%s\n' "$all" | awk '$1 !~ /^(installed|config-files|not-installed)$/ || $2 != "ok" { print "Unfinished", $3, $4 }'
+}
+
+# Prints the packages' versions of modified configuration files that have appeared since the upgrade began.
+new_files() { find /etc -path /etc/pve -prune -o \( -name '*.dpkg-dist' -o -name '*.ucf-dist' \) -cnewer "$S/packages" -print; }
 
 packages() {
     # shellcheck disable=SC2016 # dpkg's variables

@@ -79,7 +79,8 @@ public final class QuorumPoll {
         this.sessions = sessions;
         this.forks = forks;
         this.passwordLogin = passwordLogin;
-        this.commands = Stream.of(MemberState.PROBE.commands(), Machine.PROBE.commands(), MemberLoad.PROBE.commands())
+        this.commands = Stream.of(
+                        MemberState.PROBE.commands(), Machine.PROBE.commands(), MemberLoad.WITH_MIGRATION.commands())
                 .flatMap(of -> of)
                 .distinct()
                 .toList();
@@ -140,7 +141,7 @@ public final class QuorumPoll {
             return new QueriedNode(
                     reading.assignment(),
                     reading.data().then(done -> MemberState.PROBE.read(done.readings())),
-                    reading.data().then(done -> MemberLoad.PROBE.read(done.readings())),
+                    reading.data().then(done -> MemberLoad.WITH_MIGRATION.read(done.readings())),
                     Machine.of(reading.assignment().target(), reading.data()),
                     reading.loginHung()
                             ? QueryFailure.LOGIN_HANGS

@@ -8,6 +8,7 @@ import holdfast.quorum.CephLoss;
 import holdfast.quorum.ClusterState;
 import holdfast.quorum.Headroom;
 import holdfast.quorum.MaintenanceOrder;
+import holdfast.quorum.Migration;
 import holdfast.quorum.QuorumAssessment;
 import holdfast.quorum.QuorumDecision;
 import holdfast.quorum.QuorumDecision.Decision;
@@ -241,7 +242,8 @@ public record QuorumRun(
                         request.allPresent(),
                         cluster.policy().cluster().minMargin(),
                         cluster.policy().time().maxSkewMs()));
-        Optional<Headroom> headroom = lost.isEmpty() ? Optional.empty() : Optional.of(headroom(cluster, lost));
+        Optional<Headroom> headroom =
+                lost.isEmpty() ? Optional.empty() : Optional.of(headroom(cluster, lost, Optional.empty()));
         QuorumDecision decision = headroom.map(guests -> request.guests()
                         ? votes.and(
                                 guests.decision(),
@@ -271,8 +273,8 @@ public record QuorumRun(
                 : List.of();
     }
 
-    /** Absent members run no guests and cannot accept any. */
-    private static Headroom headroom(QuorumPoll.Polled cluster, Set<Integer> lost) {
+    /** Places the guests of the lost members. Absent members run no guests and cannot accept any. */
+    public static Headroom headroom(QuorumPoll.Polled cluster, Set<Integer> lost, Optional<Migration> migration) {
         Map<String, Reading<MemberLoad>> going = new LinkedHashMap<>();
         Map<String, Reading<MemberLoad>> staying = new LinkedHashMap<>();
         Set<Integer> there = cluster.state()
@@ -300,6 +302,6 @@ public record QuorumRun(
                 excluded.put(cluster.state().names().getOrDefault(id, ""), state.description());
             }
         });
-        return Headroom.of(going, staying, excluded);
+        return Headroom.of(going, staying, excluded, migration);
     }
 }

@@ -1,6 +1,7 @@
 package holdfast.proxmox;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * On which members a guest can run, by the cluster's own files: {@code storage.cfg}, {@code replication.cfg}, the mappings of
@@ -18,7 +20,7 @@ import java.util.stream.Collectors;
  * @param replicas the targets of a guest's enabled replication jobs, by the guest's number
  * @param mappings the members that have a mapped device or directory, by its name
  * @param managed the guests that HA recovers, such as {@code vm:100}; not ignored or disabled ones
- * @param nodeAffinities HA's rules that a resource may run on some members only
+ * @param nodeAffinities HA's rules that a resource must or should run on some members
  * @param resourceAffinities HA's rules that resources run together or apart
  */
 public record GuestPlacement(
@@ -38,6 +40,9 @@ public record GuestPlacement(
             "storages", "#.*|[a-z0-9_-]+:\\s*\\S+|nodes\\s.+|(?:shared|disable)(?:\\s+[01])?",
             "replication", "#.*|local:\\s*\\d+-\\d+|target\\s+\\S+|disable(?:\\s+[01])?",
             "watchdog", "open|armed");
+
+    /** What a member lacks if HA would not put a guest there. */
+    public static final String RULES = "a placement that the HA rules allow";
 
     /** Storage types that are shared implicitly in either release (pve-storage, Storage/Plugin.pm). */
     private static final Set<String> SHARED =
@@ -61,18 +66,20 @@ public record GuestPlacement(
     }
 
     /**
-     * A strict node affinity rule.
+     * A node affinity rule, or a group.
      *
-     * @param except whether it allows all members except these
+     * @param nodes the members with their priorities
+     * @param except whether it applies to all members except these
+     * @param strict whether it forbids the other members; otherwise they have the lowest priority
      */
-    public record NodeAffinity(Set<String> resources, Set<String> nodes, boolean except) {
+    public record NodeAffinity(Set<String> resources, Map<String, Integer> nodes, boolean except, boolean strict) {
         public NodeAffinity {
             resources = Set.copyOf(resources);
-            nodes = Set.copyOf(nodes);
+            nodes = Map.copyOf(nodes);
         }
 
-        boolean allows(String resource, String node) {
-            return !resources.contains(resource) || nodes.contains(node) != except;
+        int priority(String node) {
+            return nodes.containsKey(node) == except ? -1 : nodes.getOrDefault(node, 0);
         }
     }
 
@@ -123,9 +130,52 @@ public record GuestPlacement(
         return mappings.getOrDefault(mapping, Set.of()).contains(node);
     }
 
-    /** Whether HA may start the resource on the node, ignoring resource affinity. */
+    /** Whether a replicated guest has a job for the member. Proxmox VE migrates it to no other (QemuMigrate.pm). */
+    public boolean followsReplication(String node, GuestConfig guest) {
+        return replicas.getOrDefault(guest.id().replaceFirst(".*:", ""), Set.of(node))
+                .contains(node);
+    }
+
+    /** Whether the node affinity rules allow HA to start the resource on the node. */
     public boolean allows(String node, String resource) {
-        return nodeAffinities.stream().allMatch(bound -> bound.allows(resource, node));
+        return affinities(resource).noneMatch(rule -> rule.strict() && rule.priority(node) < 0);
+    }
+
+    /** HA chooses among the available members with the highest priority (pve-ha-manager, Rules/NodeAffinity.pm). */
+    public int priority(String node, String resource) {
+        return affinities(resource).mapToInt(rule -> rule.priority(node)).min().orElse(0);
+    }
+
+    /** A resource inherits the rules of those that it must run with (pve-ha-manager, Rules.pm). */
+    private Stream<NodeAffinity> affinities(String resource) {
+        Set<String> group = together(resource);
+        return nodeAffinities.stream().filter(rule -> !Collections.disjoint(rule.resources(), group));
+    }
+
+    /** The resource, and all that must run on the same member. */
+    public Set<String> together(String resource) {
+        Set<String> group = new HashSet<>(Set.of(resource));
+        boolean grew = true;
+        while (grew) {
+            grew = false;
+            for (ResourceAffinity rule : resourceAffinities) {
+                grew |= rule.together()
+                        && !Collections.disjoint(rule.resources(), group)
+                        && group.addAll(rule.resources());
+            }
+        }
+        return group;
+    }
+
+    /** The resources that must not run on the same member as this one. */
+    public Set<String> apart(String resource) {
+        Set<String> group = together(resource);
+        return resourceAffinities.stream()
+                .filter(rule -> !rule.together() && !Collections.disjoint(rule.resources(), group))
+                .flatMap(rule -> rule.resources().stream())
+                .flatMap(other -> together(other).stream())
+                .filter(other -> !group.contains(other))
+                .collect(Collectors.toSet());
     }
 
     /**
@@ -173,9 +223,9 @@ public record GuestPlacement(
             if (rule.flag("disable")) {
                 continue;
             }
-            if (rule.type().equals("node-affinity") && rule.flag("strict")) {
+            if (rule.type().equals("node-affinity")) {
                 nodeAffinities.add(new NodeAffinity(
-                        named, nodes(rule), affinity.filter("negative"::equals).isPresent()));
+                        named, nodes(rule), affinity.filter("negative"::equals).isPresent(), rule.flag("strict")));
             } else if (rule.type().equals("resource-affinity")) {
                 resourceAffinities.add(new ResourceAffinity(
                         named, affinity.filter("positive"::equals).isPresent()));
@@ -198,17 +248,16 @@ public record GuestPlacement(
             List<SectionConfig.Section> groups,
             List<NodeAffinity> nodeAffinities) {
         for (SectionConfig.Section group : groups) {
-            if (group.flag("restricted")) {
-                nodeAffinities.add(new NodeAffinity(
-                        resources.stream()
-                                .filter(resource -> resource.option("group")
-                                        .filter(group.name()::equals)
-                                        .isPresent())
-                                .map(GuestPlacement::id)
-                                .collect(Collectors.toSet()),
-                        nodes(group),
-                        false));
-            }
+            nodeAffinities.add(new NodeAffinity(
+                    resources.stream()
+                            .filter(resource -> resource.option("group")
+                                    .filter(group.name()::equals)
+                                    .isPresent())
+                            .map(GuestPlacement::id)
+                            .collect(Collectors.toSet()),
+                    nodes(group),
+                    false,
+                    group.flag("restricted")));
         }
     }
 
@@ -216,10 +265,12 @@ public record GuestPlacement(
         return resource.type() + ":" + resource.name();
     }
 
-    /** Without their priorities: {@code pve1:2}. */
-    private static Set<String> nodes(SectionConfig.Section section) {
+    /** Parses a list such as {@code pve1:2,pve2}. */
+    private static Map<String, Integer> nodes(SectionConfig.Section section) {
         return section.list("nodes").stream()
-                .map(node -> node.replaceFirst(":.*", ""))
-                .collect(Collectors.toSet());
+                .collect(Collectors.toMap(
+                        node -> node.replaceFirst(":.*", ""),
+                        node -> node.matches("[^:]*:\\d{1,9}") ? Integer.parseInt(node.replaceFirst(".*:", "")) : 0,
+                        Math::max));
     }
 }

@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
  * @param guests its running guests, or why they are unknown
  * @param placement where guests can run, according to this member's view of the cluster files
  * @param cephConfigured whether the cluster has its own Ceph
+ * @param migration known only if it was read with {@link #WITH_MIGRATION}
  */
 public record MemberLoad(
         Set<String> cephRunning,
@@ -36,7 +37,8 @@ public record MemberLoad(
         Watchdog watchdog,
         Reading<List<GuestConfig>> guests,
         Reading<GuestPlacement> placement,
-        boolean cephConfigured) {
+        boolean cephConfigured,
+        Reading<MigrationFacts> migration) {
 
     /**
      * The watchdog state.
@@ -62,6 +64,21 @@ public record MemberLoad(
                         ? Reading.known(of(sections, output))
                         : Reading.unknown("could not read the member's workload: %s", output.errorMessage());
             });
+
+    /** Also reads what only the placement of running guests needs. */
+    public static final Probe<MemberLoad> WITH_MIGRATION = Probe.both(
+            PROBE,
+            Probe.attempt(MigrationFacts.PROBE),
+            (load, migration) -> new MemberLoad(
+                    load.cephRunning,
+                    load.cephDaemons,
+                    load.memory,
+                    load.interfaces,
+                    load.watchdog,
+                    load.guests,
+                    load.placement,
+                    load.cephConfigured,
+                    migration));
 
     public MemberLoad {
         cephRunning = Set.copyOf(cephRunning);
@@ -96,7 +113,8 @@ public record MemberLoad(
                         ? sections.file("synced").then(synced -> Reading.known(guests(sections, synced.orElse(""))))
                         : Reading.unknown("/etc/pve: %s", output.errorMessage()),
                 complete ? Reading.known(placement(sections)) : Reading.unknown("/etc/pve: %s", output.errorMessage()),
-                sections.section("ceph-configured").isPresent());
+                sections.section("ceph-configured").isPresent(),
+                Reading.unknown("the CPU and the mounts were not read"));
     }
 
     private static List<GuestConfig> guests(Sections sections, String synced) {

@@ -194,10 +194,16 @@ public record Finding(
      * What resolves a failure, and what causes it.
      *
      * @param causes the causes that it can share with failures of other checks; empty if they do not explain all of it
+     * @param faults the entries of its fingerprint; retained only when a change is planned, and never stored
      */
-    public record Triage(Resolution resolution, List<String> causes) {
+    public record Triage(Resolution resolution, List<String> causes, List<String> faults) {
         public Triage {
             causes = List.copyOf(causes);
+            faults = List.copyOf(faults);
+        }
+
+        public Triage(Resolution resolution, List<String> causes) {
+            this(resolution, causes, List.of());
         }
     }
 

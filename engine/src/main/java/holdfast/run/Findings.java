@@ -49,7 +49,7 @@ final class Findings {
     /**
      * Creates a converter.
      *
-     * @param isForFix whether findings retain their remedies
+     * @param isForFix whether findings retain their remedies and faults
      */
     Findings(Templates templates, Clock time, boolean isForFix, Interner interner) {
         this.templates = templates;
@@ -121,7 +121,8 @@ final class Findings {
                                 Resolution.of(fail),
                                 Causes.of(key.check().id(), fail.identity()).stream()
                                         .map(cause -> Clean.line(cause, 400))
-                                        .toList()))
+                                        .toList(),
+                                isForFix ? fail.identity() : List.of()))
                         : Optional.empty());
     }
 

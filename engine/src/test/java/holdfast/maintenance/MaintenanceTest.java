@@ -2,13 +2,11 @@ package holdfast.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.journal.JournalException;
 import holdfast.maintenance.MaintenanceRequest.Reboot;
 import holdfast.maintenance.MaintenanceRequest.Unmovable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -19,89 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @NullUnmarked
-class MaintenanceTest {
-
-    private static final MaintenanceRequest EVERYTHING = request(Reboot.IF_NEEDED, "true", true, Unmovable.SHUTDOWN);
-
-    private static final Maintenance.Listener NONE = new Maintenance.Listener() {
-        @Override
-        public void progress(String node, Step step, String message) {}
-
-        @Override
-        public void finished(NodeOutcome outcome) {}
-    };
-
-    private SimulatedFleet fleet = new SimulatedFleet().withCluster("a");
-
-    private static MaintenanceRequest request(Reboot reboot, String command, boolean containers, Unmovable unmovable) {
-        return new MaintenanceRequest(
-                true,
-                reboot,
-                Optional.ofNullable(command),
-                containers,
-                unmovable,
-                Duration.ofMinutes(30),
-                Duration.ofMinutes(3));
-    }
-
-    private static MaintenanceRequest plain() {
-        return request(Reboot.IF_NEEDED, null, false, Unmovable.REFUSE);
-    }
-
-    private List<NodePlan> plan(MaintenanceRequest request) throws InterruptedException {
-        return Maintenance.plan(fleet.all(), request, fleet);
-    }
-
-    private MaintenanceState confirmed(MaintenanceRequest request) throws InterruptedException {
-        return MaintenanceState.of("run", request, Maintenance.possible(plan(request)));
-    }
-
-    /** Returns no outcomes if the controller was killed, or could not write its plan. */
-    private List<NodeOutcome> run(MaintenanceState state) {
-        try {
-            return new Maintenance(state, fleet, fleet, NONE, fleet, 4).run();
-        } catch (SimulatedFleet.Killed | JournalException e) {
-            return List.of();
-        } catch (IllegalStateException e) {
-            assertThat(e).hasRootCauseInstanceOf(SimulatedFleet.Killed.class);
-            return List.of();
-        }
-    }
-
-    private List<NodeOutcome> start(MaintenanceRequest request) throws InterruptedException {
-        return run(confirmed(request));
-    }
-
-    private List<NodeOutcome> resume(MaintenanceRequest request, boolean abort) {
-        return run(MaintenanceState.replay(fleet.journal).continued(request, abort));
-    }
-
-    private static List<String> statuses(List<NodeOutcome> outcomes) {
-        return outcomes.stream()
-                .map(outcome -> outcome.status() + (outcome.failed() ? " " + outcome.step() : ""))
-                .toList();
-    }
-
-    private void busyCluster() {
-        fleet = new SimulatedFleet().withCluster("a");
-        fleet.addGuest("vm:100", "a1", true);
-        fleet.addGuest("vm:101", "a1", false);
-        fleet.addGuest("vm:102", "a2", false).movable = false;
-        fleet.addGuest("ct:200", "a3", false);
-    }
-
-    private void assertRestored(String scenario) {
-        fleet.restart(Duration.ofMinutes(15));
-        assertThat(fleet.violations).as(scenario).isEmpty();
-        assertThat(fleet.locks).as(scenario).isEmpty();
-        assertThat(fleet.nodes.values()).as(scenario).noneMatch(node -> node.noout || node.haMaintenance);
-        assertThat(fleet.guests.values())
-                .as(scenario)
-                .allMatch(guest -> guest.running && guest.node.equals(guest.home));
-        assertThat(fleet.guests.values())
-                .as(scenario)
-                .noneMatch(guest -> guest.movable && guest.id.startsWith("vm:") && guest.stops > 0);
-    }
+class MaintenanceTest extends SimulatedRuns {
 
     /** Starts a run with faults, and resumes or aborts it until nothing is left to do. */
     private void survive(Map<Integer, SimulatedFleet.Fault> faults, boolean abort, Random random)
@@ -343,7 +259,7 @@ class MaintenanceTest {
         assertThat(resume(EVERYTHING, true).getFirst().stillSet())
                 .singleElement()
                 .asString()
-                .contains("vm:100 (moved by HA), vm:101 (on a2)");
+                .contains("guests that may not be back: vm:100, vm:101");
         assertThat(fleet.locks).isEmpty();
         assertThat(fleet.nodes.get("a1").noout).isFalse();
     }
@@ -363,13 +279,15 @@ class MaintenanceTest {
     @ValueSource(booleans = {true, false})
     void newSevereFindingStopsRunAndReleasesLock(boolean failed) throws InterruptedException {
         SimulatedFleet.Node first = fleet.nodes.get("a1");
-        first.findings.add(new OpenFinding("sshd.root-login", true, true, "as before"));
+        first.findings.add(new OpenFinding("sshd.root-login", true, true, "as before", List.of()));
         first.afterBoot = () -> first.findings.addAll(List.of(
-                new OpenFinding("firewall.enabled", failed, true, "off"),
-                new OpenFinding("sshd.crypto", true, false, "minor")));
+                new OpenFinding("firewall.enabled", failed, true, "off", List.of()),
+                new OpenFinding("sshd.crypto", true, false, "minor", List.of())));
         List<NodeOutcome> outcomes = start(plain());
         assertThat(statuses(outcomes)).containsExactly("STOPPED SCAN", "NOT_STARTED", "NOT_STARTED");
-        assertThat(outcomes.getFirst().reasons()).singleElement().asString().contains("firewall.enabled");
+        assertThat(reasons(outcomes))
+                .contains("new finding: firewall.enabled", "holdfast waive")
+                .doesNotContain("sshd.");
         assertRestored("");
     }
 
@@ -388,7 +306,7 @@ class MaintenanceTest {
 
     @Test
     void nodeThatMayNotBootIsRefused() throws InterruptedException {
-        fleet.nodes.get("a3").findings.add(new OpenFinding("host.boots", true, true, "no initrd"));
+        fleet.nodes.get("a3").findings.add(new OpenFinding("host.boots", true, true, "no initrd", List.of()));
         assertThat(plan(plain()).get(2).refusals()).containsExactly("host.boots fails: no initrd");
         assertThat(plan(request(Reboot.NEVER, null, false, Unmovable.REFUSE))
                         .get(2)

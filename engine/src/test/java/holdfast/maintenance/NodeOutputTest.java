@@ -130,7 +130,7 @@ class NodeOutputTest {
                                 finding(Gate.BOOTS, Severity.HIGH, Status.WAIVED, "no initrd"))
                         .flatMap(finding -> OpenFinding.of(finding).stream()))
                 .containsExactly(
-                        new OpenFinding(Gate.RUNNING, true, false, "waived"),
-                        new OpenFinding(Gate.RUNNING, true, false, pinned));
+                        new OpenFinding(Gate.RUNNING, true, false, "waived", List.of()),
+                        new OpenFinding(Gate.RUNNING, true, false, pinned, List.of()));
     }
 }

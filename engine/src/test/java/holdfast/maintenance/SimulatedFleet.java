@@ -6,6 +6,7 @@ import holdfast.journal.JournalException;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
 import holdfast.proxmox.HighAvailability;
+import holdfast.proxmox.StartupOrder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,6 +71,17 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         final List<String> tasks = new ArrayList<>();
         final Map<String, Optional<JobResult>> jobs = new HashMap<>();
         Runnable afterBoot = () -> {};
+        Runnable afterUpgrade = () -> {};
+        Runnable afterFullScan = () -> {};
+        String kernel = "6.1";
+        boolean bootsOldKernel;
+        /** Whether a migration to this node fails. */
+        boolean rejectsGuests;
+
+        Instant aptLockedUntil = Instant.EPOCH;
+        final Set<String> interfaces = new HashSet<>(Set.of("up vmbr1", "up eth1", "port eth1 vmbr1", "carrier eth1"));
+        final Map<String, Long> storages = new HashMap<>(Map.of("local", 100L << 30, "nas", 0L));
+        final Set<String> unfinished = new HashSet<>();
 
         Node(String name, String cluster) {
             this.name = name;
@@ -94,6 +106,19 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         boolean ignoresShutdown;
         boolean haError;
         int stops;
+        String obstacle = "the disks in local";
+        StartupOrder startup = StartupOrder.NONE;
+        Map<String, Long> disks = Map.of();
+        String lock;
+        boolean paused;
+        boolean onboot;
+        /** The storage that this guest provides to its node. */
+        String serves;
+
+        /** HA returns a guest only once. */
+        boolean wantsHome;
+
+        Instant haFailedAt = Instant.MIN;
 
         Guest(String id, String home, boolean managed) {
             this.id = id;
@@ -113,6 +138,10 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     final List<Entry> journal = new ArrayList<>();
     final List<String> reboots = new ArrayList<>();
     List<PackageChange> updates = List.of(new PackageChange("pve-cluster", "9.1.6", "9.1.7"));
+    List<String> keptBack = List.of();
+    final List<String> started = new ArrayList<>();
+    final Map<String, Instant> startedAt = new HashMap<>();
+    final Map<String, Job> lastJobs = new HashMap<>();
     int operations;
 
     private final List<Event> events = new ArrayList<>();
@@ -156,7 +185,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         advance(later);
     }
 
-    private void after(int seconds, Runnable action) {
+    void after(int seconds, Runnable action) {
         events.add(new Event(now.plusSeconds(seconds), action));
     }
 
@@ -178,17 +207,25 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         if (!guest.managed || !guest.running || guest.moving || !guest.movable || !node.available()) {
             return;
         }
-        Stream<Node> wanted = node.haMaintenance ? peers(node) : Stream.of(home).filter(other -> other != node);
+        Stream<Node> wanted =
+                node.haMaintenance ? peers(node) : Stream.of(home).filter(other -> other != node && guest.wantsHome);
         wanted.filter(other -> other.available() && !other.haMaintenance)
                 .findFirst()
                 .ifPresent(target -> {
                     guest.moving = true;
-                    after(20, () -> move(guest, target.name));
+                    guest.wantsHome = target != home;
+                    after(20, () -> {
+                        guest.moving = false;
+                        if (target.rejectsGuests) {
+                            guest.haFailedAt = now;
+                        } else {
+                            move(guest, target.name);
+                        }
+                    });
                 });
     }
 
     private void move(Guest guest, String target) {
-        guest.moving = false;
         guest.node = target;
         guest.stops += guest.id.startsWith("ct:") ? 1 : 0;
     }
@@ -322,17 +359,85 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                     .toList();
             return new ClusterStatus(
                     cephFaults(node.cluster()),
-                    runningOn(node.name())
-                            .filter(guest -> guest.movable)
-                            .collect(Collectors.toMap(
-                                    guest -> guest.id, guest -> node.peers().getFirst())),
-                    runningOn(node.name())
-                            .filter(guest -> !guest.movable)
-                            .collect(Collectors.toMap(guest -> guest.id, guest -> "the disks in local")),
                     running,
                     new HighAvailability(Optional.empty(), states, services, Map.of(), false, 0),
                     noout);
         });
+    }
+
+    @Override
+    public GuestPlan guests(MaintainedNode node, HighAvailability ha, boolean copiesDisks) throws NodeException {
+        return operation(() -> new GuestPlan(
+                runningOn(node.name())
+                        .map(guest -> {
+                            GuestMove move = new GuestMove(
+                                    guest.id,
+                                    GuestMove.Action.SHUTDOWN,
+                                    guest.managed,
+                                    guest.obstacle,
+                                    guest.startup,
+                                    Map.of());
+                            return guest.movable ? move.to(node.peers().getFirst(), guest.disks) : move;
+                        })
+                        .sorted(GuestMove.START_ORDER)
+                        .toList(),
+                runningOn(node.name())
+                        .filter(guest -> guest.lock != null)
+                        .collect(Collectors.toMap(guest -> guest.id, guest -> guest.lock)),
+                stoppedWithOnboot(node.name()).map(guest -> guest.id).toList()));
+    }
+
+    private Stream<Guest> stoppedWithOnboot(String node) {
+        return guests.values().stream().filter(guest -> guest.node.equals(node) && guest.onboot && !guest.running);
+    }
+
+    @Override
+    public Map<String, String> suspended(String node) throws NodeException {
+        return operation(() -> runningOn(reach(node).name)
+                .filter(guest -> guest.paused)
+                .collect(Collectors.toMap(guest -> guest.id, guest -> "paused")));
+    }
+
+    @Override
+    public Map<String, Long> localDisks(String node, String vm) throws NodeException {
+        return operation(() -> guests.get(vm).disks);
+    }
+
+    @Override
+    public Map<String, Long> storages(String node, String member) throws NodeException {
+        return operation(() -> {
+            Map<String, Long> active = new HashMap<>(reach(member.equals(LOCALHOST) ? node : member).storages);
+            guests.values().stream().filter(guest -> !guest.running).forEach(guest -> active.remove(guest.serves));
+            return active;
+        });
+    }
+
+    @Override
+    public Set<String> interfaces(String node) throws NodeException {
+        return operation(() -> Set.copyOf(reach(node).interfaces));
+    }
+
+    @Override
+    public Set<String> unfinished(String node) throws NodeException {
+        return operation(() -> Set.copyOf(reach(node).unfinished));
+    }
+
+    @Override
+    public Kernels kernels(String node) throws NodeException {
+        return operation(() -> new Kernels(reach(node).kernel, Optional.of(reach(node).upgraded ? "6.2" : "6.1")));
+    }
+
+    @Override
+    public Set<String> haFailures(MaintainedNode node, Duration within) throws NodeException {
+        return operation(() -> guests.values().stream()
+                .filter(guest -> guest.haFailedAt.isAfter(now.minus(within)))
+                .map(guest -> guest.id)
+                .collect(Collectors.toSet()));
+    }
+
+    @Override
+    public List<String> newFiles(String node) throws NodeException {
+        return operation(() -> reach(node).upgraded ? List.of("/etc/example.conf.dpkg-dist") : List.of());
     }
 
     @Override
@@ -355,7 +460,10 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         return operation(() -> {
             List<OpenFinding> findings = new ArrayList<>(reach(node.name()).findings);
             if (reach(node.name()).upgraded && reach(node.name()).boots == 0) {
-                findings.add(new OpenFinding("updates.running", true, false, "another kernel is selected"));
+                findings.add(new OpenFinding("updates.running", true, false, "another kernel is selected", List.of()));
+            }
+            if (checks.test("any")) {
+                reach(node.name()).afterFullScan.run();
             }
             return findings.stream()
                     .filter(finding -> checks.test(finding.check()))
@@ -364,8 +472,25 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     }
 
     @Override
-    public List<PackageChange> simulate(String node, boolean readOnly) throws NodeException {
-        return operation(() -> reach(node).upgraded ? List.of() : updates);
+    public Simulation simulate(String name, boolean readOnly) throws NodeException {
+        return operation(() -> {
+            Node node = reach(name);
+            if (!readOnly && now.isBefore(node.aptLockedUntil)) {
+                throw new NodeException(Phase.PROBE, "E: Could not get lock /var/lib/apt/lists/lock");
+            }
+            List<PackageChange> changes = node.upgraded
+                    ? node.unfinished.stream()
+                            .map(unfinished -> new PackageChange(unfinished, "2", "2"))
+                            .toList()
+                    : updates;
+            return new Simulation(
+                    changes,
+                    keptBack,
+                    changes.stream()
+                            .filter(change -> change.after().isEmpty())
+                            .map(PackageChange::name)
+                            .toList());
+        });
     }
 
     @Override
@@ -420,6 +545,9 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
             Fault fault = nextJob;
             nextJob = null;
             node.jobs.put(job.name(), Optional.empty());
+            started.add(job.name());
+            startedAt.put(job.name(), now);
+            lastJobs.put(job.name(), job);
             if (job instanceof Job.Migrate migrate && migrate.guest().startsWith("ct:")) {
                 Guest container = guests.get(migrate.guest());
                 container.running = false;
@@ -440,11 +568,16 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
 
     private boolean perform(Node node, Job job) {
         switch (job) {
-            case Job.Upgrade upgrade -> node.upgraded = true;
+            case Job.Upgrade upgrade -> {
+                node.upgraded = true;
+                node.unfinished.clear();
+                node.afterUpgrade.run();
+            }
             case Job.Start start -> guests.get(start.guest()).running = true;
             case Job.Migrate migrate -> {
                 Guest guest = guests.get(migrate.guest());
                 if (!guest.node.equals(node.name)
+                        || nodes.get(migrate.member()).rejectsGuests
                         || !nodes.get(migrate.member()).system.equals("running")) {
                     return false;
                 }
@@ -472,7 +605,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     }
 
     @Override
-    public int runCommand(MaintainedNode node, String command) throws NodeException {
+    public int runCommand(MaintainedNode node, String command, Pacing pacing) throws NodeException {
         return operation(() -> {
             takeDown(reach(node.name()), "command");
             reach(node.name()).commands++;
@@ -493,6 +626,8 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                     if (!node.neverReturns) {
                         node.boots++;
                         node.system = "starting";
+                        node.kernel = node.upgraded && !node.bootsOldKernel ? "6.2" : "6.1";
+                        stoppedWithOnboot(name).forEach(guest -> guest.running = true);
                         node.afterBoot.run();
                         cephCleanAt.put(node.cluster, now.plusSeconds(90));
                         after(30, () -> node.system = "running");

@@ -8,10 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.probe.Output;
 import holdfast.probe.Reading;
 import holdfast.proxmox.MemberLoad;
+import holdfast.proxmox.MigrationPrecondition;
 import holdfast.quorum.QuorumDecision.Decision;
 import holdfast.testkit.FakeSource;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +26,12 @@ final class HeadroomTest {
     private final Map<String, String> files = new LinkedHashMap<>();
     private final Map<String, Reading<MemberLoad>> others = new LinkedHashMap<>();
     private final Map<String, String> excluded = new LinkedHashMap<>();
+
+    private Optional<Migration> migration = Optional.empty();
+    private String model = "GenuineIntel 6 85";
+    private String flags = "sse2 avx2 pti";
+    private String paths = "";
+    private String options = "";
 
     @BeforeEach
     void setUpSharedAndLocalStorage() {
@@ -50,7 +59,15 @@ final class HeadroomTest {
         for (int i = 0; i < guests.length; i += 2) {
             output.append(section("guest " + guests[i], guests[i + 1]));
         }
-        return MemberLoad.PROBE.read(new FakeSource().outputs("cluster.member-load", output + finished()));
+        return MemberLoad.WITH_MIGRATION.read(new FakeSource()
+                .outputs("cluster.member-load", output + finished())
+                .outputs(
+                        "cluster.guest-needs",
+                        section("model", model)
+                                + section("flags", flags)
+                                + section("paths", paths)
+                                + section("guests", options)
+                                + finished()));
     }
 
     private void other(String name, long freeMib, String... guests) {
@@ -58,7 +75,7 @@ final class HeadroomTest {
     }
 
     private Headroom without(String... guests) {
-        return Headroom.of(Map.of("pve2", load(0, "vmbr0", guests)), others, excluded);
+        return Headroom.of(Map.of("pve2", load(0, "vmbr0", guests)), others, excluded, migration);
     }
 
     @Test
@@ -188,7 +205,7 @@ final class HeadroomTest {
     @Test
     void unknownGuestsAreNotTreatedAsNone() {
         other("pve1", 1024);
-        assertThat(Headroom.of(Map.of("pve2", Reading.unknown("no route")), others, excluded)
+        assertThat(Headroom.of(Map.of("pve2", Reading.unknown("no route")), others, excluded, migration)
                         .reasons())
                 .containsExactly(
                         "could not determine whether the guests on pve2 can run elsewhere: pve2 did not report its running guests");
@@ -206,7 +223,8 @@ final class HeadroomTest {
                                 "")));
         assertThat(half.then(load -> Reading.known(load.cephRunning())))
                 .isEqualTo(Reading.known(java.util.Set.of("osd.1")));
-        assertThat(Headroom.of(Map.of("pve2", half), others, excluded).decision())
+        assertThat(Headroom.of(Map.of("pve2", half), others, excluded, migration)
+                        .decision())
                 .isEqualTo(Decision.CANNOT_TELL);
     }
 
@@ -269,5 +287,174 @@ final class HeadroomTest {
         assertThat(without("vm:1", NFS).reasons()).contains("pve3 cannot accept guests: it is in HA maintenance mode");
         other("pve1", 8192);
         assertThat(without("vm:1", NFS).decision()).isEqualTo(Decision.GO);
+    }
+
+    @Test
+    void hostCpuNeedsSameProcessorButNotSameKernel() {
+        options = "vm:1 cpu host\n";
+        other("pve1", 8192);
+        flags = "avx2 sse2 user_shstk";
+        assertThat(without("vm:1", NFS).decision()).isEqualTo(Decision.GO);
+        flags = "sse2 avx2 avx512f";
+        assertThat(without("vm:1", NFS, "vm:2", NFS).reasons())
+                .containsExactly("no other member has the same CPU (cpu: host) for vm:1");
+        flags = "sse2 avx2";
+        model = "AuthenticAMD 25 1";
+        assertThat(without("vm:1", NFS).stranded()).containsOnlyKeys("vm:1");
+        model = "";
+        other("pve1", 8192);
+        assertThat(without("vm:1", NFS).stranded()).containsOnlyKeys("vm:1");
+    }
+
+    @Test
+    void containerNeedsItsMountsOnTarget() {
+        options = "ct:1 mount /dev/net/tun\nct:2 mount /mnt/nas/media\nct:3 mount /srv/data\n";
+        paths = "/dev/net/tun /dev\n/mnt/nas/media /\n";
+        other("pve1", 8192);
+        paths = "/dev/net/tun /dev\n/mnt/nas/media /mnt/nas\n/srv/data /\n";
+        assertThat(without("ct:1", "", "ct:2", "", "ct:3", "").stranded())
+                .isEqualTo(Map.of("ct:2", "the mount /mnt/nas/media", "ct:3", "the mount /srv/data"));
+    }
+
+    @Test
+    void guestInheritsRulesOfResourcesThatItMustRunWith() {
+        files.put("rules", """
+                node-affinity: home
+                	nodes pve2
+                	resources vm:3
+                	strict 1
+
+                resource-affinity: second
+                	affinity positive
+                	resources vm:2,vm:3
+
+                resource-affinity: first
+                	affinity positive
+                	resources vm:1,vm:2
+
+                resource-affinity: pair
+                	affinity positive
+                	resources vm:4,vm:5
+
+                resource-affinity: apart
+                	affinity negative
+                	resources vm:5,vm:6
+                """);
+        other("pve1", 8192, "vm:6", NFS);
+        assertThat(without("vm:1", NFS, "vm:4", NFS, "vm:7", NFS).stranded()).containsOnlyKeys("vm:1", "vm:4");
+    }
+
+    /** Prepares a migration in which each member has 100 GiB to spare in each storage. */
+    private void migrate(boolean copiesDisks, Map<String, MigrationPrecondition> preconditions) {
+        Map<String, Long> storages = Map.of("nas", 0L, "local-lvm", 100L << 30, "tank", 100L << 30);
+        migration = Optional.of(new Migration(preconditions, Map.of("pve1", storages, "pve3", storages), copiesDisks));
+    }
+
+    private static MigrationPrecondition disk(String volume, long gibibytes, boolean copyable) {
+        return new MigrationPrecondition(
+                Optional.empty(),
+                Map.of(),
+                List.of(new MigrationPrecondition.Disk(volume, gibibytes << 30, 0, copyable)));
+    }
+
+    @Test
+    void everyMemberThatHaMayChooseMustTakeGuest() {
+        files.put("resources", "vm: 1\n");
+        other("pve1", 1024);
+        other("pve3", 65536);
+        String large = "memory: 8192\n" + NFS;
+        assertThat(without("vm:1", large).decision()).isEqualTo(Decision.GO);
+        migrate(false, Map.of());
+        assertThat(without("vm:1", large, "vm:2", large).stranded())
+                .isEqualTo(Map.of("vm:1", "HA may choose pve1, which lacks memory"));
+
+        for (String rule : List.of("nodes pve3", "nodes pve1:1,pve2:9,pve3:2", "nodes pve1\n\taffinity negative")) {
+            files.put("rules", "node-affinity: a\n\tresources vm:1\n\t" + rule + "\n");
+            other("pve1", 1024);
+            assertThat(without("vm:1", large).targets()).as(rule).containsEntry("vm:1", "pve3");
+        }
+        files.put("rules", "node-affinity: a\n\tresources vm:1\n\tnodes pve2\n");
+        other("pve1", 1024);
+        assertThat(without("vm:1", large).stranded()).containsOnlyKeys("vm:1");
+    }
+
+    @Test
+    void haGuestsAddUpOnMemberWithFewestGuests() {
+        files.put("resources", "vm: 1\n\nvm: 2\n");
+        migrate(false, Map.of());
+        String guest = "memory: 8192\n" + NFS;
+        other("pve1", 10240);
+        other("pve3", 65536, "vm:7", NFS, "vm:8", NFS, "vm:9", NFS);
+        assertThat(without("vm:1", guest, "vm:2", guest).stranded()).containsOnlyKeys("vm:2");
+    }
+
+    @Test
+    void preconditionAddsObstaclesAndRemovesNone() {
+        other("pve1", 8192);
+        MigrationPrecondition none = new MigrationPrecondition(Optional.empty(), Map.of(), List.of());
+        migrate(
+                false,
+                Map.of(
+                        "vm:1",
+                        MigrationPrecondition.failed("no such VM"),
+                        "vm:2",
+                        new MigrationPrecondition(Optional.empty(), Map.of("pve1", "the storage x"), List.of()),
+                        "vm:3",
+                        disk("local-lvm:vm-3-disk-9", 1, true),
+                        "vm:4",
+                        none,
+                        "vm:5",
+                        none));
+        files.put("storages", files.get("storages") + "\nnfs: off\n");
+        other("pve1", 8192);
+        assertThat(without(
+                                "vm:1",
+                                NFS,
+                                "vm:2",
+                                NFS,
+                                "vm:3",
+                                NFS,
+                                "vm:4",
+                                "usb0: host=1-1\n",
+                                "vm:5",
+                                "scsi0: off:5/a.raw\n")
+                        .stranded())
+                .isEqualTo(Map.of(
+                        "vm:1", "Proxmox VE reports: no such VM",
+                        "vm:2", "the other members lack the storage x",
+                        "vm:3", "the other members lack the disks in local-lvm",
+                        "vm:4", "the other members lack the device usb0",
+                        "vm:5", "the other members lack the active storage off"));
+    }
+
+    @Test
+    void copiedDisksAddUpPerStorage() {
+        other("pve1", 8192);
+        other("pve3", 4096);
+        String local = "scsi0: local-lvm:disk\n";
+        migrate(
+                true,
+                Map.of(
+                        "vm:1", disk("local-lvm:vm-1-disk-0", 60, true),
+                        "vm:2", disk("local-lvm:vm-2-disk-0", 60, true),
+                        "vm:3", disk("local-lvm:vm-3-disk-0", 60, true),
+                        "vm:4", disk("local-lvm:vm-4-disk-0", 1, false)));
+        Headroom copied =
+                without("vm:1", local, "vm:2", local, "vm:3", NFS, "vm:4", local, "ct:5", "rootfs: local-lvm:a\n");
+        assertThat(copied.targets()).isEqualTo(Map.of("vm:1", "pve1", "vm:2", "pve3"));
+        assertThat(copied.stranded().get("vm:3")).endsWith("space in local-lvm, of which 20 % must stay free");
+        assertThat(copied.stranded().get("vm:4")).contains("has a snapshot");
+    }
+
+    @Test
+    void replicatedVmMovesOnlyToItsReplica() {
+        files.put("replication", "local: 1-0\n\ttarget pve3\n");
+        files.put("synced", "1 pve3\n");
+        other("pve1", 65536);
+        other("pve3", 8192);
+        for (boolean copiesDisks : List.of(true, false)) {
+            migrate(copiesDisks, Map.of("vm:1", disk("tank:vm-1-disk-0", 500, false)));
+            assertThat(without("vm:1", "scsi0: tank:vm-1-disk-0\n").targets()).containsEntry("vm:1", "pve3");
+        }
     }
 }

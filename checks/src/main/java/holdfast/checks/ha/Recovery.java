@@ -82,16 +82,9 @@ record Recovery(GuestPlacement placement, HighAvailability ha, Map<String, Set<S
         return found;
     }
 
-    /** Resources that must stay together need a member that all of them may use. */
     private boolean isAllowed(String id, String target) {
         return placement.allows(target, id)
-                && placement.resourceAffinities().stream()
-                        .filter(bond -> bond.resources().contains(id))
-                        .allMatch(bond -> bond.together()
-                                ? bond.resources().stream().allMatch(other -> placement.allows(target, other))
-                                : ha.on(target).stream()
-                                        .noneMatch(other -> !other.id().equals(id)
-                                                && bond.resources().contains(other.id())));
+                && ha.on(target).stream().map(HighAvailability.Service::id).noneMatch(placement.apart(id)::contains);
     }
 
     private static void add(Map<FaultMessage, String> found, FaultId id, String text, String advice) {

@@ -1,6 +1,7 @@
 package holdfast.cli.maintain;
 
 import holdfast.check.CheckRegistry;
+import holdfast.checks.host.NextKernel;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
@@ -30,6 +31,7 @@ import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
 import holdfast.maintenance.ClusterReader;
 import holdfast.maintenance.Controller;
+import holdfast.maintenance.Kernels;
 import holdfast.maintenance.MaintainedNode;
 import holdfast.maintenance.Maintenance;
 import holdfast.maintenance.MaintenanceRequest;
@@ -37,11 +39,15 @@ import holdfast.maintenance.MaintenanceState;
 import holdfast.maintenance.NodeOutcome;
 import holdfast.maintenance.NodePlan;
 import holdfast.maintenance.Operations;
+import holdfast.maintenance.OperatorCommand;
 import holdfast.maintenance.SshOperations;
+import holdfast.probe.Probe;
+import holdfast.proxmox.NodeFacts;
 import holdfast.result.Run;
 import holdfast.session.Sessions;
 import holdfast.text.Plural;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -72,6 +78,7 @@ import picocli.CommandLine.Spec;
             "2:usage, inventory or policy error; no node was changed",
             "3:the run could not be stored, or a notification could not be delivered",
             "4:a step failed; resume or abort the run",
+            "6:paused by --pause or --deadline; resume or abort the run",
             "130:interrupted; resume or abort the run"
         },
         footer = {
@@ -80,9 +87,15 @@ import picocli.CommandLine.Spec;
             "  holdfast maintain -i fleet.yml --upgrade --reboot if-needed --check",
             "  holdfast maintain -i fleet.yml --reboot always",
             "  holdfast maintain -i fleet.yml --run './firmware.sh'",
+            "  holdfast maintain -i fleet.yml -l pve2 --pause drained",
             "  holdfast maintain --resume last"
         })
 public final class MaintainCommand implements Callable<Integer> {
+
+    private static final Probe<Kernels> KERNELS = Probe.both(
+            NodeFacts.PROBE,
+            NextKernel.PROBE,
+            (node, kernel) -> new Kernels(node.kernel(), kernel.next().filter(next -> !kernel.isContainer())));
 
     @Mixin
     private InventoryOptions inventory;
@@ -158,7 +171,7 @@ public final class MaintainCommand implements Callable<Integer> {
         }
         String earlier = resume == null ? abort : resume;
         if (earlier == null) {
-            MaintenanceRequest request = options.request();
+            MaintenanceRequest request = options.request(started.atZone(ZoneId.systemDefault()));
             try (RunGuard guard = RunGuard.of(environment, id)) {
                 return maintain(id, started, request, Optional.empty(), guard);
             }
@@ -179,8 +192,12 @@ public final class MaintainCommand implements Callable<Integer> {
                 if (resume != null && state.wasAborted()) {
                     throw new UsageError("run %s was aborted; start a new run".formatted(run.id()));
                 }
+                List<String> commands = OperatorCommand.stillRunning(state.origin());
+                if (!commands.isEmpty()) {
+                    throw new UsageError(commands.getFirst());
+                }
                 inherit(run.started());
-                MaintenanceRequest request = options.resumed(state.request());
+                MaintenanceRequest request = options.resumed(state.request(), started.atZone(ZoneId.systemDefault()));
                 return maintain(id, started, request, Optional.of(state.continued(request, abort != null)), guard);
             }
         } catch (JournalException e) {
@@ -239,6 +256,7 @@ public final class MaintainCommand implements Callable<Integer> {
                             Operator.name() + " on " + Operator.machine(),
                             Controller.local(),
                             new CheckSelection().checks(registry),
+                            KERNELS,
                             new TemplatesOption().load(),
                             recorded.directory()));
             List<NodePlan> plans = new ArrayList<>();
@@ -250,6 +268,7 @@ public final class MaintainCommand implements Callable<Integer> {
                 ClusterReader.Selection selection = clusters.select(names);
                 plans.addAll(Maintenance.plan(selection.nodes(), request, operations));
                 plans.addAll(selection.refused());
+                plans.replaceAll(plan -> yes ? plan.unconfirmed() : plan);
             }
             MaintenanceState state =
                     earlier.orElseGet(() -> MaintenanceState.of(id, request, Maintenance.possible(plans)));

@@ -6,9 +6,12 @@ import holdfast.maintenance.MaintenanceRequest;
 import holdfast.maintenance.NodeOutcome;
 import holdfast.maintenance.NodePlan;
 import holdfast.maintenance.PackageChange;
+import holdfast.maintenance.Remark;
 import holdfast.text.Clean;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -31,18 +34,22 @@ final class MaintainJson {
                     .put("hasWork", plan.hasWork())
                     .put("rebootReason", plan.rebootReason().map(Clean::line).orElse(null));
             ArrayNode guests = json.putArray("guests");
-            for (GuestMove move : plan.guests()) {
+            for (GuestMove move : GuestMove.drainOrder(plan.guests())) {
                 boolean stays = move.action() == GuestMove.Action.SHUTDOWN;
-                guests.addObject()
+                ObjectNode guest = guests.addObject()
                         .put("guest", Clean.line(move.guest()))
                         .put("action", MaintenanceRequest.label(move.action()))
                         .put("ha", move.managed())
                         .put("target", stays || move.managed() ? null : Clean.line(move.detail()))
                         .put("obstacle", stays ? Clean.line(move.detail()) : null);
+                ObjectNode disks = guest.putObject("localDiskBytes");
+                new TreeMap<>(move.disks()).forEach((storage, bytes) -> disks.put(Clean.line(storage), bytes));
             }
             texts(json, "osds", plan.osds());
             packages(json, plan.packages());
             texts(json, "refusals", plan.refusals());
+            Stream.of(Remark.STARTED_AT_BOOT, Remark.KEPT_BACK, Remark.WARNINGS)
+                    .forEach(kind -> texts(json, name(kind), plan.remarks().getOrDefault(kind, List.of())));
         }
         ArrayNode nodes = root.putArray("nodes");
         for (NodeOutcome outcome : outcomes) {
@@ -53,8 +60,20 @@ final class MaintainJson {
             packages(json, outcome.packages());
             texts(json, "reasons", outcome.reasons());
             texts(json, "stillSet", outcome.stillSet());
+            new TreeMap<>(outcome.remarks()).forEach((kind, all) -> texts(json, name(kind), all));
         }
         return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root);
+    }
+
+    private static String name(Remark kind) {
+        return switch (kind) {
+            case STARTED_AT_BOOT -> "startedAtBoot";
+            case GUEST_CHANGES -> "guestChanges";
+            case DIFFERENCES -> "differences";
+            case KEPT_BACK -> "keptBack";
+            case NEW_FILES -> "newFiles";
+            case WARNINGS -> "warnings";
+        };
     }
 
     private static ObjectNode node(ArrayNode array, MaintainedNode node) {

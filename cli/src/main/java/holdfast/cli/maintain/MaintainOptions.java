@@ -4,12 +4,17 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Choice;
 import holdfast.cli.options.DurationConverter;
 import holdfast.maintenance.MaintenanceRequest;
+import holdfast.maintenance.MaintenanceRequest.Pause;
 import holdfast.maintenance.MaintenanceRequest.Reboot;
 import holdfast.maintenance.MaintenanceRequest.Unmovable;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -48,11 +53,44 @@ final class MaintainOptions {
                     "Action for a guest that cannot move: refuse, shutdown, or stop, which also powers off a guest that does not shut down (default: refuse)")
     private @Nullable Unmovable unmovable;
 
+    @Option(names = "--local-disks", description = "Allow VMs to be migrated with their local disks, away and back")
+    private boolean localDisks;
+
+    @Option(
+            names = "--allow-removal",
+            paramLabel = "PACKAGE",
+            split = ",",
+            description = "Allow the upgrade to remove this package (repeatable)")
+    private List<String> allowedRemovals = List.of();
+
+    @Option(
+            names = "--pause",
+            paramLabel = "WHEN",
+            converter = OfPause.class,
+            completionCandidates = OfPause.class,
+            description =
+                    "Stop for each node until the run is resumed: never, drained (for hardware work) or done (default: never)")
+    private @Nullable Pause pause;
+
+    @Option(
+            names = "--deadline",
+            paramLabel = "TIME",
+            description =
+                    "Start no further node after this local time, such as 05:30, or after this duration, such as 4h")
+    private @Nullable String deadline;
+
+    @Option(
+            names = "--accept-changes",
+            description =
+                    "With --resume or --abort: continue although the node differs from before, or a guest could not return")
+    private boolean acceptChanges;
+
     @Option(
             names = "--shutdown-timeout",
             paramLabel = "TIME",
             converter = DurationConverter.OfWaiting.class,
-            description = "Wait this long for a guest to shut down (default: 3m)")
+            description =
+                    "Wait this long for a guest to shut down, or longer if its startup option says so (default: 3m)")
     private @Nullable Duration shutdownLimit;
 
     @Option(
@@ -75,35 +113,52 @@ final class MaintainOptions {
         }
     }
 
+    static final class OfPause extends Choice<Pause> {
+        OfPause() {
+            super(List.of(Pause.values()), MaintenanceRequest::label);
+        }
+    }
+
     /** Returns the request for a new run. */
-    MaintenanceRequest request() {
+    MaintenanceRequest request(ZonedDateTime now) {
+        if (acceptChanges) {
+            throw new UsageError("--accept-changes applies to a stopped run; use it with --resume or --abort");
+        }
         if (command != null && command.isBlank()) {
             throw new UsageError("--run requires a command, such as './firmware.sh'");
         }
-        if (!upgrade && command == null && (reboot == null || reboot == Reboot.NEVER)) {
+        if (!upgrade && command == null && (reboot == null || reboot == Reboot.NEVER) && pause != Pause.DRAINED) {
             throw new UsageError(
-                    "there is nothing to do: add --upgrade, --reboot if-needed, --reboot always or --run COMMAND");
+                    "there is nothing to do: add --upgrade, --reboot if-needed, --reboot always, --run COMMAND or --pause drained");
         }
-        return override(new MaintenanceRequest(
-                upgrade,
-                Objects.requireNonNullElse(reboot, Reboot.NEVER),
-                Optional.ofNullable(command),
-                false,
-                Unmovable.REFUSE,
-                Duration.ofMinutes(30),
-                Duration.ofMinutes(3)));
+        return override(
+                new MaintenanceRequest(
+                        upgrade,
+                        Objects.requireNonNullElse(reboot, Reboot.NEVER),
+                        Optional.ofNullable(command),
+                        false,
+                        Unmovable.REFUSE,
+                        Duration.ofMinutes(30),
+                        Duration.ofMinutes(3),
+                        false,
+                        Pause.NEVER,
+                        Optional.empty(),
+                        false,
+                        List.of()),
+                now);
     }
 
     /** Returns the request for a resumed run. Its actions are fixed, so that all nodes get the same. */
-    MaintenanceRequest resumed(MaintenanceRequest recorded) {
+    MaintenanceRequest resumed(MaintenanceRequest recorded, ZonedDateTime now) {
         if (upgrade || reboot != null || command != null) {
             throw new UsageError(
                     "--upgrade, --reboot and --run cannot be changed for an existing run; omit them, or abort the run and start a new one");
         }
-        return override(recorded);
+        return override(recorded, now);
     }
 
-    private MaintenanceRequest override(MaintenanceRequest base) {
+    /** A deadline and the acceptance of changes apply to one invocation only. */
+    private MaintenanceRequest override(MaintenanceRequest base, ZonedDateTime now) {
         MaintenanceRequest request = new MaintenanceRequest(
                 base.upgrade(),
                 base.reboot(),
@@ -111,10 +166,32 @@ final class MaintainOptions {
                 restartContainers || base.restartContainers(),
                 Objects.requireNonNullElse(unmovable, base.unmovable()),
                 Objects.requireNonNullElse(waitLimit, base.waitLimit()),
-                Objects.requireNonNullElse(shutdownLimit, base.shutdownLimit()));
+                Objects.requireNonNullElse(shutdownLimit, base.shutdownLimit()),
+                localDisks || base.localDisks(),
+                Objects.requireNonNullElse(pause, base.pause()),
+                Optional.ofNullable(deadline).map(text -> deadline(text, now)),
+                acceptChanges,
+                Stream.concat(base.allowedRemovals().stream(), allowedRemovals.stream())
+                        .distinct()
+                        .toList());
         if (request.waitLimit().isZero() || request.shutdownLimit().isZero()) {
             throw new UsageError("--wait and --shutdown-timeout must be greater than zero, such as 90s, 10m or 2h");
         }
         return request;
+    }
+
+    /** A time of day is the next one after now. */
+    static Instant deadline(String text, ZonedDateTime now) {
+        if (text.matches("(?:[01]?\\d|2[0-3]):[0-5]\\d")) {
+            LocalTime time = LocalTime.parse(text.length() == 4 ? "0" + text : text);
+            return (now.with(time).isAfter(now) ? now : now.plusDays(1))
+                    .with(time)
+                    .toInstant();
+        }
+        // A bare number could mean an hour, or a time without its colon.
+        if (!text.matches("\\d{1,7}(?:s|m|min|h|d)")) {
+            throw new UsageError("--deadline requires a time such as 05:30, or a duration such as 90m or 4h");
+        }
+        return now.toInstant().plus(new DurationConverter().convert(text));
     }
 }

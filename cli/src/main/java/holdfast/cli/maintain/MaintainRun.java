@@ -19,6 +19,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -73,12 +74,16 @@ final class MaintainRun implements Maintenance.Listener, Pacing, AutoCloseable {
 
     /** Ends the journal, and returns the exit code. */
     int finish(List<NodeOutcome> outcomes, int ofPlan) {
+        Optional<NodeOutcome> paused =
+                outcomes.stream().filter(NodeOutcome::isPaused).findFirst();
+        boolean failed = outcomes.stream().anyMatch(NodeOutcome::failed);
         int code = interrupted.getCount() == 0
                 ? 130
                 : outcomes.stream().anyMatch(MaintainView::isUnfinished)
                         ? 4
-                        : outcomes.stream().anyMatch(NodeOutcome::failed) ? 1 : ofPlan;
-        if (code == ofPlan && !aborting && outcomes.stream().noneMatch(NodeOutcome::failed)) {
+                        : paused.isPresent() ? 6 : failed ? 1 : ofPlan;
+        paused.ifPresent(outcome -> notifier.stopped(series, origin, outcome));
+        if (code == ofPlan && !aborting && !failed) {
             notifier.completed(series, origin, outcomes);
         }
         code = notifier.hasFailed() ? Math.max(code, 3) : code;

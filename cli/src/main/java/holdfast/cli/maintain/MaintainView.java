@@ -11,21 +11,29 @@ import holdfast.maintenance.MaintenanceState;
 import holdfast.maintenance.NodeOutcome;
 import holdfast.maintenance.NodePlan;
 import holdfast.maintenance.PackageChange;
+import holdfast.maintenance.Remark;
 import holdfast.maintenance.Step;
+import holdfast.quorum.Headroom;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
 import holdfast.text.Shell;
 import java.io.PrintStream;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Shows the plan and the result of maintenance. With JSON output, the text goes to standard error. */
 final class MaintainView {
 
     private static final int PACKAGES_SHOWN = 6;
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm z", Locale.ROOT).withZone(ZoneId.systemDefault());
 
     private final Terminal screen;
     private final PrintStream out;
@@ -43,7 +51,8 @@ final class MaintainView {
 
     void plan(List<NodePlan> plans) {
         List<NodePlan> possible = Maintenance.possible(plans);
-        for (NodePlan plan : plans) {
+        for (NodePlan plan :
+                Stream.concat(possible.stream(), plans.stream()).distinct().toList()) {
             boolean refused = !plan.refusals().isEmpty();
             heading(
                     plan.node(),
@@ -52,10 +61,11 @@ final class MaintainView {
                             : !plan.hasWork()
                                     ? "nothing to do"
                                     : possible.contains(plan) ? "" : "not started, because another member is refused");
-            plan.refusals().stream().flatMap(String::lines).forEach(reason -> line("refused", reason));
+            plan.refusals().forEach(reason -> lines("refused", reason.lines().toList()));
             if (plan.hasWork() && (!refused || verbose)) {
                 steps(plan);
             }
+            remarks(plan.remarks());
         }
         out.println();
         out.println("Plan: %s to maintain, %d with nothing to do, %d blocked by a refusal."
@@ -66,12 +76,44 @@ final class MaintainView {
         if (possible.stream().anyMatch(plan -> !plan.packages().isEmpty())) {
             out.println("An upgrade cannot be undone.");
         }
+        deadline();
+    }
+
+    private void deadline() {
+        request.deadline().ifPresent(end -> out.println("No node is started after %s.".formatted(TIME.format(end))));
+    }
+
+    private void remarks(Map<Remark, List<String>> remarks) {
+        new TreeMap<>(remarks).forEach((kind, all) -> {
+            switch (kind) {
+                case STARTED_AT_BOOT ->
+                    all.forEach(
+                            guest -> line(guest, "is stopped, but a reboot will START it, because it has onboot set"));
+                case GUEST_CHANGES -> all.forEach(text -> line("guest", text));
+                case DIFFERENCES -> all.forEach(text -> line("differs", text));
+                case KEPT_BACK -> {
+                    // A line is limited in length, and every package must be shown.
+                    for (int i = 0; i < all.size(); i += PACKAGES_SHOWN) {
+                        line(
+                                i == 0 ? "kept back" : "",
+                                (i == 0 ? Plural.count(all.size(), "package") + ": " : "")
+                                        + String.join(", ", all.subList(i, Math.min(all.size(), i + PACKAGES_SHOWN))));
+                    }
+                }
+                case NEW_FILES ->
+                    all.forEach(file -> line("new file", file + ", to compare with your modified version"));
+                case WARNINGS -> all.forEach(text -> line("warning", text));
+            }
+        });
     }
 
     private void steps(NodePlan plan) {
-        plan.guests().forEach(move -> line(move.guest(), describe(move)));
+        GuestMove.drainOrder(plan.guests()).forEach(move -> line(move.guest(), describe(move)));
         if (!plan.osds().isEmpty()) {
             line("noout", String.join(", ", plan.osds()));
+        }
+        if (request.pause() == MaintenanceRequest.Pause.DRAINED) {
+            line("pause", "until the run is resumed");
         }
         if (request.upgrade()) {
             packages("upgrade", plan.packages());
@@ -80,21 +122,37 @@ final class MaintainView {
         if (request.reboot() != MaintenanceRequest.Reboot.NEVER) {
             line("reboot", plan.rebootReason().map(reason -> "yes: " + reason).orElse("only if needed afterward"));
         }
+        if (request.pause() == MaintenanceRequest.Pause.DONE) {
+            line("pause", "before the next node, until the run is resumed");
+        }
     }
 
     private String describe(GuestMove move) {
         String where = move.managed() ? "a member that HA chooses" : move.detail();
+        String startup = move.startup().text().isEmpty() || move.isMovedByHa()
+                ? ""
+                : " (startup: %s)".formatted(move.startup().text());
         return switch (move.action()) {
-            case MIGRATE -> "migrate to %s, and back".formatted(where);
-            case RESTART -> "RESTART on %s, and restart again to return".formatted(where);
+            case MIGRATE ->
+                "migrate to %s, and back%s"
+                        .formatted(
+                                where,
+                                new TreeMap<>(move.disks())
+                                        .entrySet().stream()
+                                                .map(disks -> ", with %s in %s"
+                                                        .formatted(
+                                                                Headroom.gibibytes(disks.getValue()), disks.getKey()))
+                                                .collect(Collectors.joining()));
+            case RESTART -> "RESTART on %s, and restart again to return%s".formatted(where, startup);
             case SHUTDOWN ->
-                "SHUT DOWN%s, and start afterward: %s"
+                "SHUT DOWN%s, and start afterward%s: %s"
                         .formatted(
                                 move.mayPowerOff(request)
                                         ? " or power off after %d s"
-                                                .formatted(
-                                                        request.shutdownLimit().toSeconds())
+                                                .formatted(move.shutdownLimit(request)
+                                                        .toSeconds())
                                         : "",
+                                startup,
                                 move.detail());
         };
     }
@@ -105,13 +163,13 @@ final class MaintainView {
             return;
         }
         List<String> added = changes.stream()
-                .filter(change -> !change.after().isEmpty())
+                .filter(change -> !change.needsAttention())
                 .map(PackageChange::name)
                 .toList();
         if (!added.isEmpty()) {
             line(label, "%s: %s".formatted(Plural.count(added.size(), "package"), Plural.list(added, PACKAGES_SHOWN)));
         }
-        changes.stream().filter(change -> change.after().isEmpty()).forEach(change -> line(label, change.describe()));
+        changes.stream().filter(PackageChange::needsAttention).forEach(change -> line(label, change.describe()));
     }
 
     /** Shows where a resumed or aborted run stands. */
@@ -126,6 +184,7 @@ final class MaintainView {
                                     ? "not started"
                                     : (state.wasAborted() ? "abort at step " : "continue at step ") + step.label());
         }
+        deadline();
     }
 
     void result(Optional<String> run, List<NodePlan> plans, List<NodeOutcome> outcomes, int code) {
@@ -140,9 +199,8 @@ final class MaintainView {
                             ? screen.paint(status + " at step " + outcome.step().label(), "31")
                             : status + (outcome.rebooted() ? ", rebooted" : ""));
             packages("changed", outcome.packages());
-            for (int i = 0; i < outcome.reasons().size(); i++) {
-                line(i == 0 ? "reason" : "", outcome.reasons().get(i));
-            }
+            remarks(outcome.remarks());
+            lines("reason", outcome.reasons());
             outcome.stillSet().forEach(set -> line("still set", set));
         }
         if (!outcomes.isEmpty()) {
@@ -159,7 +217,9 @@ final class MaintainView {
         String confirmed = yes ? " --yes" : "";
         if (!state.wasAborted()
                 && outcomes.stream()
-                        .anyMatch(outcome -> outcome.failed() || outcome.status() == NodeOutcome.Status.NOT_STARTED)) {
+                        .anyMatch(outcome -> outcome.failed()
+                                || outcome.isPaused()
+                                || outcome.status() == NodeOutcome.Status.NOT_STARTED)) {
             out.println("to continue:  " + command("--resume", state.origin()) + confirmed);
         }
         if (outcomes.stream().anyMatch(outcome -> !outcome.stillSet().isEmpty())) {
@@ -169,7 +229,7 @@ final class MaintainView {
 
     static boolean isUnfinished(NodeOutcome outcome) {
         return outcome.status() == NodeOutcome.Status.STOPPED
-                || !outcome.stillSet().isEmpty();
+                || (!outcome.stillSet().isEmpty() && outcome.status() != NodeOutcome.Status.PAUSED);
     }
 
     static String totals(List<NodeOutcome> outcomes) {
@@ -198,6 +258,12 @@ final class MaintainView {
         out.println(screen.bold(Clean.line(node.name(), 80))
                 + (node.cluster().isEmpty() ? "" : " (cluster %s)".formatted(Clean.line(node.cluster(), 80)))
                 + (status.isEmpty() ? "" : ": " + status));
+    }
+
+    private void lines(String label, List<String> texts) {
+        for (int i = 0; i < texts.size(); i++) {
+            line(i == 0 ? label : "", texts.get(i));
+        }
     }
 
     private void line(String label, String text) {

@@ -76,7 +76,11 @@ class MaintainRealTest {
                             "command=" + receiver));
             String id = failed.json().get("run").asString();
             assertThat(failed.err())
-                    .contains("stopped at step upgrade", "the maintenance lock", "maintain --resume " + id);
+                    .contains(
+                            "stopped at step upgrade",
+                            "example is not fully installed",
+                            "the maintenance lock",
+                            "maintain --resume " + id);
             assertThat(notice).content().contains("holdfast: maintenance stopped", id);
             assertThat(expect(1, run(cluster, "fix", "--checks", "sshd.crypto", "--yes"))
                             .out())
@@ -89,7 +93,7 @@ class MaintainRealTest {
             node.sh("touch /run/repaired");
             String resumed = expect(0, failed.program().run("maintain", "--resume", "last", "--yes", "-v"))
                     .out();
-            assertThat(resumed).contains("example 1 -> 2");
+            assertThat(resumed).contains("example 1 -> 2", "/etc/example.conf.dpkg-dist");
             String second = resumed.replaceFirst("(?s).*\\(run (\\S+)\\).*", "$1");
             assertThat(expect(0, failed.program().run("history", second)).out()).contains("continues  " + id);
             assertThat(node.sh("dpkg-query -W -f '${Status} ${Version} ' example; cat /etc/example.conf; [ ! -e %s ]"
@@ -106,6 +110,42 @@ class MaintainRealTest {
     }
 
     @Test
+    void pausedNodeMustHaveItsBridgePortAgain() throws IOException {
+        try (RealCluster cluster = RealCluster.standalone(1, Release.TRIXIE)) {
+            RealNode node = cluster.nodes().getFirst();
+            node.sh("""
+                    ip link add guests type bridge && ip link add uplink type veth peer name switch
+                    ip link set uplink master guests
+                    for link in guests uplink switch; do ip link set $link up; done
+                    printf 'iface guests inet manual\\n\\tbridge-ports uplink\\n' >>/etc/network/interfaces
+                    """);
+            Invocation paused = expect(6, run(cluster, "maintain", "--pause", "drained", "--deadline", "1h", "--yes"));
+            assertThat(paused.out())
+                    .contains("pve1: paused", "the maintenance lock", "maintain --resume", "No node is started after");
+
+            node.sh("ip link set uplink nomaster");
+            assertThat(expect(4, paused.program().run("maintain", "--resume", "last", "--yes", "--wait", "1s"))
+                            .out())
+                    .contains("the interface uplink is no longer a port of guests", "--accept-changes")
+                    .doesNotContain("No node is started after");
+            Invocation accepted = expect(
+                    0,
+                    paused.program()
+                            .run(
+                                    "maintain",
+                                    "--resume",
+                                    "last",
+                                    "--yes",
+                                    "--accept-changes",
+                                    "--wait",
+                                    "3m",
+                                    "--format",
+                                    "json"));
+            assertThat(accepted.json().at("/nodes/0/differences/0").asString()).contains("uplink");
+        }
+    }
+
+    @Test
     @Tag("exhaustive")
     void harmfulUpgradesAreRefused() throws IOException {
         try (RealCluster cluster = RealCluster.standalone(1, Release.TRIXIE)) {
@@ -116,6 +156,12 @@ class MaintainRealTest {
             node.sh(PUBLISH + "publish example 2 'Conflicts: sudo'; apt-mark auto sudo");
             assertThat(expect(1, run(cluster, "maintain", "--upgrade", "--yes")).out())
                     .contains("would remove sudo");
+            node.sh(PUBLISH + "publish example 2 'Conflicts: cron'; apt-mark auto cron");
+            assertThat(expect(1, run(cluster, "maintain", "--upgrade", "--yes")).out())
+                    .contains("--allow-removal cron");
+            node.sh("apt-mark hold example");
+            assertThat(expect(0, run(cluster, "maintain", "--upgrade", "--yes")).out())
+                    .contains("nothing to do", "kept back  1 package: example", "no Proxmox VE repository");
             node.sh("echo 'deb [trusted=yes] http://127.0.0.1:9/ ./' >/etc/apt/sources.list.d/updates.list");
             assertThat(expect(1, run(cluster, "maintain", "--upgrade", "--yes")).out())
                     .contains("apt-get update failed");

@@ -1,0 +1,128 @@
+package holdfast.quorum;
+
+import holdfast.proxmox.GuestConfig;
+import holdfast.proxmox.GuestPlacement;
+import holdfast.proxmox.MigrationFacts;
+import holdfast.proxmox.MigrationPrecondition;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** One attempt to place guests on the remaining members, the largest guest first. */
+final class Packing {
+
+    static final String MEMORY = "memory";
+
+    final Map<String, String> targets = new TreeMap<>();
+
+    /** What the members lack for each guest that was not placed. For a migration, it is a complete statement. */
+    final Map<String, String> stranded = new LinkedHashMap<>();
+
+    private final GuestPlacement placement;
+    private final List<Destination> members;
+    private final Comparator<Destination> preference;
+    private final Optional<Migration> migration;
+
+    Packing(
+            GuestPlacement placement,
+            List<Destination> members,
+            Comparator<Destination> preference,
+            Optional<Migration> migration) {
+        this.placement = placement;
+        this.members = members;
+        this.preference = preference;
+        this.migration = migration;
+    }
+
+    /**
+     * Places the guests.
+     *
+     * @param guests each with the facts of the member that runs it
+     */
+    Packing place(Map<GuestConfig, MigrationFacts> guests) {
+        // HA moves its guests first, in the order of their IDs.
+        Comparator<GuestConfig> order = Comparator.comparingLong(
+                        (GuestConfig guest) -> isMovedByHa(guest) ? Long.MAX_VALUE : guest.memory())
+                .reversed()
+                .thenComparing(GuestConfig::id);
+        guests.entrySet().stream().sorted(Map.Entry.comparingByKey(order)).forEach(entry -> {
+            GuestConfig guest = entry.getKey();
+            migration
+                    .flatMap(known -> known.precondition(guest))
+                    .flatMap(MigrationPrecondition::obstacle)
+                    .or(() -> isMovedByHa(guest) ? placeAsHa(guest, entry.getValue()) : place(guest, entry.getValue()))
+                    .ifPresent(obstacle -> stranded.put(guest.id(), obstacle));
+        });
+        return this;
+    }
+
+    private boolean isMovedByHa(GuestConfig guest) {
+        return migration.isPresent() && placement.managed().contains(guest.id());
+    }
+
+    /** Returns the obstacle, if the guest was not placed. */
+    private Optional<String> place(GuestConfig guest, MigrationFacts source) {
+        Map<Destination, String> lacking = new LinkedHashMap<>();
+        members.forEach(member -> member.lack(guest, source)
+                .or(() -> rulesAllow(guest, member) ? Optional.empty() : Optional.of(GuestPlacement.RULES))
+                .ifPresent(lack -> lacking.put(member, lack)));
+        Optional<Destination> target = members.stream()
+                .filter(member -> !lacking.containsKey(member) && member.free >= guest.memory())
+                .min(preference);
+        if (target.isPresent()) {
+            return put(guest, target.get());
+        }
+        String lack = lacking.size() < members.size()
+                ? MEMORY
+                : lacking.values().stream().distinct().collect(Collectors.joining(" or "));
+        return Optional.of(migration.isPresent() ? "the other members lack " + lack : lack);
+    }
+
+    /**
+     * HA considers only its rules and the members' load (pve-ha-manager, Manager.pm), so every member that it may choose
+     * must be able to take the guest. The guest is then counted where the default scheduler would put it.
+     */
+    private Optional<String> placeAsHa(GuestConfig guest, MigrationFacts source) {
+        int highest = members.stream()
+                .mapToInt(member -> placement.priority(member.name, guest.id()))
+                .max()
+                .orElse(0);
+        List<Destination> candidates = members.stream()
+                .filter(member -> placement.priority(member.name, guest.id()) == highest && rulesAllow(guest, member))
+                .toList();
+        if (candidates.isEmpty()) {
+            return Optional.of("the other members lack " + GuestPlacement.RULES);
+        }
+        return candidates.stream()
+                .flatMap(member -> member
+                        .lack(guest, source)
+                        .or(() -> member.free < guest.memory() ? Optional.of(MEMORY) : Optional.empty())
+                        .map(lack -> "HA may choose %s, which lacks %s".formatted(member.name, lack))
+                        .stream())
+                .findFirst()
+                .or(() -> put(
+                        guest, Collections.min(candidates, Comparator.comparingInt(member -> member.guests.size()))));
+    }
+
+    private Optional<String> put(GuestConfig guest, Destination member) {
+        member.take(guest);
+        targets.put(guest.id(), member.name);
+        return Optional.empty();
+    }
+
+    private boolean rulesAllow(GuestConfig guest, Destination member) {
+        Set<String> together = placement.together(guest.id());
+        return placement.allows(member.name, guest.id())
+                && Collections.disjoint(member.guests, placement.apart(guest.id()))
+                && members.stream()
+                        .allMatch(other -> other.name.equals(member.name)
+                                || together.size() == 1
+                                || Collections.disjoint(other.guests, together));
+    }
+}
