@@ -29,6 +29,7 @@ record Blockers(
                         controllerIsGuest(),
                         unpermittedMoves(),
                         lockedGuests(),
+                        unknownDisks(),
                         suspended(guests.moves(), suspended),
                         haDisarmed(),
                         haErrors(),
@@ -76,6 +77,16 @@ record Blockers(
                                 lock.getValue(),
                                 lock.getKey().startsWith("ct:") ? "pct" : "qm",
                                 Job.id(lock.getKey())))
+                .toList();
+    }
+
+    /** Proxmox VE does not list the local disks of a locked VM. */
+    private List<String> unknownDisks() {
+        return guests.moves().stream()
+                .filter(move -> isBusy && request.localDisks() && move.action() == GuestMove.Action.SHUTDOWN)
+                .filter(move -> move.guest().startsWith("vm:") && guests.locks().containsKey(move.guest()))
+                .map(move -> "a task has locked %s, so its disks cannot be planned; try again when the task has ended"
+                        .formatted(move.guest()))
                 .toList();
     }
 

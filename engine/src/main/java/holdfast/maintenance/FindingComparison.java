@@ -38,7 +38,7 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
     }
 
     /** Each check has one entry even without faults. Journals of older versions have none. */
-    static Checkpoint record(Checkpoint state, List<OpenFinding> findings) {
+    Checkpoint record(Checkpoint state, List<OpenFinding> findings) {
         return state.with(
                         Checkpoint.Key.FINDINGS,
                         findings.stream().map(OpenFinding::key).toList())
@@ -50,8 +50,13 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
                                 .toList());
     }
 
-    private static String digest(OpenFinding finding, String fault) {
-        return Digests.sha256(finding.check() + " " + fault).substring(0, 12);
+    /** A guest's fault names the member that runs it, and is no new fault if the guest has stayed on another one. */
+    private String digest(OpenFinding finding, String fault) {
+        List<String> words = new ArrayList<>(List.of(fault.split("[= ]", -1)));
+        if (words.stream().anyMatch(word -> word.matches("(?:vm|ct):\\d+"))) {
+            words.removeIf(word -> word.equals(node.member()) || node.members().contains(word));
+        }
+        return Digests.sha256(finding.check() + " " + words).substring(0, 12);
     }
 
     /** Waits until no finding is worse than before. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Empties a node. Success is judged by where guests run, not by exit codes. */
+/** Empties a node. A move has succeeded only if the guest no longer runs there, whatever the exit code. */
 final class GuestDrain {
 
     private final MaintainedNode node;
@@ -59,7 +59,7 @@ final class GuestDrain {
         return tracker.retry(() -> planned(operations.status(node.name()).guests()));
     }
 
-    /** Nobody has decided what happens to a guest that was started after the gate. */
+    /** The plan has no action for a guest that was started after the gate. */
     private Set<String> planned(Set<String> running) throws StopException {
         Set<String> unplanned = new TreeSet<>(running);
         tracker.state().guests().forEach(move -> unplanned.remove(move.guest()));

@@ -1,6 +1,7 @@
 package holdfast.maintenance;
 
 import holdfast.proxmox.StartupOrder;
+import holdfast.quorum.Headroom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -88,20 +89,21 @@ public record GuestMove(
                     "%s is a running container, which needs a restart migration; allow that with --restart-containers"
                             .formatted(guest));
         }
-        String copying = guest.startsWith("vm:") && detail.contains("the disks in ") && !request.localDisks()
-                ? "--local-disks or "
-                : "";
+        String alternatives = (detail.startsWith(Headroom.HA_CHOICE) ? "prefer other members in an HA rule, " : "")
+                + (guest.startsWith("vm:") && detail.contains("the disks in ") && !request.localDisks()
+                        ? "add --local-disks, "
+                        : "");
         if (action == Action.SHUTDOWN
                 && managed
                 && guest.startsWith("vm:")
                 && request.unmovable() != MaintenanceRequest.Unmovable.STOP) {
             return Optional.of(
-                    "%s cannot move: %s; HA powers off a VM that does not shut down in time, so shut it down, or use %s--unmovable stop"
-                            .formatted(guest, detail, copying));
+                    "%s cannot move: %s; %sshut it down, or use --unmovable stop, because HA powers off a VM that does not shut down in time"
+                            .formatted(guest, detail, alternatives));
         }
         if (action == Action.SHUTDOWN && request.unmovable() == MaintenanceRequest.Unmovable.REFUSE) {
-            return Optional.of("%s cannot move: %s; shut it down, or use %s--unmovable shutdown"
-                    .formatted(guest, detail, copying));
+            return Optional.of("%s cannot move: %s; %sshut it down, or use --unmovable shutdown"
+                    .formatted(guest, detail, alternatives));
         }
         return Optional.empty();
     }

@@ -2,6 +2,7 @@ package holdfast.maintenance;
 
 import holdfast.node.NodeException;
 import holdfast.text.Plural;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,13 +44,22 @@ final class GuestReturn {
     }
 
     /** HA returns its guests as soon as its maintenance mode ends, so their disks must fit before that. */
-    void requireSpaceForHa() throws StopException, InterruptedException {
-        StopException.throwIfAny(
-                lackingSpace(moves().stream().filter(GuestMove::isMovedByHa).toList()));
-    }
-
-    private List<String> lackingSpace(List<GuestMove> moves) throws StopException, InterruptedException {
-        return tracker.retry(() -> new DiskSpace(node, operations).lacking(moves, node.member()));
+    void requireSpaceForHa(Duration atMost) throws StopException, InterruptedException {
+        List<GuestMove> copied = moves().stream()
+                .filter(move -> move.isMovedByHa() && !move.disks().isEmpty())
+                .toList();
+        try {
+            tracker.await(atMost, () -> {
+                StopException.throwIfAny(new DiskSpace(node, operations).lacking(copied, node.member()));
+                return List.of();
+            });
+        } catch (StopException e) {
+            tracker.add(
+                    Checkpoint.Key.NOT_RETURNED,
+                    copied.stream().map(GuestMove::guest).toList());
+            throw new StopException(e.getMessage()
+                    + "\nfree the space, or add --accept-changes to let HA return its guests regardless");
+        }
     }
 
     void moveBack() throws StopException, InterruptedException, NodeException {
@@ -86,7 +96,8 @@ final class GuestReturn {
     private void migrateBack(GuestMove move, String host) throws StopException, InterruptedException, NodeException {
         try {
             if (!move.disks().isEmpty()) {
-                StopException.throwIfAny(lackingSpace(moves()));
+                StopException.throwIfAny(
+                        tracker.retry(() -> new DiskSpace(node, operations).lacking(moves(), node.member())));
             }
             tracker.announce("%s %s back from %s"
                     .formatted(move.interrupts() ? "restart and move" : "migrate", move.guest(), host));
@@ -134,7 +145,7 @@ final class GuestReturn {
             if (!failed.isEmpty()) {
                 tracker.add(Checkpoint.Key.NOT_RETURNED, failed);
                 throw new StopException(
-                        "HA could not move %s back to this node; see the cause in the task log of the migration\n%s"
+                        "HA could not move %s back to this node; see the cause in the log of its migration or start task\n%s"
                                 .formatted(
                                         Plural.list(failed, 8),
                                         ADVICE.formatted(Plural.of(failed.size(), "it", "them"))));

@@ -15,6 +15,7 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
     static final String ADVICE = "repair the node, or add --accept-changes to return its guests as it is";
 
     private static final String STORAGE = "storage ";
+    private static final String BOOTED = "the node booted kernel ";
 
     /** Returns the checkpoint with the node's present state. */
     Checkpoint record(Checkpoint state) throws StopException, InterruptedException {
@@ -43,11 +44,9 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
     /** Waits until the node works as before, and runs the kernel for which it was rebooted. */
     void require() throws StopException, InterruptedException {
         await(request.waitLimit(), () -> {
-            List<String> differences = new ArrayList<>(differences(false));
+            List<String> differences = differences(false);
             // No wait changes the kernel.
-            Optional<String> kernel = otherKernel();
-            if (kernel.isPresent()) {
-                differences.addFirst(kernel.get());
+            if (differences.stream().anyMatch(difference -> difference.startsWith(BOOTED))) {
                 throw new StopException(String.join("\n", differences) + "\n" + ADVICE);
             }
             return differences;
@@ -89,12 +88,9 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
 
     /** Accepts the differences that exist now, and no later one. */
     void accept() throws StopException, InterruptedException {
-        tracker.add(Checkpoint.Key.DIFFERENCES, tracker.retry(() -> {
-            List<String> differences =
-                    new ArrayList<>(differences(tracker.state().step() == Step.MOVE_BACK));
-            otherKernel().ifPresent(differences::add);
-            return differences;
-        }));
+        tracker.add(
+                Checkpoint.Key.DIFFERENCES,
+                tracker.retry(() -> differences(tracker.state().step() == Step.MOVE_BACK)));
     }
 
     /** Returns the packages that are not fully installed, other than these. */
@@ -113,6 +109,7 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
         }
         missing.removeAll(operations.interfaces(node.name()));
         List<String> differences = new ArrayList<>();
+        otherKernel().ifPresent(differences::add);
         try {
             missing.removeAll(storages());
         } catch (NodeException e) {
@@ -161,13 +158,13 @@ record NodeComparison(MaintainedNode node, MaintenanceRequest request, Operation
             return Optional.empty();
         }
         String running = operations.kernels(node.name()).running();
-        if (running.isEmpty()) {
-            throw new NodeException(Phase.PROBE, "the version of the running kernel could not be read");
+        if (running.equals(expected.get())) {
+            return Optional.empty();
         }
-        return unaccepted(List.of("the node booted kernel %s instead of %s".formatted(running, expected.get())))
-                .stream()
-                .filter(any -> !running.equals(expected.get()))
-                .findFirst();
+        return Optional.of(
+                running.isEmpty()
+                        ? "the version of the running kernel could not be read"
+                        : BOOTED + running + " instead of " + expected.get());
     }
 
     private List<String> unaccepted(List<String> differences) {

@@ -102,7 +102,7 @@ final class NodeMaintenance {
                 }
                 case CLEAR -> {
                     clearNoout();
-                    guests.requireSpaceForHa();
+                    guests.requireSpaceForHa(request.waitLimit());
                     ha.disable(true);
                 }
                 case MOVE_BACK -> {
@@ -125,7 +125,20 @@ final class NodeMaintenance {
             jobs.awaitEarlier(List.of(node.name()));
             comparison.accept();
             guests.accept();
+            Set<String> running = status().cephDaemons();
+            List<String> daemons = tracker.state().get(Checkpoint.Key.CEPH_DAEMONS);
+            tracker.add(Checkpoint.Key.DIFFERENCES, stoppedDaemons(running));
+            tracker.save(
+                    Checkpoint.Key.CEPH_DAEMONS,
+                    daemons.stream().filter(running::contains).toList());
         }
+    }
+
+    private List<String> stoppedDaemons(Set<String> running) {
+        return tracker.state().get(Checkpoint.Key.CEPH_DAEMONS).stream()
+                .filter(daemon -> !running.contains(daemon))
+                .map("the Ceph daemon %s is not running"::formatted)
+                .toList();
     }
 
     /** Clears what holdfast set. The guests return only to a node that is up, and that works as before. */
@@ -147,22 +160,27 @@ final class NodeMaintenance {
         clearNoout();
         List<String> differences =
                 reachable ? comparison.remaining(Collections.min(List.of(RESTARTING, request.waitLimit()))) : List.of();
+        // The end of its maintenance mode would return HA's guests.
         if (hasGuests && !differences.isEmpty()) {
-            // The end of its maintenance mode would return HA's guests.
-            tracker.save(tracker.state().at(hadHaMaintenance ? Step.CLEAR : Step.MOVE_BACK));
             throw new StopException(String.join("\n", differences) + "\n" + NodeComparison.ADVICE);
         }
         tracker.add(Checkpoint.Key.DIFFERENCES, differences);
         if (reachable && hadHaMaintenance) {
-            guests.requireSpaceForHa();
+            guests.requireSpaceForHa(RESTARTING);
         }
-        // The cluster's state cannot be read while any member is down, and that must not keep the lock.
-        ha.disable(false);
+        if (reachable
+                || request.acceptChanges()
+                || tracker.state().guests().stream().noneMatch(GuestMove::isMovedByHa)) {
+            // The cluster's state cannot be read while any member is down, and that must not keep the lock.
+            ha.disable(false);
+        }
         tracker.save(tracker.state().at(Step.MOVE_BACK));
         if (hasGuests) {
             if (!reachable) {
-                throw new StopException(
-                        "the node is not up, so its guests were not returned; abort again when it is up");
+                throw new StopException("the node is not up, so its guests were not returned; abort again when it is up"
+                        + (ha.isOwn()
+                                ? ", or add --accept-changes to let HA return its guests to the node as it comes back"
+                                : ""));
             }
             awaitCompleteCluster();
             tracker.await(() -> {
@@ -227,7 +245,7 @@ final class NodeMaintenance {
                 .toList());
         NodeStatus status = status();
         tracker.save(comparison
-                .record(FindingComparison.record(tracker.state(), before))
+                .record(findings.record(tracker.state(), before))
                 .with(
                         Checkpoint.Key.GUESTS,
                         plan.guests().stream().map(GuestMove::text).toList())
@@ -378,9 +396,11 @@ final class NodeMaintenance {
                     .toList());
             ClusterStatus cluster = operations.cluster(node);
             List<String> unmet = new ArrayList<>(cluster.faults());
-            tracker.state().get(Checkpoint.Key.CEPH_DAEMONS).stream()
-                    .filter(daemon -> !status.cephDaemons().contains(daemon))
-                    .forEach(daemon -> unmet.add("the Ceph daemon %s is not running".formatted(daemon)));
+            List<String> daemons = stoppedDaemons(status.cephDaemons());
+            unmet.addAll(daemons);
+            if (!daemons.isEmpty()) {
+                unmet.add(NodeComparison.ADVICE);
+            }
             if (!cluster.ha().services().isEmpty()) {
                 status.stoppedHaServices().forEach(unit -> unmet.add(unit + " is not running"));
                 String state = cluster.ha().nodes().getOrDefault(node.member(), "unknown");

@@ -40,7 +40,7 @@ public interface Operations {
 
     Kernels kernels(String node) throws NodeException;
 
-    /** Returns the resources that HA has failed to move within this time. */
+    /** Returns the resources that HA has failed to move or to start within this time. */
     Set<String> haFailures(MaintainedNode node, Duration within) throws NodeException;
 
     /** Returns why quorum or Ceph would not survive without the node. Another absent member is also a reason. */

@@ -66,10 +66,11 @@ api() {
 # list PATH [OPTION...]: like api, but a host without Proxmox VE has an empty list.
 list() { if [ -d /etc/pve ]; then api "$@"; else echo '[]'; fi; }
 
-# ha_failures SECONDS: prints the resources whose migration has failed since then, if this member was the HA master.
+# ha_failures SECONDS: prints the resources that have failed to migrate or to start since then, if this member was the HA
+# master. A container moves while it is stopped, so only its start shows that the target cannot run it.
 ha_failures() {
-    log=$(journalctl --quiet --output cat --priority err --identifier pve-ha-crm --since "-$1s") || exit 1
-    printf '%s\n' "$log" | sed -n "s/^service '\([^']*\)' - migration failed.*/\1/p"
+    log=$(journalctl --quiet --output cat --priority warning --identifier pve-ha-crm --since "-$1s") || exit 1
+    printf '%s\n' "$log" | sed -n "s/^service '\([^']*\)' - migration failed.*/\1/p; s/^starting service \([^ ]*\) on node .* failed.*/\1/p"
 }
 
 # simulate [read-only]: Simulation.java describes the output.

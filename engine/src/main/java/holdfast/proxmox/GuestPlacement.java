@@ -41,9 +41,6 @@ public record GuestPlacement(
             "replication", "#.*|local:\\s*\\d+-\\d+|target\\s+\\S+|disable(?:\\s+[01])?",
             "watchdog", "open|armed");
 
-    /** What a member lacks if HA would not put a guest there. */
-    public static final String RULES = "a placement that the HA rules allow";
-
     /** Storage types that are shared implicitly in either release (pve-storage, Storage/Plugin.pm). */
     private static final Set<String> SHARED =
             Set.of("cephfs", "cifs", "drbd", "glusterfs", "iscsi", "iscsidirect", "nfs", "pbs", "rbd", "zfs");

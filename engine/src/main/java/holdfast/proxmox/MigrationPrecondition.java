@@ -20,7 +20,7 @@ public record MigrationPrecondition(Optional<String> obstacle, Map<String, Strin
      * A local volume.
      *
      * @param bytes its full size; zero until it is {@linkplain #sized sized}
-     * @param allocated the part of it that occupies the storage
+     * @param allocated the part of it that is known to occupy the storage; LVM and ZFS do not list that
      * @param copyable false if it has a snapshot or is a linked clone (qemu-server, QemuMigrate.pm)
      */
     public record Disk(String volume, long bytes, long allocated, boolean copyable) {
@@ -60,7 +60,10 @@ public record MigrationPrecondition(Optional<String> obstacle, Map<String, Strin
         // Members without an obstacle are listed too, with an empty object.
         for (Map.Entry<String, JsonNode> member :
                 result.path("not_allowed_nodes").properties()) {
+            // HA's causes apply to a requested migration. Its maintenance mode follows other rules, and ignores stopped
+            // resources.
             member.getValue().properties().stream()
+                    .filter(cause -> !cause.getKey().equals("blocking-ha-resources"))
                     .findFirst()
                     .ifPresent(cause -> lacking.put(member.getKey(), lack(cause.getKey(), cause.getValue())));
         }
@@ -77,8 +80,7 @@ public record MigrationPrecondition(Optional<String> obstacle, Map<String, Strin
         return switch (cause) {
             case "unavailable_storages" -> "the storage " + names.path(0).asString("");
             case "unavailable-resources" -> "the mapping for " + names.path(0).asString("");
-            case "blocking-ha-resources" -> GuestPlacement.RULES;
-            default -> "Proxmox VE's permission (%s)".formatted(cause);
+            default -> "a requirement of Proxmox VE (%s)".formatted(cause);
         };
     }
 
@@ -95,7 +97,7 @@ public record MigrationPrecondition(Optional<String> obstacle, Map<String, Strin
             if (listed == null || bytes <= 0) {
                 return failed("no size for " + disk.volume());
             }
-            sized.add(new Disk(disk.volume(), bytes, listed.path("used").asLong(bytes), disk.copyable()));
+            sized.add(new Disk(disk.volume(), bytes, listed.path("used").asLong(0), disk.copyable()));
         }
         return new MigrationPrecondition(obstacle, lacking, sized);
     }

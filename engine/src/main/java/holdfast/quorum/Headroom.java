@@ -58,6 +58,9 @@ public record Headroom(
     /** What a member lacks until the next run of a guest's replication job has succeeded. */
     public static final String REPLICA = "an up-to-date replica";
 
+    /** Begins the obstacle of a guest that only some of HA's destinations can take. */
+    public static final String HA_CHOICE = "HA may choose";
+
     private static final long GIB = 1L << 30;
 
     public Headroom {

@@ -9,15 +9,18 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** One attempt to place guests on the remaining members, the largest guest first. */
+/** One attempt to place guests on the remaining members, HA's guests first, and then the largest. */
 final class Packing {
 
     static final String MEMORY = "memory";
+    private static final String RULES = "a placement that the HA rules allow";
 
     final Map<String, String> targets = new TreeMap<>();
 
@@ -28,6 +31,18 @@ final class Packing {
     private final List<Destination> members;
     private final Comparator<Destination> preference;
     private final Optional<Migration> migration;
+    private final Map<String, OlderScheduler> older = new TreeMap<>();
+
+    /** A member's load if HA counts only its own guests, as pve-ha-manager did before 5.1.2. */
+    private static final class OlderScheduler {
+        long guests;
+        long free;
+
+        OlderScheduler(long guests, long free) {
+            this.guests = guests;
+            this.free = free;
+        }
+    }
 
     Packing(
             GuestPlacement placement,
@@ -38,6 +53,13 @@ final class Packing {
         this.members = members;
         this.preference = preference;
         this.migration = migration;
+        members.forEach(member -> older.put(
+                member.name,
+                new OlderScheduler(
+                        member.guests.stream()
+                                .filter(placement.managed()::contains)
+                                .count(),
+                        member.free)));
     }
 
     /**
@@ -46,20 +68,34 @@ final class Packing {
      * @param guests each with the facts of the member that runs it
      */
     Packing place(Map<GuestConfig, MigrationFacts> guests) {
-        // HA moves its guests first, in the order of their IDs.
-        Comparator<GuestConfig> order = Comparator.comparingLong(
-                        (GuestConfig guest) -> isMovedByHa(guest) ? Long.MAX_VALUE : guest.memory())
-                .reversed()
-                .thenComparing(GuestConfig::id);
-        guests.entrySet().stream().sorted(Map.Entry.comparingByKey(order)).forEach(entry -> {
-            GuestConfig guest = entry.getKey();
-            migration
-                    .flatMap(known -> known.precondition(guest))
-                    .flatMap(MigrationPrecondition::obstacle)
-                    .or(() -> isMovedByHa(guest) ? placeAsHa(guest, entry.getValue()) : place(guest, entry.getValue()))
-                    .ifPresent(obstacle -> stranded.put(guest.id(), obstacle));
-        });
+        Comparator<GuestConfig> byId = Comparator.comparing(GuestConfig::id);
+        guests.entrySet().stream()
+                .filter(guest -> isMovedByHa(guest.getKey()))
+                .sorted(Map.Entry.comparingByKey(byId))
+                .forEach(guest -> attempt(guest.getKey(), () -> placeAsHa(guest.getKey(), guest.getValue())));
+        members.forEach(member -> member.free = leastFree(member));
+        guests.entrySet().stream()
+                .filter(guest -> !isMovedByHa(guest.getKey()))
+                .sorted(Map.Entry.comparingByKey(
+                        Comparator.comparingLong(GuestConfig::memory).reversed().thenComparing(byId)))
+                .forEach(guest -> attempt(guest.getKey(), () -> place(guest.getKey(), guest.getValue())));
         return this;
+    }
+
+    private void attempt(GuestConfig guest, Supplier<Optional<String>> placing) {
+        migration
+                .flatMap(known -> known.precondition(guest))
+                .flatMap(MigrationPrecondition::obstacle)
+                .or(placing)
+                .ifPresent(obstacle -> stranded.put(guest.id(), obstacle));
+    }
+
+    private long leastFree(Destination member) {
+        return Math.min(member.free, older(member).free);
+    }
+
+    private OlderScheduler older(Destination member) {
+        return Objects.requireNonNull(older.get(member.name));
     }
 
     private boolean isMovedByHa(GuestConfig guest) {
@@ -70,7 +106,7 @@ final class Packing {
     private Optional<String> place(GuestConfig guest, MigrationFacts source) {
         Map<Destination, String> lacking = new LinkedHashMap<>();
         members.forEach(member -> member.lack(guest, source)
-                .or(() -> rulesAllow(guest, member) ? Optional.empty() : Optional.of(GuestPlacement.RULES))
+                .or(() -> rulesAllow(guest, member) ? Optional.empty() : Optional.of(RULES))
                 .ifPresent(lack -> lacking.put(member, lack)));
         Optional<Destination> target = members.stream()
                 .filter(member -> !lacking.containsKey(member) && member.free >= guest.memory())
@@ -97,17 +133,24 @@ final class Packing {
                 .filter(member -> placement.priority(member.name, guest.id()) == highest && rulesAllow(guest, member))
                 .toList();
         if (candidates.isEmpty()) {
-            return Optional.of("the other members lack " + GuestPlacement.RULES);
+            return Optional.of("the other members lack " + RULES);
         }
         return candidates.stream()
                 .flatMap(member -> member
                         .lack(guest, source)
-                        .or(() -> member.free < guest.memory() ? Optional.of(MEMORY) : Optional.empty())
-                        .map(lack -> "HA may choose %s, which lacks %s".formatted(member.name, lack))
+                        .or(() -> leastFree(member) < guest.memory() ? Optional.of(MEMORY) : Optional.empty())
+                        .map(lack -> "%s %s, which lacks %s".formatted(Headroom.HA_CHOICE, member.name, lack))
                         .stream())
                 .findFirst()
-                .or(() -> put(
-                        guest, Collections.min(candidates, Comparator.comparingInt(member -> member.guests.size()))));
+                .or(() -> {
+                    OlderScheduler chosen = older(
+                            Collections.min(candidates, Comparator.comparingLong(member -> older(member).guests)));
+                    chosen.guests++;
+                    chosen.free -= guest.memory();
+                    return put(
+                            guest,
+                            Collections.min(candidates, Comparator.comparingInt(member -> member.guests.size())));
+                });
     }
 
     private Optional<String> put(GuestConfig guest, Destination member) {

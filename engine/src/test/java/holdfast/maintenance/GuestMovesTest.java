@@ -174,5 +174,18 @@ class GuestMovesTest extends SimulatedRuns {
         assertThat(statuses(start(with(plain(), Key.LOCAL_DISKS, "true")))).startsWith("STOPPED CLEAR");
         fleet.restart(Duration.ofMinutes(5));
         assertThat(guest.node).isEqualTo("a2");
+        assertThat(reasons(resume(plain(), true))).contains("need 60 GiB", "--accept-changes");
+        assertThat(statuses(resume(accepting(plain()), true))).startsWith("ABORTED");
+        assertRestored("");
+    }
+
+    @Test
+    void disksOfVmThatTaskHasLockedAreNotAReasonToShutItDown() throws InterruptedException {
+        unmovable("vm:100", "").lock = "backup";
+        fleet.nodes.get("a1").tasks.add("vzdump");
+        assertThat(plan(with(EVERYTHING, Key.LOCAL_DISKS, "true")).getFirst().refusals())
+                .singleElement()
+                .asString()
+                .contains("try again when the task has ended");
     }
 }

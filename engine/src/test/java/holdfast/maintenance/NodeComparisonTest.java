@@ -95,6 +95,7 @@ class NodeComparisonTest extends SimulatedRuns {
         List<NodeOutcome> outcomes = start(EVERYTHING);
         assertThat(statuses(outcomes)).containsExactly("STOPPED REJOIN", "NOT_STARTED", "NOT_STARTED");
         assertThat(outcomes.getFirst().reasons()).startsWith("the node booted kernel 6.1 instead of 6.2");
+        assertThat(reasons(resume(EVERYTHING, true))).contains("booted kernel 6.1");
         assertGuestsAway();
 
         first.kernel = "6.2";
@@ -172,5 +173,20 @@ class NodeComparisonTest extends SimulatedRuns {
         first.findings.add(new OpenFinding("ceph.health", false, true, "timed out", List.of()));
         first.afterFullScan = () -> first.findings.set(0, ceph("OLD"));
         assertThat(statuses(run(state))).containsOnly("DONE");
+    }
+
+    @Test
+    void removedOsdCanBeAccepted() throws InterruptedException {
+        first.afterBoot = () -> first.hasOsd = false;
+        assertThat(reasons(start(EVERYTHING))).contains("osd.1 is not running", "--accept-changes");
+        assertThat(statuses(resume(accepting(EVERYTHING), false))).containsOnly("DONE");
+    }
+
+    @Test
+    void oldFaultOfGuestOnAnotherMemberIsNotNew() throws InterruptedException {
+        first.findings.add(new OpenFinding("backup.guests", true, true, "none", List.of("no-backup=vm:100 a1 ")));
+        first.afterBoot = () -> first.findings.set(
+                0, new OpenFinding("backup.guests", true, true, "none", List.of("no-backup=vm:100 a2 ")));
+        assertThat(statuses(start(EVERYTHING))).containsOnly("DONE");
     }
 }

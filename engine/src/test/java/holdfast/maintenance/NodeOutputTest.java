@@ -1,6 +1,7 @@
 package holdfast.maintenance;
 
 import static holdfast.run.Runs.finding;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,10 +9,16 @@ import holdfast.check.ChecksVersion;
 import holdfast.check.Severity;
 import holdfast.node.NodeException;
 import holdfast.probe.ScriptFile;
+import holdfast.proxmox.MigrationPrecondition.Disk;
 import holdfast.result.Finding.Status;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +56,43 @@ class NodeOutputTest {
                 .singleElement()
                 .asString()
                 .contains(fault);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "OSD_OUT_OF_ORDER_FULL"                                                     | HEALTH_ERR: OSD_OUT_OF_ORDER_FULL
+            "AUTH_INSECURE_SERVICE_KEY_TYPE"                                            |
+            "OSD_FLAGS":{"severity":"HEALTH_WARN"},"AUTH_INSECURE_SERVICE_TICKETS"      |
+            "AUTH_INSECURE_SERVICE_TICKETS":{"severity":"HEALTH_ERR"},"OSD_FULL"        | HEALTH_ERR: OSD_FULL
+            "AUTH_INSECURE_GLOBAL_ID_RECLAIM"                                           | HEALTH_ERR: AUTH_INSECURE_GLOBAL_ID_RECLAIM
+            """)
+    void onlyErrorsOfKeyMigrationAreAccepted(String checks, @Nullable String fault) {
+        String status = ScriptFile.beside(NodeOutputTest.class, "ceph-status-error.json");
+        assertThat(CephRecovery.parse(status.replace("\"OSD_OUT_OF_ORDER_FULL\"", checks), OSDS)
+                        .faults())
+                .isEqualTo(fault == null ? List.of() : List.of("Ceph reports " + fault));
+    }
+
+    @Test
+    void destroyedOsdIsRecognized() throws IOException {
+        Process awk = new ProcessBuilder("/bin/sh", "-c", CephRecovery.OSD_COLUMNS).start();
+        try (OutputStream input = awk.getOutputStream()) {
+            input.write(ScriptFile.beside(NodeOutputTest.class, "osd-dump-destroyed.txt")
+                    .getBytes(UTF_8));
+        }
+        String osds = new String(awk.getInputStream().readAllBytes(), UTF_8);
+        assertThat(CephRecovery.parse(ScriptFile.beside(NodeOutputTest.class, "ceph-status-destroyed.json"), osds))
+                .isEqualTo(CephRecovery.ABSENT);
+    }
+
+    @Test
+    void diskMustFitOnItsOwnNodeAtFullSize() {
+        GuestMove move = GuestMove.parse("vm:100 shutdown - unplaced");
+        List<Disk> thin = List.of(new Disk("local-lvm:vm-100-disk-0", 100, 40, true));
+        Map<String, Long> home = new HashMap<>(Map.of("local-lvm", 100L));
+        GuestMove first = GuestPlanner.returning(move, "pve2", thin, home);
+        assertThat(GuestMove.parse(first.text()).disks()).isEqualTo(Map.of("local-lvm", 100L));
+        assertThat(GuestPlanner.returning(move, "pve2", thin, home).detail()).contains("could not return");
     }
 
     @Test

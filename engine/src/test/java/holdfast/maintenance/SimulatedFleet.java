@@ -75,6 +75,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         Runnable afterFullScan = () -> {};
         String kernel = "6.1";
         boolean bootsOldKernel;
+        boolean hasOsd = true;
         /** Whether a migration to this node fails. */
         boolean rejectsGuests;
 
@@ -313,7 +314,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                     node.system,
                     Set.copyOf(node.failedUnits),
                     runningOn(name).map(guest -> guest.id).collect(Collectors.toSet()),
-                    Set.of("osd." + name.replaceAll("\\D", "")),
+                    node.hasOsd ? Set.of("osd." + name.replaceAll("\\D", "")) : Set.of(),
                     node.jobs.keySet().stream()
                             .filter(job -> node.jobs.get(job).isEmpty())
                             .collect(Collectors.toSet()),

@@ -386,6 +386,12 @@ final class HeadroomTest {
         other("pve1", 10240);
         other("pve3", 65536, "vm:7", NFS, "vm:8", NFS, "vm:9", NFS);
         assertThat(without("vm:1", guest, "vm:2", guest).stranded()).containsOnlyKeys("vm:2");
+
+        // Older versions count only the guests that HA manages.
+        files.put("resources", "vm: 1\n\nvm: 2\n\nvm: 9\n\nvm: 8\n");
+        other("pve1", 10240, "vm:3", NFS, "vm:4", NFS, "vm:5", NFS, "vm:6", NFS, "vm:7", NFS);
+        other("pve3", 65536, "vm:8", NFS, "vm:9", NFS);
+        assertThat(without("vm:1", guest, "vm:2", guest).stranded()).containsOnlyKeys("vm:2");
     }
 
     @Test

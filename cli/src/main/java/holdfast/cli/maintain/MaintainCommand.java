@@ -42,6 +42,7 @@ import holdfast.maintenance.Operations;
 import holdfast.maintenance.OperatorCommand;
 import holdfast.maintenance.SshOperations;
 import holdfast.probe.Probe;
+import holdfast.probe.Reading;
 import holdfast.proxmox.NodeFacts;
 import holdfast.result.Run;
 import holdfast.session.Sessions;
@@ -94,8 +95,12 @@ public final class MaintainCommand implements Callable<Integer> {
 
     private static final Probe<Kernels> KERNELS = Probe.both(
             NodeFacts.PROBE,
-            NextKernel.PROBE,
-            (node, kernel) -> new Kernels(node.kernel(), kernel.next().filter(next -> !kernel.isContainer())));
+            Probe.attempt(NextKernel.PROBE),
+            (node, boot) -> new Kernels(
+                    node.kernel(),
+                    boot instanceof Reading.Known<NextKernel>(var kernel) && !kernel.isContainer()
+                            ? kernel.next()
+                            : Optional.empty()));
 
     @Mixin
     private InventoryOptions inventory;
