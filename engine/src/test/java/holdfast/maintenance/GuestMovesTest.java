@@ -2,7 +2,6 @@ package holdfast.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.maintenance.Checkpoint.Key;
 import holdfast.maintenance.MaintenanceRequest.Reboot;
 import holdfast.maintenance.MaintenanceRequest.Unmovable;
 import holdfast.proxmox.StartupOrder;
@@ -69,7 +68,7 @@ class GuestMovesTest extends SimulatedRuns {
             placed.wantsHome = false;
             failed.paused = true;
         };
-        NodeOutcome outcome = start(with(plain(), Key.PAUSE, "done")).getFirst();
+        NodeOutcome outcome = start(with(plain(), Checkpoint.Key.PAUSE, "done")).getFirst();
         assertThat(outcome.status()).isEqualTo(NodeOutcome.Status.DONE);
         assertThat(outcome.remarks().get(Remark.GUEST_CHANGES))
                 .containsExactly("vm:100 runs on a2 instead of this node", "vm:101 is now paused");
@@ -141,7 +140,7 @@ class GuestMovesTest extends SimulatedRuns {
             assertThat(reasons(outcomes)).contains("vm:100", "--accept-changes");
         }
         first.rejectsGuests = !repaired;
-        MaintenanceRequest once = with(plain(), Key.PAUSE, "done");
+        MaintenanceRequest once = with(plain(), Checkpoint.Key.PAUSE, "done");
         NodeOutcome outcome = resume(repaired ? once : accepting(once), false).getFirst();
         assertThat(outcome.status()).isEqualTo(NodeOutcome.Status.DONE);
         assertThat(outcome.remarks().get(Remark.GUEST_CHANGES))
@@ -150,7 +149,7 @@ class GuestMovesTest extends SimulatedRuns {
 
     @Test
     void spaceIsCheckedBeforeEachMoveAndReturn() throws InterruptedException {
-        MaintenanceRequest request = with(plain(), Key.LOCAL_DISKS, "true");
+        MaintenanceRequest request = with(plain(), Checkpoint.Key.LOCAL_DISKS, "true");
         fleet.addGuest("vm:100", "a1", false).disks = Map.of("local", 60L << 30);
         fleet.addGuest("vm:101", "a1", false).disks = Map.of("local", 50L << 30);
         assertThat(reasons(start(request))).contains("need 110 GiB in local on a2, where 100 GiB can be used");
@@ -171,7 +170,8 @@ class GuestMovesTest extends SimulatedRuns {
         SimulatedFleet.Guest guest = fleet.addGuest("vm:100", "a1", true);
         guest.disks = Map.of("local", 60L << 30);
         fleet.nodes.get("a1").afterBoot = () -> fleet.nodes.get("a1").storages.put("local", 0L);
-        assertThat(statuses(start(with(plain(), Key.LOCAL_DISKS, "true")))).startsWith("STOPPED CLEAR");
+        assertThat(statuses(start(with(plain(), Checkpoint.Key.LOCAL_DISKS, "true"))))
+                .startsWith("STOPPED CLEAR");
         fleet.restart(Duration.ofMinutes(5));
         assertThat(guest.node).isEqualTo("a2");
         assertThat(reasons(resume(plain(), true))).contains("need 60 GiB", "--accept-changes");
@@ -183,7 +183,9 @@ class GuestMovesTest extends SimulatedRuns {
     void disksOfVmThatTaskHasLockedAreNotAReasonToShutItDown() throws InterruptedException {
         unmovable("vm:100", "").lock = "backup";
         fleet.nodes.get("a1").tasks.add("vzdump");
-        assertThat(plan(with(EVERYTHING, Key.LOCAL_DISKS, "true")).getFirst().refusals())
+        assertThat(plan(with(EVERYTHING, Checkpoint.Key.LOCAL_DISKS, "true"))
+                        .getFirst()
+                        .refusals())
                 .singleElement()
                 .asString()
                 .contains("try again when the task has ended");

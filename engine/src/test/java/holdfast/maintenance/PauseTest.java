@@ -3,7 +3,6 @@ package holdfast.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.journal.JournalDirectory;
-import holdfast.maintenance.Checkpoint.Key;
 import holdfast.maintenance.MaintenanceRequest.Reboot;
 import holdfast.maintenance.MaintenanceRequest.Unmovable;
 import holdfast.probe.ScriptFile;
@@ -27,7 +26,8 @@ class PauseTest extends SimulatedRuns {
     void pauseLeavesOneNodeDrainedEvenWithoutUpgrade() throws InterruptedException {
         busyCluster();
         fleet.withCluster("b").updates = List.of();
-        MaintenanceRequest request = with(request(Reboot.NEVER, null, true, Unmovable.SHUTDOWN), Key.PAUSE, "drained");
+        MaintenanceRequest request =
+                with(request(Reboot.NEVER, null, true, Unmovable.SHUTDOWN), Checkpoint.Key.PAUSE, "drained");
         List<NodeOutcome> outcomes = start(request);
         assertThat(statuses(outcomes))
                 .startsWith("PAUSED")
@@ -52,7 +52,7 @@ class PauseTest extends SimulatedRuns {
     @Test
     void pauseBeginsOnlyWithCleanCeph() throws InterruptedException {
         busyCluster();
-        MaintenanceState state = confirmed(with(EVERYTHING, Key.PAUSE, "drained"));
+        MaintenanceState state = confirmed(with(EVERYTHING, Checkpoint.Key.PAUSE, "drained"));
         fleet.after(30, () -> fleet.cephCleanAt.put("a", Instant.MAX));
         assertThat(statuses(run(state))).startsWith("STOPPED NOOUT");
     }
@@ -60,7 +60,7 @@ class PauseTest extends SimulatedRuns {
     @Test
     void pauseAfterEachNodeReleasesLock() throws InterruptedException {
         busyCluster();
-        MaintenanceRequest request = with(EVERYTHING, Key.PAUSE, "done");
+        MaintenanceRequest request = with(EVERYTHING, Checkpoint.Key.PAUSE, "done");
         assertThat(statuses(start(request))).containsExactly("DONE", "NOT_STARTED", "NOT_STARTED");
         assertRestored("");
         assertThat(resume(request, false)).map(NodeOutcome::isPaused).containsExactly(false, false, true);
@@ -71,8 +71,10 @@ class PauseTest extends SimulatedRuns {
     @Test
     void deadlineFinishesStartedNodeAndStartsNoOther() throws InterruptedException {
         busyCluster();
-        List<NodeOutcome> outcomes = start(
-                with(EVERYTHING, Key.DEADLINE, Instant.EPOCH.plusSeconds(60).toString()));
+        List<NodeOutcome> outcomes = start(with(
+                EVERYTHING,
+                Checkpoint.Key.DEADLINE,
+                Instant.EPOCH.plusSeconds(60).toString()));
         assertThat(statuses(outcomes)).containsExactly("DONE", "NOT_STARTED", "NOT_STARTED");
         assertThat(outcomes.get(1).reasons()).containsExactly("the deadline has passed");
         assertRestored("");
@@ -85,7 +87,9 @@ class PauseTest extends SimulatedRuns {
         fleet.nodes.get("a1").tasks.add("vzdump");
         fleet.after(600, fleet.nodes.get("a1").tasks::clear);
         assertThat(start(with(
-                        EVERYTHING, Key.DEADLINE, Instant.EPOCH.plusSeconds(60).toString())))
+                        EVERYTHING,
+                        Checkpoint.Key.DEADLINE,
+                        Instant.EPOCH.plusSeconds(60).toString())))
                 .allMatch(NodeOutcome::isPaused);
         assertThat(fleet.started).isEmpty();
         assertRestored("");

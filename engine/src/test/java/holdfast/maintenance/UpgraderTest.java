@@ -2,7 +2,6 @@ package holdfast.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.maintenance.Checkpoint.Key;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.NullUnmarked;
@@ -58,7 +57,7 @@ class UpgraderTest extends SimulatedRuns {
                 .singleElement()
                 .asString()
                 .endsWith("--allow-removal chrony");
-        assertThat(plan(with(plain(), Key.ALLOWED_REMOVALS, "chrony"))
+        assertThat(plan(with(plain(), Checkpoint.Key.ALLOWED_REMOVALS, "chrony"))
                         .getFirst()
                         .unconfirmed()
                         .refusals())
@@ -77,7 +76,7 @@ class UpgraderTest extends SimulatedRuns {
         assertThat(statuses(outcomes)).startsWith(beforeGate ? "REFUSED GATE" : "STOPPED UPGRADE");
         assertThat(reasons(outcomes)).contains("would remove chrony, and the confirmed plan did not show that");
         assertThat(fleet.started).isEmpty();
-        assertThat(statuses(resume(with(plain(), Key.ALLOWED_REMOVALS, "chrony"), false)))
+        assertThat(statuses(resume(with(plain(), Checkpoint.Key.ALLOWED_REMOVALS, "chrony"), false)))
                 .containsOnly("DONE");
     }
 }
