@@ -38,7 +38,7 @@ import tools.jackson.databind.JsonNode;
 /** Performs the operations on real nodes. */
 public final class SshOperations implements Operations {
 
-    private static final Probe<Set<String>> INTERFACES = Probe.command(
+    static final Probe<Set<String>> INTERFACES = Probe.command(
             "maintenance.interfaces",
             Perl.command(ScriptFile.beside(SshOperations.class, "interfaces.pl")),
             Duration.ofSeconds(20),
