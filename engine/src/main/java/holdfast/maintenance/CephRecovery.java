@@ -73,7 +73,8 @@ record CephRecovery(List<String> faults, Set<String> noout) {
                 errors.stream().filter(code -> !KEY_MIGRATION.contains(code)).toList();
         boolean isExpected = health.equals("HEALTH_ERR") && !errors.isEmpty() && others.isEmpty();
         if (!health.equals("HEALTH_OK") && !health.equals("HEALTH_WARN") && !isExpected) {
-            faults.add("Ceph reports " + health + (others.isEmpty() ? "" : ": " + Plural.list(others, 6)));
+            faults.add("Ceph reports " + health + (others.isEmpty() ? "" : ": " + Plural.list(others, 6))
+                    + "; see ceph health detail");
         }
         if (status.path("quorum").size()
                 != status.path("monmap").path("num_mons").asInt(-1)) {

@@ -40,7 +40,7 @@ record Checkpoint(Step step, Map<String, List<String>> values) {
         /** Present if the gate found nothing to do. */
         UNCHANGED,
         GUESTS,
-        /** The guests whose migration back has failed. */
+        /** The guests whose migration back or start has failed. */
         NOT_RETURNED,
         /** The guests that are no longer returned or started. */
         IGNORED,

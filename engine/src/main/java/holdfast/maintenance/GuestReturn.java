@@ -32,7 +32,7 @@ final class GuestReturn {
         this.ha = new HaMaintenance(node, operations, tracker);
     }
 
-    /** Leaves the guests whose return has failed where they are. */
+    /** Leaves the guests whose return or start has failed where they are. */
     void accept() throws StopException {
         tracker.add(Checkpoint.Key.IGNORED, tracker.state().get(Checkpoint.Key.NOT_RETURNED));
     }
@@ -79,8 +79,7 @@ final class GuestReturn {
                 tracker.sleepUntil(nextStart, "the startup delay of the previous guest");
             }
             if (wasShutDown) {
-                tracker.announce("start " + move.guest());
-                jobs.finish(node.name(), new Job.Start(move.guest()));
+                start(move);
             } else {
                 migrateBack(move, host);
             }
@@ -91,6 +90,17 @@ final class GuestReturn {
             nextStart = move.interrupts() ? tracker.now().plus(move.startup().up()) : nextStart;
         }
         ha.refuseErrors(moves);
+    }
+
+    private void start(GuestMove move) throws StopException, InterruptedException, NodeException {
+        tracker.announce("start " + move.guest());
+        try {
+            jobs.finish(node.name(), new Job.Start(move.guest()));
+        } catch (StopException e) {
+            tracker.add(Checkpoint.Key.NOT_RETURNED, List.of(move.guest()));
+            throw new StopException(
+                    e.getMessage() + "\na resumed run tries again, or with --accept-changes leaves the guest stopped");
+        }
     }
 
     private void migrateBack(GuestMove move, String host) throws StopException, InterruptedException, NodeException {

@@ -264,8 +264,9 @@ public final class SshOperations implements Operations {
                 holder.size() == 3
                                 && holder.getFirst().startsWith("/")
                                 && holder.get(1).matches("[\\w-]+")
-                        ? "run %s by %s holds the maintenance lock; wait for it, or resume or abort it on that machine:\nholdfast maintain --abort %s\nif its journal is lost, clear its noout flags and HA maintenance mode, and remove %s"
-                                .formatted(holder.get(1), holder.get(2), holder.get(1), holder.getFirst())
+                        ? "run %s by %s holds the maintenance lock; wait for it, or resume or abort it on that machine:\nholdfast maintain --resume %s\nholdfast maintain --abort %s\nif its journal is lost, clear its noout flags and HA maintenance mode, and remove %s"
+                                .formatted(
+                                        holder.get(1), holder.get(2), holder.get(1), holder.get(1), holder.getFirst())
                         : "the maintenance lock has no valid holder; if no maintenance is running, remove /etc/pve/priv/holdfast-maintenance");
     }
 

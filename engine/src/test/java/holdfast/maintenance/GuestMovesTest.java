@@ -190,4 +190,13 @@ class GuestMovesTest extends SimulatedRuns {
                 .asString()
                 .contains("try again when the task has ended");
     }
+
+    @Test
+    void guestThatCannotStartCanBeLeftStopped() throws InterruptedException {
+        unmovable("vm:100", "");
+        fleet.nodes.get("a1").afterBoot = () -> fleet.nodes.get("a1").rejectsGuests = true;
+        assertThat(reasons(start(EVERYTHING))).contains("start-100 failed", "--accept-changes");
+        assertThat(resume(accepting(EVERYTHING), true).getFirst().remarks().get(Remark.GUEST_CHANGES))
+                .containsExactly("vm:100 is no longer running");
+    }
 }

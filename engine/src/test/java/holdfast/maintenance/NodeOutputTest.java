@@ -70,7 +70,7 @@ class NodeOutputTest {
         String status = ScriptFile.beside(NodeOutputTest.class, "ceph-status-error.json");
         assertThat(CephRecovery.parse(status.replace("\"OSD_OUT_OF_ORDER_FULL\"", checks), OSDS)
                         .faults())
-                .isEqualTo(fault == null ? List.of() : List.of("Ceph reports " + fault));
+                .isEqualTo(fault == null ? List.of() : List.of("Ceph reports " + fault + "; see ceph health detail"));
     }
 
     @Test

@@ -76,7 +76,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
         String kernel = "6.1";
         boolean bootsOldKernel;
         boolean hasOsd = true;
-        /** Whether a migration to this node fails. */
+        /** Whether guests fail to start on this node and to migrate to it. */
         boolean rejectsGuests;
 
         Instant aptLockedUntil = Instant.EPOCH;
@@ -574,7 +574,12 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
                 node.unfinished.clear();
                 node.afterUpgrade.run();
             }
-            case Job.Start start -> guests.get(start.guest()).running = true;
+            case Job.Start start -> {
+                if (node.rejectsGuests) {
+                    return false;
+                }
+                guests.get(start.guest()).running = true;
+            }
             case Job.Migrate migrate -> {
                 Guest guest = guests.get(migrate.guest());
                 if (!guest.node.equals(node.name)

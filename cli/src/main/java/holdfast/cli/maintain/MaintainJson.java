@@ -92,6 +92,6 @@ final class MaintainJson {
 
     private static void texts(ObjectNode json, String name, List<String> texts) {
         ArrayNode array = json.putArray(name);
-        texts.forEach(text -> array.add(Clean.line(text, 2000)));
+        texts.forEach(text -> array.add(Clean.line(text.replace('\n', ' '), 2000)));
     }
 }

@@ -62,7 +62,7 @@ final class MaintainRun implements Maintenance.Listener, Pacing, AutoCloseable {
                     () -> {
                         interrupted.countDown();
                         notices.error(
-                                "interrupted; upgrades, migrations and reboots that have begun continue on the nodes");
+                                "interrupted; waiting for the current query to end. Upgrades, migrations and reboots that have begun continue on the nodes");
                     },
                     Duration.ofSeconds(60),
                     () -> notices.error("to continue: " + MaintainView.command("--resume", origin)));

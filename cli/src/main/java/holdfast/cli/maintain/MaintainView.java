@@ -117,6 +117,12 @@ final class MaintainView {
         }
         if (request.upgrade()) {
             packages("upgrade", plan.packages());
+            if (!plan.removals().isEmpty()) {
+                line(
+                        "warning",
+                        "the upgrade will REMOVE %s; confirm that at the prompt, or with --allow-removal"
+                                .formatted(String.join(", ", plan.removals())));
+            }
         }
         request.command().ifPresent(command -> line("run", command));
         if (request.reboot() != MaintenanceRequest.Reboot.NEVER) {
@@ -215,6 +221,9 @@ final class MaintainView {
 
     void next(MaintenanceState state, List<NodeOutcome> outcomes, boolean yes) {
         String confirmed = yes ? " --yes" : "";
+        if (state.wasAborted() && outcomes.stream().noneMatch(MaintainView::isUnfinished)) {
+            out.println("The maintenance is aborted, and its flags and lock are cleared.");
+        }
         if (!state.wasAborted()
                 && outcomes.stream()
                         .anyMatch(outcome -> outcome.failed()
