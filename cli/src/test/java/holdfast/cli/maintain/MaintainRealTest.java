@@ -156,9 +156,9 @@ class MaintainRealTest {
             node.sh(PUBLISH + "publish example 2 'Conflicts: sudo'; apt-mark auto sudo");
             assertThat(expect(1, run(cluster, "maintain", "--upgrade", "--yes")).out())
                     .contains("would remove sudo");
-            node.sh(PUBLISH + "publish example 2 'Conflicts: cron'; apt-mark auto cron");
+            node.sh(PUBLISH + "publish example 2 'Conflicts: sqlite3'; apt-mark auto sqlite3");
             assertThat(expect(1, run(cluster, "maintain", "--upgrade", "--yes")).out())
-                    .contains("--allow-removal cron");
+                    .contains("--allow-removal sqlite3");
             node.sh("apt-mark hold example");
             assertThat(expect(0, run(cluster, "maintain", "--upgrade", "--yes")).out())
                     .contains("nothing to do", "kept back  1 package: example", "no Proxmox VE repository");
