@@ -55,11 +55,45 @@ public sealed interface Verdict {
         };
     }
 
-    /** The node complies with the policy. */
-    record Pass(String because) implements Verdict {
+    /**
+     * The node complies with the policy.
+     *
+     * @param evidence what was observed, each with its source
+     */
+    record Pass(String because, List<String> evidence) implements Verdict {
+
+        /** The longest observed value that is shown. */
+        private static final int VALUE = 200;
+
+        public Pass {
+            evidence = List.copyOf(evidence);
+        }
+
+        public Pass(String because) {
+            this(because, List.of());
+        }
+
         /** Returns a copy with text appended to the message. */
         public Pass and(String more) {
-            return new Pass(because + more);
+            return new Pass(because + more, evidence);
+        }
+
+        /**
+         * Returns a copy with one more observation, such as {@code MaxSessions 10 (sshd -T)}.
+         *
+         * @param observed typed values only: no text of a file or command, no secret, no time stamp and no counter
+         * @param source the file or command that shows it on the node
+         */
+        public Pass evidence(String observed, String source) {
+            String line = "%s (%s)".formatted(Clean.line(observed, VALUE), source);
+            return new Pass(
+                    because,
+                    Stream.concat(evidence.stream(), Stream.of(line)).distinct().toList());
+        }
+
+        /** Like {@link #evidence(String, String)}, for a list such as {@code tokens: a, b and 3 more}. */
+        public Pass evidence(String label, Collection<String> items, String source) {
+            return evidence(label + ": " + (items.isEmpty() ? "none" : Plural.list(items, 8)), source);
         }
     }
 

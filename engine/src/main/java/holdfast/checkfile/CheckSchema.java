@@ -42,6 +42,11 @@ public final class CheckSchema {
         list(document.addObject(), "check");
         root.set("definitions", definitions);
         check();
+        ArrayNode pattern = definitions.putObject("pattern").putArray("anyOf");
+        refer(pattern.addObject(), VALUE);
+        ObjectNode described = object(pattern.addObject(), "pattern", "meaning");
+        key(described, "pattern", VALUE, "A regular expression in RE2 syntax");
+        key(described, "meaning", VALUE, "What it finds, for findings: a noun phrase such as 'an absolute path'");
         ObjectNode value = definitions.putObject(VALUE);
         value.putArray("type").add("string").add("number").add("boolean");
         ArrayNode values = definitions.putObject(VALUES).putArray("anyOf");
@@ -154,7 +159,7 @@ public final class CheckSchema {
             if (matcher.appliesTo(attribute.type())) {
                 boolean takesList =
                         matcher.takesList() || (attribute.type() == ValueType.WORDS && !matcher.takesPattern());
-                refer(keys.putObject(matcher.key()), takesList ? VALUES : VALUE);
+                refer(keys.putObject(matcher.key()), matcher.takesPattern() ? "pattern" : takesList ? VALUES : VALUE);
             }
         }
     }

@@ -46,13 +46,18 @@ final class ClusterRules {
         }
         members.forEach(member -> results.add(named(member)));
         Map<String, Map<String, Reading<String>>> compared = new LinkedHashMap<>();
+        Map<String, String> shown = new LinkedHashMap<>();
         for (Participant member : members) {
             member.rules()
                     .require()
                     .requirements()
                     .filter(requirement -> requirement.terms().isCompared())
-                    .forEach(requirement -> compared.computeIfAbsent(label(requirement), key -> new LinkedHashMap<>())
-                            .put(member.name(), values(requirement, member.observer())));
+                    .forEach(requirement -> {
+                        String label = label(requirement, true);
+                        shown.put(label, label(requirement, false));
+                        compared.computeIfAbsent(label, key -> new LinkedHashMap<>())
+                                .put(member.name(), values(requirement, member.observer()));
+                    });
         }
         if (!compared.isEmpty() && members.size() == 1) {
             Result alone = Rule.Group.combine(false, results);
@@ -62,7 +67,7 @@ final class ClusterRules {
                             members.getFirst().name())
                     : members.getFirst().rules().verdict(alone);
         }
-        compared.forEach((label, values) -> results.add(comparison(label, values)));
+        compared.forEach((label, values) -> results.add(comparison(label, shown.getOrDefault(label, label), values)));
         return members.getFirst().rules().verdict(Rule.Group.combine(false, results));
     }
 
@@ -82,18 +87,19 @@ final class ClusterRules {
                                         .toList(),
                                 fault.advice()))
                         .toList(),
-                Optional::empty);
+                Optional::empty,
+                result.evidence());
     }
 
     /** Distinguishes requirements that read different things. */
-    private static String label(Requirement<?> requirement) {
+    private static String label(Requirement<?> requirement, boolean withPatterns) {
         Query query = requirement.query();
         return requirement.fact().schema().name() + " " + query.subject().replace('\n', ' ')
                 + new TreeMap<>(query.options())
                         .entrySet().stream()
                                 .map(option -> ", " + option.getKey() + " " + option.getValue())
                                 .collect(Collectors.joining())
-                + requirement.filterText();
+                + requirement.filterText(withPatterns);
     }
 
     /** Returns the main attribute and the compared ones of all items. Long values are replaced by their digest. */
@@ -127,7 +133,7 @@ final class ClusterRules {
         });
     }
 
-    private static Result comparison(String label, Map<String, Reading<String>> values) {
+    private static Result comparison(String id, String label, Map<String, Reading<String>> values) {
         Map<String, List<String>> membersByValue = new LinkedHashMap<>();
         Result result = Result.PASS;
         for (Map.Entry<String, Reading<String>> member : values.entrySet()) {
@@ -149,7 +155,7 @@ final class ClusterRules {
                 .map(group -> Clean.line(group.getKey(), 200) + " on " + Plural.list(group.getValue(), 5))
                 .collect(Collectors.joining("; "));
         List<FaultId> ids = membersByValue.values().stream()
-                .map(group -> FaultId.of("differs", label, group))
+                .map(group -> FaultId.of("differs", id, group))
                 .toList();
         return new Result(
                 Result.Status.FAIL,

@@ -90,7 +90,14 @@ final class ConditionReader {
 
     private Optional<Condition> condition(Query query, String key, Attribute attribute, Matcher matcher, Value value) {
         Optional<List<String>> written;
-        if (matcher.takesPattern()) {
+        Optional<String> meaning = Optional.empty();
+        if (matcher.takesPattern() && value instanceof Mapping map) {
+            fields.allowOnly(map, List.of("pattern", "meaning"), "'" + key + "'");
+            meaning = fields.required(map, "meaning").flatMap(text -> fields.text(text, "meaning"));
+            written = fields.required(map, "pattern")
+                    .flatMap(pattern -> fields.pattern(pattern, "pattern"))
+                    .map(List::of);
+        } else if (matcher.takesPattern()) {
             written = fields.pattern(value, key).map(List::of);
         } else if (matcher.takesList()) {
             written = fields.texts(value, key);
@@ -106,7 +113,8 @@ final class ConditionReader {
         }
         boolean isPart = matcher.takesPattern() || matcher == Matcher.CONTAINS || matcher == Matcher.NOT_CONTAINS;
         List<String> values = new ArrayList<>();
-        for (String text : written.orElse(List.of())) {
+        for (String given : written.orElse(List.of())) {
+            String text = isPart ? given : Fields.spelled(given, attribute.choices());
             Optional<String> parsed = isPart
                     ? Optional.of(text)
                     : fields.parsed(
@@ -124,7 +132,9 @@ final class ConditionReader {
             values.add(parsed.get());
         }
         try {
-            return written.map(any -> new Condition(attribute, matcher, values));
+            return written.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new Condition(attribute, matcher, values, meaning.orElse("")));
         } catch (IllegalArgumentException e) {
             return fields.error(value.where(), String.valueOf(e.getMessage()));
         }

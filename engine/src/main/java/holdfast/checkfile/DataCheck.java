@@ -88,7 +88,7 @@ public final class DataCheck {
             defaults.require()
                     .rules()
                     .forEach(rule -> text.append("- `")
-                            .append(rule.summary().replace('`', '\''))
+                            .append(rule.definition().replace('`', '\''))
                             .append("`\n"));
         }
         if (!variables().isEmpty()) {

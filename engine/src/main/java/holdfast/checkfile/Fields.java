@@ -121,11 +121,17 @@ final class Fields {
 
     Optional<String> choice(Value value, String key, List<String> choices) {
         return text(value, key)
+                .map(text -> spelled(text, choices))
                 .flatMap(text -> choices.contains(text)
                         ? Optional.of(text)
                         : error(
                                 value.where(),
                                 "%s must be one of %s, not '%s'".formatted(key, String.join(", ", choices), text)));
+    }
+
+    /** Returns the choice that differs from the text only in letter case; otherwise the text. */
+    static String spelled(String text, List<String> choices) {
+        return choices.stream().filter(text::equalsIgnoreCase).findFirst().orElse(text);
     }
 
     Optional<String> typed(Value value, String key, ValueType type) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Conditions on the items that one query finds. Every item must satisfy every condition. */
@@ -52,30 +53,34 @@ final class Requirement<S> implements Rule {
     private final Fact<S> fact;
     private final Query query;
     private final Terms terms;
-    private final String filterText;
     private final String summary;
 
     Requirement(Fact<S> fact, Query query, Terms terms) {
         this.fact = fact;
         this.query = query;
         this.terms = terms;
-        filterText = terms.filter().isEmpty() ? "" : " (where: " + String.join(", ", phrases(terms.filter())) + ")";
-        List<String> parts = new ArrayList<>(phrases(terms.conditions()));
-        if (parts.isEmpty()) {
-            parts.add(terms.presence() == Presence.FORBIDDEN ? "absent" : "present");
-        }
-        summary = (terms.isNegated() ? "not " : "") + subject() + filterText() + ": " + String.join(", ", parts)
+        summary = text(false);
+    }
+
+    private String text(boolean withPatterns) {
+        String conditions = terms.conditions().isEmpty()
+                ? terms.presence() == Presence.FORBIDDEN ? "absent" : "present"
+                : phrases(terms.conditions(), withPatterns);
+        return (terms.isNegated() ? "not " : "") + subject() + filterText(withPatterns) + ": " + conditions
                 + (terms.isCompared() ? ", the same on all members" : "");
     }
 
-    String filterText() {
-        return filterText;
+    String filterText(boolean withPatterns) {
+        return terms.filter().isEmpty() ? "" : " (where: " + phrases(terms.filter(), withPatterns) + ")";
     }
 
-    private List<String> phrases(List<Condition> conditions) {
+    private String phrases(List<Condition> conditions, boolean withPatterns) {
         return conditions.stream()
-                .map(one -> one.phrase(one.attribute().equals(fact.schema().main())))
-                .toList();
+                .map(one -> {
+                    boolean isMain = one.attribute().equals(fact.schema().main());
+                    return withPatterns ? one.definition(isMain) : one.phrase(isMain);
+                })
+                .collect(Collectors.joining(", "));
     }
 
     Fact<S> fact() {
@@ -103,6 +108,11 @@ final class Requirement<S> implements Rule {
     @Override
     public String summary() {
         return summary;
+    }
+
+    @Override
+    public String definition() {
+        return text(true);
     }
 
     @Override
@@ -141,15 +151,18 @@ final class Requirement<S> implements Rule {
         return switch (selected(observer)) {
             case Reading.Unknown<List<Observation>>(var why) ->
                 Result.of(Result.Status.UNKNOWN, subject() + " could not be read: " + why);
-            case Reading.Known<List<Observation>>(var items) -> {
-                if (terms.isNegated() && !items.isEmpty()) {
-                    yield noneOf(items, observer);
-                }
-                Result result = items.isEmpty() ? missing(observer) : present(items, observer);
-                boolean isExplicit = terms.presence() == Presence.REQUIRED || terms.presence() == Presence.FORBIDDEN;
-                yield terms.isNegated() && isExplicit ? inverted(result) : result;
-            }
+            case Reading.Known<List<Observation>>(var items) ->
+                evaluate(items, observer).showing(pass -> Evidence.add(pass, this, items));
         };
+    }
+
+    private Result evaluate(List<Observation> items, Observer observer) {
+        if (terms.isNegated() && !items.isEmpty()) {
+            return noneOf(items, observer);
+        }
+        Result result = items.isEmpty() ? missing(observer) : present(items, observer);
+        boolean isExplicit = terms.presence() == Presence.REQUIRED || terms.presence() == Presence.FORBIDDEN;
+        return terms.isNegated() && isExplicit ? inverted(result) : result;
     }
 
     private Result missing(Observer observer) {
@@ -158,7 +171,7 @@ final class Requirement<S> implements Rule {
         }
         String message = terms.filter().isEmpty()
                 ? fact.describeMissing(query)
-                : "nothing was found for " + subject() + filterText();
+                : "nothing was found for " + subject() + filterText(false);
         if (terms.presence() == Presence.PASS || terms.presence() == Presence.SKIP) {
             return Result.of(terms.presence() == Presence.PASS ? Result.Status.PASS : Result.Status.SKIP, message);
         }

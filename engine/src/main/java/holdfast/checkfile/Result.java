@@ -2,9 +2,11 @@ package holdfast.checkfile;
 
 import holdfast.change.Remedy;
 import holdfast.check.FaultId;
+import holdfast.check.Verdict;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The result of a rule.
@@ -12,8 +14,14 @@ import java.util.function.Supplier;
  * @param messages why it has this status; for a pass, only the missing items that it allowed
  * @param faults what failed
  * @param remedy the fix of {@code fix: auto}, which is computed only if the check asks for it
+ * @param evidence adds what was observed to a pass
  */
-record Result(Status status, List<String> messages, List<Fault> faults, Supplier<Optional<Remedy>> remedy) {
+record Result(
+        Status status,
+        List<String> messages,
+        List<Fault> faults,
+        Supplier<Optional<Remedy>> remedy,
+        UnaryOperator<Verdict.Pass> evidence) {
 
     static final Result PASS = new Result(Status.PASS, List.of(), List.of(), Optional::empty);
 
@@ -31,6 +39,14 @@ record Result(Status status, List<String> messages, List<Fault> faults, Supplier
      * @param advice the manual steps
      */
     record Fault(String expected, String actual, List<FaultId> ids, List<String> advice) {}
+
+    Result(Status status, List<String> messages, List<Fault> faults, Supplier<Optional<Remedy>> remedy) {
+        this(status, messages, faults, remedy, UnaryOperator.identity());
+    }
+
+    Result showing(UnaryOperator<Verdict.Pass> observed) {
+        return new Result(status, messages, faults, remedy, observed);
+    }
 
     static Result of(Status status, String message) {
         return new Result(status, List.of(message), List.of(), Optional::empty);

@@ -1,9 +1,11 @@
 package holdfast.checkfile;
 
+import holdfast.check.Verdict;
 import holdfast.text.Clean;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -16,6 +18,9 @@ sealed interface Rule permits Rule.Group, Requirement {
 
     /** What the rule requires, for messages. */
     String summary();
+
+    /** Like {@link #summary}, but with patterns instead of their meanings, for the author. */
+    String definition();
 
     /** Rules of which all, or at least one, must hold. A skipped rule does not count. */
     record Group(boolean isAny, List<Rule> rules) implements Rule {
@@ -70,7 +75,14 @@ sealed interface Rule permits Rule.Group, Requirement {
                     status,
                     deciding.stream().flatMap(one -> one.messages().stream()).toList(),
                     deciding.stream().flatMap(one -> one.faults().stream()).toList(),
-                    () -> isAny ? AutoFix.firstOf(deciding) : AutoFix.allOf(results));
+                    () -> isAny ? AutoFix.firstOf(deciding) : AutoFix.allOf(results),
+                    pass -> {
+                        Verdict.Pass shown = pass;
+                        for (Result one : deciding) {
+                            shown = one.evidence().apply(shown);
+                        }
+                        return shown;
+                    });
         }
 
         @Override
@@ -80,10 +92,19 @@ sealed interface Rule permits Rule.Group, Requirement {
 
         @Override
         public String summary() {
+            return joined(Rule::summary);
+        }
+
+        @Override
+        public String definition() {
+            return joined(Rule::definition);
+        }
+
+        private String joined(Function<Rule, String> text) {
             return rules.stream()
                     .map(rule -> rule instanceof Group group && group.rules.size() > 1
-                            ? "(" + rule.summary() + ")"
-                            : rule.summary())
+                            ? "(" + text.apply(rule) + ")"
+                            : text.apply(rule))
                     .collect(Collectors.joining(isAny ? " or " : "; "));
         }
     }

@@ -148,9 +148,11 @@ record Rules(
     Verdict verdict(Result result) {
         return switch (result.status()) {
             case PASS ->
-                result.messages().isEmpty()
-                        ? pass
-                        : Verdict.pass("%s, which the check allows", sentence(result.messages()));
+                result.evidence()
+                        .apply(
+                                result.messages().isEmpty()
+                                        ? pass
+                                        : Verdict.pass("%s, which the check allows", sentence(result.messages())));
             case SKIP -> new Verdict.NotApplicable(sentence(result.messages()));
             case UNKNOWN -> unknown(result);
             case FAIL -> failure(result);

@@ -39,7 +39,7 @@ final class Trace {
         List<String> lines = new ArrayList<>();
         switch (rule) {
             case Requirement<?> requirement -> {
-                lines.add(heading(result, requirement.summary()));
+                lines.add(heading(result, requirement.definition()));
                 found(requirement, observer).forEach(line -> lines.add(INDENT + line));
             }
             case Rule.Group group -> {

@@ -21,6 +21,7 @@ public final class Condition {
     private final Matcher matcher;
     private final List<String> values;
     private final @Nullable Pattern pattern;
+    private final String meaning;
 
     /**
      * Creates a condition.
@@ -29,6 +30,16 @@ public final class Condition {
      * @throws IllegalArgumentException if a value is invalid for the matcher; the message is for the author
      */
     public Condition(Attribute attribute, Matcher matcher, List<String> values) {
+        this(attribute, matcher, values, "");
+    }
+
+    /**
+     * Creates a condition with a pattern.
+     *
+     * @param meaning what the pattern finds, as a noun phrase; may be empty
+     */
+    public Condition(Attribute attribute, Matcher matcher, List<String> values, String meaning) {
+        this.meaning = meaning.isEmpty() ? "a match for the check's pattern" : Clean.line(meaning, SHOWN);
         this.attribute = attribute;
         this.matcher = matcher;
         this.values = List.copyOf(values);
@@ -66,6 +77,11 @@ public final class Condition {
             case MATCHES -> Optional.of(find(value) >= 0);
             case NOT_MATCHES -> Optional.of(find(value) < 0);
         };
+    }
+
+    /** Whether its phrase would repeat the value that satisfies it. */
+    public boolean revealsValue() {
+        return matcher == Matcher.EQUALS || matcher == Matcher.ONE_OF;
     }
 
     /** Whether the condition lists the value, rather than a range that includes it. */
@@ -129,13 +145,22 @@ public final class Condition {
             case AT_MOST -> "at most " + shown;
             case CONTAINS -> "a value that contains " + shown;
             case NOT_CONTAINS -> "a value without " + shown;
-            case MATCHES -> "a match for " + shown;
-            case NOT_MATCHES -> "no match for " + shown;
+            case MATCHES -> meaning;
+            case NOT_MATCHES -> "a value without " + meaning;
         };
     }
 
     /** The condition as a phrase, such as "mode at most 0600". The name of a main attribute is left out. */
     public String phrase(boolean isMain) {
+        return matcher.takesPattern()
+                ? (isMain ? "" : attribute.words() + " ")
+                        + (matcher == Matcher.MATCHES ? "has " : "does not have ")
+                        + meaning
+                : definition(isMain);
+    }
+
+    /** Like {@link #phrase}, but with the pattern itself, for the author of the check. */
+    public String definition(boolean isMain) {
         if (attribute.type() == ValueType.BOOLEAN) {
             return (test("true").orElse(false) ? "" : "not ") + attribute.words();
         }
@@ -173,8 +198,8 @@ public final class Condition {
                                 .filter(content::contains)
                                 .map(part -> show(part) + line(content, content.indexOf(part)))
                                 .collect(Collectors.joining(", "));
-            case MATCHES -> "has no match for " + show(values.getFirst());
-            case NOT_MATCHES -> "matches " + show(values.getFirst()) + line(content, find(content));
+            case MATCHES -> "does not have " + meaning;
+            case NOT_MATCHES -> "has " + meaning + line(content, find(content));
             case NOT_EQUALS, NOT_ONE_OF -> "has content that is not allowed";
             default -> "differs from the required content";
         };

@@ -26,6 +26,9 @@ public interface Fact<S> {
     /** Returns the items that the query names; an empty list only if they are known not to exist. */
     Reading<List<Observation>> observe(S state, Query query);
 
+    /** Returns the command or file that shows the items of a query on a node, for the evidence of a pass. */
+    String shownBy(Query query);
+
     /** Returns the standard spelling of a found or required value, so that synonyms are equal. */
     default String canonical(Query query, String attribute, String value) {
         return value;

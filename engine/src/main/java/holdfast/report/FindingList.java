@@ -101,13 +101,43 @@ final class FindingList {
                 page.raw("<td><span class=\"mark " + mark + "\" aria-hidden=\"true\">"
                                 + HeatMap.symbol(finding.status()) + "</span> <span class=\"message\">")
                         .text(finding.message(), limit(1000))
-                        .raw("</span></td><td class=\"where\">");
-                HtmlReport.names(page, findingCase.places(), MAX_PASSED_NODES);
+                        .raw("</span>");
+                observed(group);
+                page.raw("</td><td class=\"where\">");
+                HtmlReport.names(
+                        page,
+                        group.cases().stream()
+                                .flatMap(one -> one.places().stream())
+                                .toList(),
+                        MAX_PASSED_NODES);
                 page.raw("</td></tr>\n");
             }
             page.raw("</tbody>\n");
         }
         page.raw("</table></div>\n</details>\n");
+    }
+
+    /** Writes the evidence of a pass. If it differs between nodes, each version names its nodes. */
+    private void observed(FindingGroups.Group group) {
+        if (group.finding().evidence().isEmpty() || page.length() >= PAGE_SIZE_LIMIT) {
+            return;
+        }
+        page.raw("<ul class=\"code\">");
+        for (FindingGroups.Case one :
+                group.cases().stream().limit(EXPANDED_CASES).toList()) {
+            for (String line : one.finding().evidence()) {
+                page.raw("<li>");
+                if (group.cases().size() > 1) {
+                    HtmlReport.names(page, one.places(), MAX_PASSED_NODES);
+                    page.raw(": ");
+                }
+                page.text(line, 400).raw("</li>");
+            }
+        }
+        if (group.cases().size() > EXPANDED_CASES || group.cases().getLast().approximate()) {
+            page.raw("<li>The values differ on other nodes. See the JSON report.</li>");
+        }
+        page.raw("</ul>");
     }
 
     private void check(FindingGroups.CheckFindings check, int number) {

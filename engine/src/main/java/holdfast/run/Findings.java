@@ -147,7 +147,12 @@ final class Findings {
                 message,
                 "",
                 "",
-                key.verdict() instanceof Verdict.Unknown unknown ? evidence(unknown.evidence()) : List.of(),
+                evidence(
+                        switch (key.verdict()) {
+                            case Verdict.Pass pass -> pass.evidence();
+                            case Verdict.Unknown unknown -> unknown.evidence();
+                            default -> List.of();
+                        }),
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),

@@ -86,7 +86,7 @@ public final class CheckBench {
     }
 
     public CheckBench passes(String because) {
-        assertResult(Verdict.Pass.class, because);
+        assertEvidence(assertResult(Verdict.Pass.class, because));
         unreadIsNeverAPass(SAMPLES);
         return this;
     }
@@ -95,7 +95,24 @@ public final class CheckBench {
      * Asserts a pass despite an unread member or section, because the rest is sufficient. The message must mention it.
      */
     public CheckBench passesThoughUnread(String because) {
-        assertResult(Verdict.Pass.class, because);
+        assertEvidence(assertResult(Verdict.Pass.class, because));
+        return this;
+    }
+
+    /** Each line has an observation and its source, and nothing that differs in the next scan. */
+    private static void assertEvidence(Verdict verdict) {
+        assertThat(((Verdict.Pass) verdict).evidence())
+                .as("evidence of the pass")
+                .isNotEmpty()
+                .allMatch(line -> line.matches(".+ \\(.+\\)"))
+                .noneMatch(line -> line.matches(".*(?:\\d\\d:\\d\\d:\\d\\d[Z. ]|\\bago\\b|\\bdays? left\\b).*"));
+    }
+
+    /** Asserts that the evidence of a pass has this line. */
+    public CheckBench observed(String line) {
+        assertThat(evaluated())
+                .isInstanceOfSatisfying(
+                        Verdict.Pass.class, pass -> assertThat(pass.evidence()).contains(line));
         return this;
     }
 
@@ -361,7 +378,7 @@ public final class CheckBench {
         switch (verdict) {
             case Verdict.Fail failed -> {}
             case Verdict.Unknown unknown -> {}
-            case Verdict.Pass(var because) -> fail("%s: still passes: %s", what, because);
+            case Verdict.Pass pass -> fail("%s: still passes: %s", what, pass.because());
             case Verdict.NotApplicable(var because) -> fail("%s: is skipped: %s", what, because);
         }
     }

@@ -160,6 +160,17 @@ final class Access {
         return policy.access().lists().stream().anyMatch(list -> list.cluster().isPresent());
     }
 
+    /** Like {@link #evaluate(List, Function)}, and adds these parts of the configuration to a pass. */
+    static Verdict evaluate(List<Member<Facts>> members, List<Observed> shown, Function<Access, Verdict> evaluation) {
+        return evaluate(members, access -> {
+            Verdict verdict = evaluation.apply(access);
+            for (Observed part : shown) {
+                verdict = verdict instanceof Verdict.Pass pass ? part.addTo(pass, access) : verdict;
+            }
+            return verdict;
+        });
+    }
+
     /** Evaluates the majority's files. Missing or possibly stale data never passes. */
     static Verdict evaluate(List<Member<Facts>> members, Function<Access, Verdict> evaluation) {
         Map<String, Reading<ClusterAccess.OfMember>> parts = new LinkedHashMap<>();
@@ -253,8 +264,9 @@ final class Access {
      * Evaluates a check that examines every user on every path. The result is unknown if user.cfg is so large that this
      * would take minutes.
      */
-    static Verdict evaluateEverywhere(List<Member<Facts>> members, Function<Access, Verdict> evaluation) {
-        return evaluate(members, access -> {
+    static Verdict evaluateEverywhere(
+            List<Member<Facts>> members, List<Observed> shown, Function<Access, Verdict> evaluation) {
+        return evaluate(members, shown, access -> {
             long users = (long) access.config().users().size()
                     + access.config().tokens().size();
             return access.exceedsLookupLimit(users)

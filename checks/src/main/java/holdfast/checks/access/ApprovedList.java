@@ -52,7 +52,8 @@ public final class ApprovedList implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> evaluate(access, policy));
+        return Access.evaluate(
+                members, List.of(Observed.USERS, Observed.TOKENS, Observed.ACL), access -> evaluate(access, policy));
     }
 
     private static Verdict evaluate(Access access, Policy policy) {

@@ -28,7 +28,7 @@ public final class Consistency implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> evaluate(access));
+        return Access.evaluate(members, List.of(Observed.DIGESTS), access -> evaluate(access));
     }
 
     private static Verdict evaluate(Access access) {

@@ -63,7 +63,8 @@ public final class DestructiveReach implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluateEverywhere(members, access -> evaluate(access, policy));
+        return Access.evaluateEverywhere(
+                members, List.of(Observed.ADMINISTRATORS, Observed.ACL), access -> evaluate(access, policy));
     }
 
     private static Verdict evaluate(Access access, Policy policy) {

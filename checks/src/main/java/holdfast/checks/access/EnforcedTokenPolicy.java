@@ -88,6 +88,10 @@ public final class EnforcedTokenPolicy implements Check.OfCluster<EnforcedTokenP
         }
         return faults.failure("a token-policy with max-lifetime and require-privilege-separation")
                 .orElseGet(() -> Verdict.pass(
-                        "new tokens need privilege separation and expire within %s", Plural.count(days, "day")));
+                                "new tokens need privilege separation and expire within %s", Plural.count(days, "day"))
+                        .evidence(
+                                "token-policy max-lifetime=%d, require-privilege-separation=1"
+                                        .formatted(enforced.maxLifetime()),
+                                "/etc/pve/datacenter.cfg"));
     }
 }

@@ -33,7 +33,7 @@ public final class ExpiredGrants implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, ExpiredGrants::evaluate);
+        return Access.evaluate(members, List.of(Observed.ROLES), ExpiredGrants::evaluate);
     }
 
     private static Verdict evaluate(Access access) {

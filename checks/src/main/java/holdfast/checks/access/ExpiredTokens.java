@@ -47,7 +47,7 @@ public final class ExpiredTokens implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> evaluate(access, policy));
+        return Access.evaluate(members, List.of(Observed.TOKENS), access -> evaluate(access, policy));
     }
 
     /** The first release, Proxmox VE 0.9, came out in 2008, so an earlier expiry date cannot be intended. */

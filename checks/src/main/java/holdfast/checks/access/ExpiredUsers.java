@@ -39,7 +39,7 @@ public final class ExpiredUsers implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> evaluate(access));
+        return Access.evaluate(members, List.of(Observed.USERS, Observed.ACL), access -> evaluate(access));
     }
 
     private static Verdict evaluate(Access access) {

@@ -44,7 +44,7 @@ public final class GuestGrants implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> evaluate(access));
+        return Access.evaluate(members, List.of(Observed.ACL), access -> evaluate(access));
     }
 
     /** Two guests do not justify a pool. */

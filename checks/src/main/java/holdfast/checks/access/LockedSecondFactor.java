@@ -40,7 +40,7 @@ public final class LockedSecondFactor implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> evaluate(access));
+        return Access.evaluate(members, List.of(Observed.FACTORS), access -> evaluate(access));
     }
 
     private static Verdict evaluate(Access access) {

@@ -22,7 +22,7 @@ public final class NamedAdministrators implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> {
+        return Access.evaluate(members, List.of(Observed.ADMINISTRATORS), access -> {
             List<String> named = access.config().users().values().stream()
                     .filter(user -> !user.id().equals(UserConfig.ROOT) && access.isPerson(user))
                     .map(UserConfig.User::id)

@@ -43,7 +43,7 @@ public final class OrphanedAcls implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> evaluate(access));
+        return Access.evaluate(members, List.of(Observed.ACL), access -> evaluate(access));
     }
 
     private static final Set<String> ROOTS = Set.of("access", "mapping", "nodes", "pool", "sdn", "storage", "vms");

@@ -30,7 +30,8 @@ public final class Pools implements AccessCheck {
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
         return policy.access().requirePools() || policy.access().requireGroups()
-                ? Access.evaluate(members, access -> evaluate(access, policy.access()))
+                ? Access.evaluate(
+                        members, List.of(Observed.POOLS, Observed.ACL), access -> evaluate(access, policy.access()))
                 : Verdict.notApplicable(
                         "not required: set access.require_pools or access.require_groups in the policy");
     }

@@ -30,7 +30,7 @@ public final class RealmEncryption implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> evaluate(access));
+        return Access.evaluate(members, List.of(Observed.REALMS), access -> evaluate(access));
     }
 
     private static Verdict evaluate(Access access) {

@@ -69,8 +69,12 @@ public final class ReviewAge implements Check.OfCluster<ReviewAge.Facts> {
                 .orElse("no scan with this inventory and selection is approved");
         if (due.filter(facts.now()::isBefore).isPresent()) {
             return Verdict.pass(
-                    "%s; the next review is due on %s",
-                    last, Access.day(due.get().getEpochSecond()));
+                            "%s; the next review is due on %s",
+                            last, Access.day(due.get().getEpochSecond()))
+                    .evidence(
+                            "approved by "
+                                    + facts.review().map(review -> review.who()).orElse("an unknown operator"),
+                            "holdfast history");
         }
         return Verdict.fail(
                         "%s%s",

@@ -32,7 +32,7 @@ public final class RootTokens implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> evaluate(access));
+        return Access.evaluate(members, List.of(Observed.TOKENS), access -> evaluate(access));
     }
 
     private static Verdict evaluate(Access access) {

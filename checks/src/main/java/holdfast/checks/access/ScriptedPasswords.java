@@ -56,7 +56,7 @@ public final class ScriptedPasswords implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, ScriptedPasswords::evaluate);
+        return Access.evaluate(members, List.of(Observed.USERS, Observed.LOG), ScriptedPasswords::evaluate);
     }
 
     private static Verdict evaluate(Access access) {

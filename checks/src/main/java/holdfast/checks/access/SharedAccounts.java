@@ -49,7 +49,7 @@ public final class SharedAccounts implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> evaluate(access));
+        return Access.evaluate(members, List.of(Observed.USERS, Observed.LOG), access -> evaluate(access));
     }
 
     /** Words that refer to several people. One of them anywhere in a name is enough. */

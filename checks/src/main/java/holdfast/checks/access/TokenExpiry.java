@@ -40,7 +40,7 @@ public final class TokenExpiry implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> evaluate(access, policy));
+        return Access.evaluate(members, List.of(Observed.TOKENS), access -> evaluate(access, policy));
     }
 
     private static Verdict evaluate(Access access, Policy policy) {

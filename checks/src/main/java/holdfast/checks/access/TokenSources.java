@@ -63,7 +63,7 @@ public final class TokenSources implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> evaluate(access, policy));
+        return Access.evaluate(members, List.of(Observed.TOKENS, Observed.LOG), access -> evaluate(access, policy));
     }
 
     private static Verdict evaluate(Access access, Policy policy) {

@@ -38,7 +38,7 @@ public final class UnusedRoles implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> evaluate(access, policy));
+        return Access.evaluate(members, List.of(Observed.ROLES, Observed.ACL), access -> evaluate(access, policy));
     }
 
     private static Verdict evaluate(Access access, Policy policy) {

@@ -33,6 +33,7 @@ public final class UnusedTokens implements AccessCheck {
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
         return Access.evaluate(
                 members,
+                List.of(Observed.TOKENS, Observed.LOG),
                 access -> Unused.evaluate(
                         access,
                         policy,

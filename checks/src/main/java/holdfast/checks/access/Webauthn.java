@@ -46,7 +46,7 @@ public final class Webauthn implements AccessCheck {
 
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
-        return Access.evaluate(members, access -> evaluate(access));
+        return Access.evaluate(members, List.of(Observed.WEBAUTHN), access -> evaluate(access));
     }
 
     private static Verdict evaluate(Access access) {

@@ -151,7 +151,10 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
                     facts,
                     policy);
         }
-        return pass("configuration backed up to %s, %s ago", where, ageText);
+        return pass("configuration backed up to %s, %s ago", where, ageText)
+                .evidence(
+                        "the timer is enabled, and the last backup went to " + where,
+                        "systemctl status holdfast-backup.timer holdfast-backup.service");
     }
 
     private static Verdict withoutBackup(Facts facts, Policy policy) {

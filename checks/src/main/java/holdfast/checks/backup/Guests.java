@@ -169,6 +169,13 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                         excluded.isEmpty()
                                 ? ""
                                 : "; data disks excluded by backup=0: " + Plural.list(excluded, MAX_LISTED))
+                .evidence(
+                        "guests with a recent backup on another machine",
+                        all.stream()
+                                .filter(one -> !lacking.contains(one))
+                                .map(one -> one.guest().serviceId())
+                                .toList(),
+                        "pvesm list STORAGE --content backup")
                 .exempting("backup.guests_without", exempted);
     }
 

@@ -91,6 +91,8 @@ public final class Jobs implements Check.OfCluster<Jobs.Facts> {
                                 Plural.count(first.guests().size() - exempted.size(), "guest"),
                                 Plural.count(jobs.size(), "enabled job"),
                                 onServer ? "; the retention on Proxmox Backup Server is not checked" : "")
+                        .evidence(
+                                "enabled jobs", jobs.stream().map(Section::name).toList(), "/etc/pve/jobs.cfg")
                         .exempting("backup.guests_without", exempted));
     }
 

@@ -93,6 +93,10 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
         }
         return open.names().contains("config.db-wal")
                 ? pass("pmxcfs has config.db-wal open, and the file exists")
+                        .evidence(
+                                "open files of pmxcfs",
+                                open.names().stream().sorted().toList(),
+                                "ls -l /proc/$(pidof pmxcfs)/fd")
                 : unknown("pmxcfs has no write-ahead log open");
     }
 }

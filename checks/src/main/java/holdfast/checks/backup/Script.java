@@ -92,7 +92,8 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
             return notApplicable("holdfast has not installed a backup script");
         }
         if (!installed.get().withdrawn()) {
-            return pass("%s is not the withdrawn version", DailyBackup.SCRIPT);
+            return pass("%s is not the withdrawn version", DailyBackup.SCRIPT)
+                    .evidence("the script is installed, and differs from the withdrawn version", DailyBackup.SCRIPT);
         }
         return fail("%s %s", DailyBackup.SCRIPT, BACKUP_SCRIPT.harm())
                 .comparedOn("withdrawn-script")

@@ -17,6 +17,7 @@ import holdfast.proxmox.Certificates.Certificate;
 import holdfast.text.Plural;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -159,7 +160,17 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
             return soonest.daysLeft() < failDays ? fail : fail.severity(Severity.LOW);
         }
         return pass(
-                "the next certificate to expire is %s, in %s", soonest.file(), Plural.count(soonest.daysLeft(), "day"));
+                        "the next certificate to expire is %s, in %s",
+                        soonest.file(), Plural.count(soonest.daysLeft(), "day"))
+                .evidence(
+                        "expiry",
+                        certificateFiles.stream()
+                                .map(one -> one.file() + " "
+                                        + one.notAfter()
+                                                .atOffset(ZoneOffset.UTC)
+                                                .toLocalDate())
+                                .toList(),
+                        "pvenode cert info");
     }
 
     /** Proxmox VE renews only certificates that the cluster CA has signed. */

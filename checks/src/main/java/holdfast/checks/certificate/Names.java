@@ -114,7 +114,8 @@ public final class Names implements Check.OfNode<Names.Facts> {
                                 "list the host names that clients use under certificates.names in the policy",
                                 UPLOAD));
             case Reading.Known<NodeNames>(var names) ->
-                pass("port %d serves a certificate for %s", port, list(served.names()));
+                pass("port %d serves a certificate for %s", port, list(served.names()))
+                        .evidence("names", served.names(), "openssl s_client -connect localhost:" + port);
         };
     }
 

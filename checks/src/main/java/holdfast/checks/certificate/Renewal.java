@@ -123,8 +123,12 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
                         orders);
             case Reading.Known<Certificate>(var certificate) ->
                 pass(
-                        "pve-daily-update.timer checks daily whether the certificate needs renewal; %s left",
-                        Plural.count(days(certificate, facts), "day"));
+                                "pve-daily-update.timer checks daily whether the certificate needs renewal; %s left",
+                                Plural.count(days(certificate, facts), "day"))
+                        .evidence(
+                                "pve-daily-update.timer is active and enabled",
+                                "systemctl status pve-daily-update.timer")
+                        .evidence("ACME certificate issued by " + certificate.issuer(), "pvenode cert info");
         };
     }
 
@@ -133,6 +137,9 @@ public final class Renewal implements Check.OfNode<Renewal.Facts> {
     public Verdict evaluateFixed(Facts facts, Policy policy) {
         return facts.orders().filter(orders -> runs(orders.timer())).isPresent()
                 ? pass("pve-daily-update.timer is active and enabled")
+                        .evidence(
+                                "pve-daily-update.timer is active and enabled",
+                                "systemctl status pve-daily-update.timer")
                 : evaluate(facts, policy);
     }
 

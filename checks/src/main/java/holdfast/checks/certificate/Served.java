@@ -96,7 +96,11 @@ public final class Served implements Check.OfNode<Served.Facts> {
                                 "order one through ACME: pvenode acme account register ACCOUNT MAIL; pvenode config set --acme domains=NAME; pvenode acme cert order",
                                 "or upload your own: pvenode cert set CERT.pem KEY.pem --force 1 --restart 1"));
             case Reading.Known<Certificate>(var disk) ->
-                pass("port %d serves %s, issued by %s", port, file, disk.issuer());
+                pass("port %d serves %s, issued by %s", port, file, disk.issuer())
+                        .evidence(
+                                "served fingerprint " + served.fingerprint(),
+                                "openssl s_client -connect localhost:" + port)
+                        .evidence("%s has the fingerprint %s".formatted(file, disk.fingerprint()), "pvenode cert info");
         };
     }
 

@@ -93,8 +93,11 @@ public final class Config implements Check.OfCluster<MemberState> {
         }
         return unread.isEmpty() && version.isPresent()
                 ? pass(
-                        "corosync.conf version %d is loaded and matches both files on every member that was checked%s",
-                        version.get(), Views.former(cluster))
+                                "corosync.conf version %d is loaded and matches both files on every member that was checked%s",
+                                version.get(), Views.former(cluster))
+                        .evidence(
+                                "config_version " + version.get(),
+                                "corosync-cmapctl totem.config_version; /etc/corosync/corosync.conf; /etc/pve/corosync.conf")
                 : unknown("%s", String.join("; ", unread));
     }
 

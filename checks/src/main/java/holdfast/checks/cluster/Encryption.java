@@ -97,8 +97,12 @@ public final class Encryption implements Check.OfCluster<MemberState> {
         }
         return unread.isEmpty() && !found.isEmpty()
                 ? pass(
-                        "corosync traffic is encrypted on every member that was checked: %s",
-                        String.join("; ", found.stream().distinct().toList()))
+                                "corosync traffic is encrypted on every member that was checked: %s",
+                                String.join("; ", found.stream().distinct().toList()))
+                        .evidence(
+                                "running totem settings",
+                                found.stream().distinct().toList(),
+                                "corosync-cmapctl totem")
                 : unknown("the running corosync configuration could not be read on %s", String.join("; ", unread));
     }
 

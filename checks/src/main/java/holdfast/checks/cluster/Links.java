@@ -79,11 +79,18 @@ public final class Links implements Check.OfCluster<MemberState> {
                 .or(() -> Views.unreachable(cluster))
                 .or(() -> unreadLinks(cluster, views))
                 .orElseGet(() -> pass(
-                        "every member that was checked reaches all others over at least %s",
-                        links(views.stream()
-                                .mapToInt(view -> view.links().links().size())
-                                .min()
-                                .orElse(0))));
+                                "every member that was checked reaches all others over at least %s",
+                                links(views.stream()
+                                        .mapToInt(view -> view.links().links().size())
+                                        .min()
+                                        .orElse(0)))
+                        .evidence(
+                                "connected links per member",
+                                views.stream()
+                                        .map(view -> String.valueOf(
+                                                view.links().links().size()))
+                                        .toList(),
+                                "corosync-cfgtool -s"));
     }
 
     /** A member that is cut off looks the same as the last one running. Neither case counts as working links. */

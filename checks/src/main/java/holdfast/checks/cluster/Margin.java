@@ -62,8 +62,8 @@ public final class Margin implements Check.OfCluster<MemberState> {
                 .or(() -> wanted > 0 ? criticalVoters(cluster, voteSummary) : Optional.empty())
                 .or(() -> Views.unreachable(cluster))
                 .or(() -> Views.configUnread(cluster))
-                .orElseGet(
-                        () -> pass("%s; spare votes: %s", voteSummary, margin == 0 ? "none" : "%d".formatted(margin)));
+                .orElseGet(() -> pass("%s; spare votes: %s", voteSummary, margin == 0 ? "none" : "%d".formatted(margin))
+                        .evidence(voteSummary, "pvecm status"));
     }
 
     private static Optional<Verdict> tooFewVotes(

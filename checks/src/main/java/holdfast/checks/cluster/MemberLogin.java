@@ -120,12 +120,24 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
         long online = tried.stream().flatMap(List::stream).distinct().count();
         if (tried.size() < online * (online - 1)) {
             return pass(
-                    "%d of the %d SSH logins between members were tested and succeeded",
-                    tried.size(), online * (online - 1));
+                            "%d of the %d SSH logins between members were tested and succeeded",
+                            tried.size(), online * (online - 1))
+                    .evidence(
+                            "successful logins as root",
+                            tried.stream()
+                                    .map(pair -> String.join(" to ", pair))
+                                    .toList(),
+                            "ssh -o BatchMode=yes MEMBER true");
         }
         return tried.isEmpty()
                 ? notApplicable("no other member is online")
-                : pass("all %d SSH logins between members succeeded", tried.size());
+                : pass("all %d SSH logins between members succeeded", tried.size())
+                        .evidence(
+                                "successful logins as root",
+                                tried.stream()
+                                        .map(pair -> String.join(" to ", pair))
+                                        .toList(),
+                                "ssh -o BatchMode=yes MEMBER true");
     }
 
     /** Summarizes the failures. If all of them involve one member, only that member is named. */

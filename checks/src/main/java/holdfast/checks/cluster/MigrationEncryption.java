@@ -100,7 +100,8 @@ public final class MigrationEncryption implements Check.OfCluster<MigrationEncry
                 .map(MigrationEncryption::insecure)
                 .orElseGet(() -> read.isEmpty()
                         ? Member.unread(members).orElseThrow()
-                        : Verdict.pass("migrations are encrypted"));
+                        : Verdict.pass("migrations are encrypted")
+                                .evidence("migration type secure, or not set", "/etc/pve/datacenter.cfg"));
     }
 
     private static Verdict insecure(Facts facts) {
@@ -112,7 +113,8 @@ public final class MigrationEncryption implements Check.OfCluster<MigrationEncry
             return Verdict.unknown("migrations are unencrypted, and the members' addresses could not be read");
         }
         if (network.isPresent() && facts.addresses().stream().noneMatch(network.get()::covers)) {
-            return Verdict.pass("migrations are unencrypted, but use the dedicated network %s", network.get());
+            return Verdict.pass("migrations are unencrypted, but use the dedicated network %s", network.get())
+                    .evidence("migration type insecure, network " + network.get(), "/etc/pve/datacenter.cfg");
         }
         return Verdict.fail(
                         "migrations are unencrypted and use the members' main network%s",

@@ -49,12 +49,14 @@ public final class Partition implements Check.OfCluster<MemberState> {
                     ClusterState.RespondingMember first = cluster.responding().get(0);
                     return cluster.names().size() == 1
                             ? pass("%s is the only member", first.node())
+                                    .evidence("members", cluster.names().values(), "pvecm nodes")
                             : pass(
-                                    "%s see the same %d members (ring %s)%s",
-                                    Views.names(cluster.responding()),
-                                    first.sees().size(),
-                                    first.count().ringId(),
-                                    Views.former(cluster));
+                                            "%s see the same %d members (ring %s)%s",
+                                            Views.names(cluster.responding()),
+                                            first.sees().size(),
+                                            first.count().ringId(),
+                                            Views.former(cluster))
+                                    .evidence("members", cluster.names().values(), "pvecm nodes");
                 });
     }
 

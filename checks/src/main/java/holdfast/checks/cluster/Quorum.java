@@ -55,7 +55,13 @@ public final class Quorum implements Check.OfCluster<MemberState> {
                 .or(() -> Views.unreachable(cluster))
                 .or(() -> pmxcfsUnread(cluster))
                 .orElseGet(() -> pass(
-                        "quorate, %s", Views.votes(cluster.responding().get(0).count())));
+                                "quorate, %s",
+                                Views.votes(cluster.responding().get(0).count()))
+                        .evidence(
+                                "quorate, "
+                                        + Views.votes(
+                                                cluster.responding().get(0).count()),
+                                "pvecm status"));
     }
 
     private static Optional<Verdict> lost(ClusterState cluster, List<String> evidence) {

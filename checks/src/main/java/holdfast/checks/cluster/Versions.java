@@ -107,7 +107,8 @@ public final class Versions implements Check.OfCluster<NodeFacts> {
         }
         return members.size() < 2
                 ? notApplicable("only one member was scanned, so there is nothing to compare")
-                : pass("all %d members have QEMU %s", members.size(), String.join(", ", bySeries.keySet()));
+                : pass("all %d members have QEMU %s", members.size(), String.join(", ", bySeries.keySet()))
+                        .evidence("QEMU " + String.join(", ", bySeries.keySet()), "dpkg -l pve-qemu-kvm");
     }
 
     private static String seriesOf(Map<String, List<String>> bySeries, String node) {

@@ -52,8 +52,9 @@ public final class Votes implements Check.OfCluster<MemberState> {
                 .orElseGet(() -> {
                     Quorum count = cluster.responding().get(0).count();
                     return pass(
-                            "%d of %d votes are present%s",
-                            count.total(), count.expected(), count.device() ? ", including the QDevice" : "");
+                                    "%d of %d votes are present%s",
+                                    count.total(), count.expected(), count.device() ? ", including the QDevice" : "")
+                            .evidence(Views.votes(count), "pvecm status");
                 });
     }
 

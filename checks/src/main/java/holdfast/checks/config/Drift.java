@@ -105,7 +105,11 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                     "the approved run did not read %s; approve a run that includes every member",
                     Plural.list(unapproved.stream().map(ConfigFiles::node).toList(), SHOWN_FILES));
         }
-        return Member.unread(members).orElseGet(() -> Verdict.pass("unchanged since run %s", approved.run()));
+        return Member.unread(members)
+                .orElseGet(() -> Verdict.pass("unchanged since run %s", approved.run())
+                        .evidence(
+                                "the digests of the configuration files equal those of the approved run",
+                                "holdfast history " + approved.run()));
     }
 
     private static Verdict failure(

@@ -232,7 +232,9 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         if (!policy.firewall().enabled()) {
-            return pass("the policy does not require the firewall").exempting("firewall.enabled", List.of(false));
+            return pass("the policy does not require the firewall")
+                    .evidence("firewall.enabled false", "the policy")
+                    .exempting("firewall.enabled", List.of(false));
         }
         List<String> evidence = evidence(facts);
         return disabled(facts, evidence)
@@ -244,8 +246,14 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                 .or(() -> members(facts))
                 .or(() -> unrecognized(facts))
                 .orElseGet(() -> pass(
-                        "the firewall is enabled for the datacenter and this node, %s rules are loaded, and the input policy is %s",
-                        facts.usesNftables() ? "nftables" : "iptables", facts.configured()));
+                                "the firewall is enabled for the datacenter and this node, %s rules are loaded, and the input policy is %s",
+                                facts.usesNftables() ? "nftables" : "iptables", facts.configured())
+                        .evidence(
+                                "enabled, input policy " + facts.configured(),
+                                "/etc/pve/firewall/cluster.fw; /etc/pve/local/host.fw")
+                        .evidence(
+                                "the chains of Proxmox VE are loaded",
+                                facts.usesNftables() ? "nft list ruleset" : "iptables-save"));
     }
 
     private static Optional<Verdict> unrecognized(Facts facts) {

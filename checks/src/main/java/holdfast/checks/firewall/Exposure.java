@@ -62,7 +62,9 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         if (!policy.firewall().enabled()) {
-            return pass("the policy does not require the firewall").exempting("firewall.enabled", List.of(false));
+            return pass("the policy does not require the firewall")
+                    .evidence("firewall.enabled false", "the policy")
+                    .exempting("firewall.enabled", List.of(false));
         }
         return switch (facts.filter()) {
             case Reading.Unknown<PacketFilter>(var why) ->
@@ -157,6 +159,10 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                         hasAdminNetworks
                                 ? "reachable only by administrators, cluster members and storage servers"
                                 : "not open to the internet")
+                .evidence(
+                        "no listening port is accepted from "
+                                + (hasAdminNetworks ? "an unapproved address" : "a public address"),
+                        "ss -tulnp; iptables-save; nft list ruleset")
                 .exempting("firewall.public_ports", policy.firewall().publicPorts());
     }
 

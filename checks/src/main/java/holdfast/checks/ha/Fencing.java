@@ -114,8 +114,15 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                         .filter(lines -> !lines.isEmpty())
                         .map(Verdict::unrecognized))
                 .orElseGet(() -> unread.isEmpty()
-                        ? pass(
-                                "HA is active, watchdog-mux is running, and each running HA guest can start on another member")
+                        ? pass("HA is active, watchdog-mux is running, and each running HA guest can start on another member")
+                                .evidence(
+                                        "active HA agents",
+                                        views.stream()
+                                                .filter(View::isLrmActive)
+                                                .map(View::name)
+                                                .toList(),
+                                        "ha-manager status")
+                                .evidence("watchdog-mux is running", "systemctl status watchdog-mux")
                         : unknown(
                                 "no fault was found, but these members could not be queried: %s",
                                 String.join("; ", unread)));

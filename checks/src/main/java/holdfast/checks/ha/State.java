@@ -76,8 +76,14 @@ public final class State implements Check.OfCluster<HaStatus> {
                     return status.isStale(ha.timestamp())
                             ? Verdict.unknown("the HA status is outdated, because no HA manager (CRM) is active")
                             : Verdict.pass(
-                                    "HA is armed, with %s and no node in maintenance mode",
-                                    Plural.count(ha.services().size(), "healthy resource"));
+                                            "HA is armed, with %s and no node in maintenance mode",
+                                            Plural.count(ha.services().size(), "healthy resource"))
+                                    .evidence(
+                                            "resources",
+                                            ha.services().stream()
+                                                    .map(service -> service.id() + " " + service.state())
+                                                    .toList(),
+                                            "ha-manager status");
                 });
     }
 }

@@ -114,7 +114,10 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
             faults.add("cannot become root with passwordless sudo");
         }
         if (faults.isEmpty()) {
-            return pass("%s accepts the keys in host.admin_keys and can become root with sudo", user);
+            return pass("%s accepts the keys in host.admin_keys and can become root with sudo", user)
+                    .evidence(
+                            user + " accepts every key of host.admin_keys", "~%s/.ssh/authorized_keys".formatted(user))
+                    .evidence(user + " may run any command as root without a password", "sudo -l -U " + user);
         }
         List<String> fingerprints =
                 missing.stream().map(PublicKeyLine::fingerprint).toList();

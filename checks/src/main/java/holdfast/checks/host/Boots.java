@@ -137,11 +137,13 @@ public final class Boots implements Check.OfNode<Boots.Facts> {
                     "this machine uses neither GRUB nor proxmox-boot-tool, and other boot loaders are not checked");
         }
         return pass(
-                "%s%s, and no fault was found in the configuration for the next boot",
-                kernel.summary(),
-                startup.isProxmox()
-                        ? ", %s resolves to %s".formatted(startup.name().text(), addresses(startup.name()))
-                        : "");
+                        "%s%s, and no fault was found in the configuration for the next boot",
+                        kernel.summary(),
+                        startup.isProxmox()
+                                ? ", %s resolves to %s".formatted(startup.name().text(), addresses(startup.name()))
+                                : "")
+                .evidence(kernel.summary(), "ls /boot; proxmox-boot-tool kernel list")
+                .evidence("no required mount or interface is missing", "/etc/fstab; /etc/network/interfaces");
     }
 
     /** pmxcfs resolves the node's name, and does not start without a non-loopback address. */

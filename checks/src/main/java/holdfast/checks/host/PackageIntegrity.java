@@ -75,7 +75,8 @@ public final class PackageIntegrity implements Check.OfNode<PackageIntegrity.Fac
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
         if (facts.programs().isEmpty()) {
-            return pass("the programs of %s match dpkg's checksums", Plural.count(facts.packages(), "package"));
+            return pass("the programs of %s match dpkg's checksums", Plural.count(facts.packages(), "package"))
+                    .evidence("no modified program in " + Plural.count(facts.packages(), "package"), "dpkg --verify");
         }
         List<String> lines = facts.programs().stream()
                 .map(program -> "%s is %s".formatted(program.value(), program.key()))

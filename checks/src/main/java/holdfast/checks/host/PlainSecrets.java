@@ -81,6 +81,9 @@ public final class PlainSecrets implements Check.OfNode<PlainSecrets.Facts> {
         return faults.failure("no secret of a live token in these files")
                 .orElseGet(() -> facts.tokens() == 0
                         ? Verdict.notApplicable("there are no live API tokens")
-                        : Verdict.pass("no secret of %s was found", Plural.count(facts.tokens(), "live token")));
+                        : Verdict.pass("no secret of %s was found", Plural.count(facts.tokens(), "live token"))
+                                .evidence(
+                                        "none of the searched files contains a current secret",
+                                        "/etc/pve/priv/token.cfg; holdfast token leaks"));
     }
 }

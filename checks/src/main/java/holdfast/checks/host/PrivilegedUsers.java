@@ -118,6 +118,14 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                                 .filter(privileged::contains)
                                 .map(PrivilegedUsers::name)
                                 .collect(Collectors.joining(", ")))
+                .evidence(
+                        "accounts with root access",
+                        active.stream()
+                                .map(Account::name)
+                                .filter(privileged::contains)
+                                .map(PrivilegedUsers::name)
+                                .toList(),
+                        "getent passwd; sudo -l -U USER")
                 .exempting("host.accepted_sudo_commands", policy.host().acceptedSudoCommands());
     }
 

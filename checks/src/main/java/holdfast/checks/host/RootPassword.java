@@ -51,14 +51,15 @@ public final class RootPassword implements Check.OfNode<Reading<List<Observation
             return Verdict.unknown("the state of root's password is not recognized");
         }
         if (state.equals("locked") || maxDays == 0) {
-            return Verdict.pass("root's password is %s", state);
+            return Verdict.pass("root's password is %s", state).evidence("password " + state, "passwd -S root");
         }
         long days = Duration.ofSeconds(Long.parseLong(root.value("password_age").orThrow()))
                 .toDays();
         String age = "root's password is %s old".formatted(Plural.count(days, "day"));
         return days > maxDays
                 ? failure(age, "too-old").expected("at most " + Plural.count(maxDays, "day"))
-                : Verdict.pass("%s", age);
+                : Verdict.pass("%s", age)
+                        .evidence("password set, changed within " + Plural.count(maxDays, "day"), "passwd -S root");
     }
 
     private static Verdict.Fail failure(String message, String key) {

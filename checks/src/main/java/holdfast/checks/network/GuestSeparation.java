@@ -112,9 +112,17 @@ public final class GuestSeparation implements Check.OfNode<GuestSeparation.Facts
         }
         return access.exceptions().isEmpty()
                 ? pass("no running guest can reach SSH, the API, corosync or storage services")
+                        .evidence(
+                                "bridges with running guests",
+                                guests.keySet(),
+                                "bridge link; iptables-save; nft list ruleset")
                 : pass(
-                        "firewall rules block guests from SSH, the API, corosync and storage services, unless a guest uses an address in %s",
-                        Plural.list(access.exceptions(), MAX_LISTED));
+                                "firewall rules block guests from SSH, the API, corosync and storage services, unless a guest uses an address in %s",
+                                Plural.list(access.exceptions(), MAX_LISTED))
+                        .evidence(
+                                "bridges with running guests",
+                                guests.keySet(),
+                                "bridge link; iptables-save; nft list ruleset");
     }
 
     private static Verdict failure(Bridges bridges, List<Opening> all, SortedMap<String, SortedSet<Integer>> guests) {

@@ -213,6 +213,9 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
             }
             return status.startsWith("200") || status.startsWith("401")
                     ? pass("pveproxy responds on port %d over TLS (%s)", port, status)
+                            .evidence(
+                                    "HTTP " + status,
+                                    "curl -ki https://localhost:%d/api2/json/access/domains".formatted(port))
                     : Verdict.unrecognized(List.of("GET /api2/json/access/domains: " + status));
         }
         boolean restricted = endpoint.settings().stream()

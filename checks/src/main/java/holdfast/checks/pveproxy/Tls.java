@@ -77,6 +77,9 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
         }
         return unread.isEmpty()
                 ? pass("port %d rejects TLS 1.1 and older, and cipher suites without forward secrecy", port)
+                        .evidence(
+                                "handshakes with TLS 1.1 and older, and with static key exchange, are refused",
+                                "openssl s_client -connect localhost:" + port)
                 : unknown(
                         "cannot determine whether port %d accepts outdated TLS versions or cipher suites: %s",
                         port, unread.get(0));

@@ -168,12 +168,14 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         }
         return unread.isEmpty()
                 ? pass(
-                        "keys with root access: %s%s",
-                        known.isEmpty()
-                                ? "none"
-                                : String.join(
-                                        ", ", known.stream().limit(MAX_LISTED).toList()),
-                        Plural.more(known.size(), MAX_LISTED))
+                                "keys with root access: %s%s",
+                                known.isEmpty()
+                                        ? "none"
+                                        : String.join(
+                                                ", ",
+                                                known.stream().limit(MAX_LISTED).toList()),
+                                Plural.more(known.size(), MAX_LISTED))
+                        .evidence("keys", known, "ssh-keygen -lf on each authorized keys file")
                 : unknown("the following could not be determined: %s", String.join("; ", unread));
     }
 

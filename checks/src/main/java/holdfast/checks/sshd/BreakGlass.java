@@ -186,11 +186,12 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
         }
         String unverified = names(all.stream().filter(one -> !one.isVerified()));
         return pass(
-                "%s can log in with a key and become root%s",
-                String.join(", ", users),
-                unverified.isEmpty()
-                        ? ", verified by a login"
-                        : "; for %s this is inferred from the configuration".formatted(unverified));
+                        "%s can log in with a key and become root%s",
+                        String.join(", ", users),
+                        unverified.isEmpty()
+                                ? ", verified by a login"
+                                : "; for %s this is inferred from the configuration".formatted(unverified))
+                .evidence("accounts with a usable key and root access", users, "sshd -T -C user=NAME; sudo -l -U NAME");
     }
 
     /** The administrator account counts once it exists. Until then, host.admin-account reports it. */

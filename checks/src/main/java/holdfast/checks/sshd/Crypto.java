@@ -79,7 +79,7 @@ public final class Crypto implements Check.OfNode<Sshd> {
         if (!isStrict && offered.get().ciphers().contains(TERRAPIN)) {
             weak.computeIfAbsent("Ciphers", keyword -> new ArrayList<>()).add(TERRAPIN);
         }
-        return verdict(facts, weak, offered.get().software());
+        return verdict(facts, lists, weak, offered.get().software());
     }
 
     @Override
@@ -94,7 +94,7 @@ public final class Crypto implements Check.OfNode<Sshd> {
         }
         String software =
                 facts.login().offered().map(OfferedAlgorithms::software).orElse("");
-        return verdict(facts, weak(lists, software), software);
+        return verdict(facts, lists, weak(lists, software), software);
     }
 
     static List<String> names(Sshd facts, String keyword) {
@@ -118,10 +118,15 @@ public final class Crypto implements Check.OfNode<Sshd> {
         return weak;
     }
 
-    private static Verdict verdict(Sshd facts, Map<String, List<String>> weak, String software) {
+    private static Verdict verdict(
+            Sshd facts, Map<String, List<String>> lists, Map<String, List<String>> weak, String software) {
         List<String> all = weak.values().stream().flatMap(List::stream).toList();
         if (all.isEmpty()) {
-            return pass("the SSH key exchange algorithms, host keys, ciphers and MACs are strong");
+            Verdict.Pass strong = pass("the SSH key exchange algorithms, host keys, ciphers and MACs are strong");
+            for (Map.Entry<String, List<String>> list : lists.entrySet()) {
+                strong = strong.evidence(list.getKey(), list.getValue(), "ssh -vv NODE; sshd -T");
+            }
+            return strong;
         }
         List<String> broken = all.stream().filter(StrongAlgorithms::isBroken).toList();
         List<String> shown = broken.isEmpty() ? all : broken;

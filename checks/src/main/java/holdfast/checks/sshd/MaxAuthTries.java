@@ -53,7 +53,14 @@ public final class MaxAuthTries implements Check.OfNode<Sshd> {
         if (failing.isEmpty()) {
             return facts.otherServer().isPresent()
                     ? unknown("%s", facts.otherServer().get())
-                    : pass("sshd allows at most %s per connection", Plural.count(limit, "login attempt"));
+                    : pass("sshd allows at most %s per connection", Plural.count(limit, "login attempt"))
+                            .evidence(
+                                    "MaxAuthTries "
+                                            + facts.callers().stream()
+                                                    .mapToInt(MaxAuthTries::tries)
+                                                    .max()
+                                                    .orElse(0),
+                                    "sshd -T");
         }
         Sshd.Caller first = failing.get(0);
         return FaultId.addTo(

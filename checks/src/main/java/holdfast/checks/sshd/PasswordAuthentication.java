@@ -62,7 +62,8 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
     @Override
     public Verdict evaluateWritten(Sshd facts, Policy policy) {
         if (policy.sshd().passwordAuthentication()) {
-            return pass("the policy allows SSH password authentication");
+            return pass("the policy allows SSH password authentication")
+                    .evidence("sshd.password_authentication true", "the policy");
         }
         // Root can use a password only with PermitRootLogin yes, which sshd.root-login covers.
         List<Sshd.Caller> open = facts.callers().stream()
@@ -74,8 +75,18 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
             return facts.otherServer().isPresent()
                     ? unknown("%s", facts.otherServer().get())
                     : pass(
-                            "SSH password logins are disabled for all %d source addresses that were checked",
-                            addresses(facts).size());
+                                    "SSH password logins are disabled for all %d source addresses that were checked",
+                                    addresses(facts).size())
+                            .evidence(
+                                    "settings for the clients that were checked",
+                                    facts.callers().stream()
+                                            .map(caller ->
+                                                    "PasswordAuthentication " + caller.setting("passwordauthentication")
+                                                            + " with KbdInteractiveAuthentication "
+                                                            + caller.setting("kbdinteractiveauthentication"))
+                                            .distinct()
+                                            .toList(),
+                                    "sshd -T -C user=NAME,addr=ADDRESS");
         }
         Sshd.Caller first = open.get(0);
         boolean everywhere = addresses(facts).stream()

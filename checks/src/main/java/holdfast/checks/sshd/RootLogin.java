@@ -129,15 +129,23 @@ public final class RootLogin implements Check.OfNode<Sshd> {
             return unknown("%s", facts.otherServer().get());
         }
         return pass(
-                "the most permissive SSH root login setting is '%s'%s",
-                root.stream()
-                        .map(Sshd.Caller::rootLogin)
-                        .max(Enum::compareTo)
-                        .orElseThrow()
-                        .label(),
-                root.stream().anyMatch(caller -> caller.kind() == Sshd.Kind.PEER)
-                        ? ", and cluster members are allowed to log in"
-                        : "");
+                        "the most permissive SSH root login setting is '%s'%s",
+                        root.stream()
+                                .map(Sshd.Caller::rootLogin)
+                                .max(Enum::compareTo)
+                                .orElseThrow()
+                                .label(),
+                        root.stream().anyMatch(caller -> caller.kind() == Sshd.Kind.PEER)
+                                ? ", and cluster members are allowed to log in"
+                                : "")
+                .evidence(
+                        "PermitRootLogin for the clients that were checked",
+                        root.stream()
+                                .map(caller -> caller.rootLogin().label())
+                                .distinct()
+                                .sorted()
+                                .toList(),
+                        "sshd -T -C user=root,addr=ADDRESS");
     }
 
     /** Explains why root cannot log in. PermitRootLogin is not the only possible cause. */

@@ -75,6 +75,11 @@ public final class SshdFact implements Fact<SshdFact.State> {
     }
 
     @Override
+    public String shownBy(Query query) {
+        return "sshd -T";
+    }
+
+    @Override
     public Optional<String> problem(Query query) {
         String keyword = SshdKeyword.of(query.subject());
         if (!KEYWORD.matcher(query.subject()).matches() || keyword.equals("match") || keyword.equals("include")) {

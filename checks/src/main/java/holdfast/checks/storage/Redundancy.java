@@ -69,8 +69,10 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
             case Reading.Known<DiskHealth>(var disks) ->
                 state.isContainer() || Set.copyOf(disks.pools()).equals(Set.copyOf(state.pools()))
                         ? pass(
-                                "%s; local file systems are less than %d%% full (Ceph is not checked)",
-                                summary(state, disks), Health.FULL)
+                                        "%s; local file systems are less than %d%% full (Ceph is not checked)",
+                                        summary(state, disks), Health.FULL)
+                                .evidence(summary(state, disks), "cat /proc/mdstat; zpool status; smartctl -H DISK")
+                                .evidence("no local file system is %d%% full".formatted(Health.FULL), "df")
                         : unknown("zpool list and the kernel report different ZFS pools");
         };
     }

@@ -39,7 +39,8 @@ public final class Replication implements Check.OfNode<List<ReplicationJob>> {
     public Verdict evaluate(List<ReplicationJob> jobs, Policy policy) {
         if (jobs.isEmpty()) {
             // Not a skip, because a migration would then be drift.
-            return Verdict.pass("no guest on this node has an enabled replication job");
+            return Verdict.pass("no guest on this node has an enabled replication job")
+                    .evidence("enabled jobs: none", "pvesr status");
         }
         Duration grace = jobs.stream().anyMatch(ReplicationJob::running) ? GRACE_WHILE_RUNNING : GRACE;
         Faults faults = new Faults();
@@ -60,7 +61,13 @@ public final class Replication implements Check.OfNode<List<ReplicationJob>> {
             }
         }
         return faults.failure("every job succeeds on schedule")
-                .orElseGet(() ->
-                        Verdict.pass("%s, none failing or overdue", Plural.count(jobs.size(), "replication job")));
+                .orElseGet(() -> Verdict.pass(
+                                "%s, none failing or overdue", Plural.count(jobs.size(), "replication job"))
+                        .evidence(
+                                "jobs without failures",
+                                jobs.stream()
+                                        .map(job -> job.id() + " to " + job.target())
+                                        .toList(),
+                                "pvesr status"));
     }
 }

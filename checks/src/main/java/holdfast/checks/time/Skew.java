@@ -126,8 +126,9 @@ public final class Skew implements Check.OfCluster<ClockOffset> {
             return unknown("the clock of %s could not be read; the other clocks agree", String.join(", ", unread));
         }
         return pass(
-                "the clocks of %d members agree to within %s",
-                measured.size(), "%.0f ms (±%.0f ms)".formatted(skew, uncertainty));
+                        "the clocks of %d members agree to within %s",
+                        measured.size(), "%.0f ms (±%.0f ms)".formatted(skew, uncertainty))
+                .evidence("the clocks differ by at most %d ms".formatted(limit), "date +%s.%N on each member");
     }
 
     /** Returns the members more than half the limit from the median. Unlike the extremes, noise rarely changes them. */

@@ -150,13 +150,16 @@ public final class Synchronized implements Check.OfNode<Synchronized.Facts> {
                             "wait for the time daemon to slew the clock, then scan again; never step the clock of a running cluster member");
         }
         return pass(
-                "%s is synchronized to %s%s",
-                daemon,
-                status.source(),
-                status.offsetMillis().isPresent()
-                        ? ", with an offset of %s ms"
-                                .formatted(
-                                        "%.1f".formatted(status.offsetMillis().getAsDouble()))
-                        : ", and does not report its offset");
+                        "%s is synchronized to %s%s",
+                        daemon,
+                        status.source(),
+                        status.offsetMillis().isPresent()
+                                ? ", with an offset of %s ms"
+                                        .formatted("%.1f"
+                                                .formatted(status.offsetMillis().getAsDouble()))
+                                : ", and does not report its offset")
+                .evidence(
+                        "%s is synchronized".formatted(daemon),
+                        daemon.toString().contains("chrony") ? "chronyc tracking" : "timedatectl");
     }
 }

@@ -106,6 +106,11 @@ public final class AccountsFact implements Fact<Reading<AccountTables>> {
     }
 
     @Override
+    public String shownBy(Query query) {
+        return query.subject().equals("groups") ? "getent group" : "getent passwd; chage -l USER";
+    }
+
+    @Override
     public Optional<String> problem(Query query) {
         if (!List.of(USERS, "groups").contains(query.subject())) {
             return Optional.of(

@@ -50,6 +50,11 @@ public final class CommandFact implements Fact<Rows> {
     }
 
     @Override
+    public String shownBy(Query query) {
+        return query.subject().strip().replaceAll("\\s+", " ");
+    }
+
+    @Override
     public boolean takesShell() {
         return true;
     }

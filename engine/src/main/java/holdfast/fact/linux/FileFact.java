@@ -72,6 +72,11 @@ public final class FileFact implements Fact<Rows> {
     }
 
     @Override
+    public String shownBy(Query query) {
+        return (query.attributes().contains("content") ? "cat " : "stat -L ") + query.subject();
+    }
+
+    @Override
     public Optional<String> problem(Query query) {
         String path = query.subject();
         if (!path.startsWith("/") || (path + "/").matches(".*/\\.\\.?/.*") || path.length() > 1000) {

@@ -94,6 +94,11 @@ public final class ListeningFact implements Fact<Reading<List<ListeningFact.Sock
     }
 
     @Override
+    public String shownBy(Query query) {
+        return "ss -tulnp";
+    }
+
+    @Override
     public Optional<String> problem(Query query) {
         Matcher subject = SUBJECT.matcher(query.subject());
         return subject.matches() && (subject.group(1) == null || Integer.parseInt(subject.group(1)) <= 65_535)

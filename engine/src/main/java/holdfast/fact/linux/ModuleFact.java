@@ -72,6 +72,11 @@ public final class ModuleFact implements Fact<Rows> {
     }
 
     @Override
+    public String shownBy(Query query) {
+        return "lsmod; modprobe -nv " + query.subject();
+    }
+
+    @Override
     public Optional<String> problem(Query query) {
         return NAME.matcher(query.subject()).matches()
                 ? Optional.empty()

@@ -46,6 +46,11 @@ public final class MountFact implements Fact<Rows> {
     }
 
     @Override
+    public String shownBy(Query query) {
+        return "findmnt " + query.subject();
+    }
+
+    @Override
     public Optional<String> problem(Query query) {
         return PATH.matcher(query.subject()).matches()
                 ? Optional.empty()

@@ -90,6 +90,11 @@ public final class PackageFact implements Fact<Rows> {
     }
 
     @Override
+    public String shownBy(Query query) {
+        return "dpkg -l " + Shell.word(query.subject());
+    }
+
+    @Override
     public Optional<String> problem(Query query) {
         return NAME.matcher(query.subject()).matches()
                 ? Optional.empty()

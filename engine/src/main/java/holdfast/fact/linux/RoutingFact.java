@@ -33,6 +33,11 @@ public final class RoutingFact implements Fact<SysctlFact.State> {
     }
 
     @Override
+    public String shownBy(Query query) {
+        return "ip route; /proc/net/snmp";
+    }
+
+    @Override
     public Optional<String> problem(Query query) {
         return query.subject().matches("ipv[46]") ? Optional.empty() : Optional.of("routing must be ipv4 or ipv6");
     }

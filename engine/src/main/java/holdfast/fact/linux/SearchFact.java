@@ -46,6 +46,13 @@ public final class SearchFact implements Fact<Rows> {
     }
 
     @Override
+    public String shownBy(Query query) {
+        return query.subject().equals("unowned")
+                ? "find -xdev -nouser -o -nogroup, on each local file system"
+                : "find -xdev -perm -o+w, on each local file system";
+    }
+
+    @Override
     public Optional<String> problem(Query query) {
         return KINDS.containsKey(query.subject())
                 ? Optional.empty()

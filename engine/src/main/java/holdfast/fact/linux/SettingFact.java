@@ -68,6 +68,14 @@ public final class SettingFact implements Fact<Rows> {
     }
 
     @Override
+    public String shownBy(Query query) {
+        return query.option("in")
+                .flatMap(SettingSource::named)
+                .map(source -> (source.syntax() == SettingSource.Syntax.PAM ? "/etc/pam.d/" : "") + source.file())
+                .orElse("");
+    }
+
+    @Override
     public Optional<String> problem(Query query) {
         Optional<SettingSource> named = query.option("in").flatMap(SettingSource::named);
         if (named.isEmpty()) {

@@ -95,6 +95,11 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
     }
 
     @Override
+    public String shownBy(Query query) {
+        return "sysctl " + query.subject();
+    }
+
+    @Override
     public Optional<String> problem(Query query) {
         if (!isKey(SysctlFiles.path(query.subject()))) {
             return Optional.of("expected a kernel parameter such as net.ipv4.ip_forward");

@@ -100,6 +100,11 @@ public final class UnitFact implements Fact<Rows> {
     }
 
     @Override
+    public String shownBy(Query query) {
+        return "systemctl status " + query.subject();
+    }
+
+    @Override
     public Optional<String> problem(Query query) {
         return NAME.matcher(query.subject()).matches()
                 ? Optional.empty()

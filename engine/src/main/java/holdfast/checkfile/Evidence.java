@@ -1,0 +1,102 @@
+package holdfast.checkfile;
+
+import holdfast.check.Verdict;
+import holdfast.fact.Attribute;
+import holdfast.fact.Condition;
+import holdfast.fact.Observation;
+import holdfast.fact.ValueType;
+import holdfast.probe.Reading;
+import holdfast.text.Clean;
+import holdfast.text.Plural;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Describes what a requirement that holds has observed, so that a reader can confirm it on the node. */
+final class Evidence {
+
+    private static final int LINES = 6;
+    private static final int NAMES = 5;
+
+    private Evidence() {}
+
+    /** Items with the same values share a line. */
+    static Verdict.Pass add(Verdict.Pass pass, Requirement<?> requirement, List<Observation> items) {
+        String source = Clean.line(requirement.fact().shownBy(requirement.query()), 200);
+        if (items.isEmpty()) {
+            return pass.evidence(
+                    requirement.terms().filter().isEmpty()
+                            ? requirement.fact().describeMissing(requirement.query())
+                            : "nothing was found for " + requirement.subject() + requirement.filterText(false),
+                    source);
+        }
+        Map<String, List<Observation>> byValues = new LinkedHashMap<>();
+        items.forEach(item -> byValues.computeIfAbsent(values(requirement, item), key -> new ArrayList<>())
+                .add(item));
+        Verdict.Pass shown = pass;
+        for (Map.Entry<String, List<Observation>> same :
+                byValues.entrySet().stream().limit(LINES).toList()) {
+            // A context, such as one kind of SSH client, matters only if the value depends on it.
+            List<String> names = same.getValue().stream()
+                    .map(item -> byValues.size() > 1 ? item.label() : item.name())
+                    .distinct()
+                    .toList();
+            List<String> origins = same.getValue().stream()
+                    .map(Observation::origin)
+                    .filter(origin -> !origin.isEmpty())
+                    .distinct()
+                    .toList();
+            shown = shown.evidence(
+                    (requirement.fact().takesShell()
+                                            && requirement
+                                                    .query()
+                                                    .option("json")
+                                                    .isEmpty()
+                                    ? "the command"
+                                    : Plural.list(names, NAMES))
+                            + same.getKey(),
+                    origins.isEmpty() ? source : source + "; " + Plural.list(origins, 2));
+        }
+        return byValues.size() > LINES ? shown.evidence("further items with other values", source) : shown;
+    }
+
+    private static String values(Requirement<?> requirement, Observation item) {
+        Requirement.Terms terms = requirement.terms();
+        List<Condition> conditions = terms.conditions().isEmpty() ? terms.filter() : terms.conditions();
+        if (conditions.isEmpty()) {
+            return requirement.terms().isCompared() ? " is the same on all members" : " exists";
+        }
+        Attribute main = requirement.fact().schema().main();
+        String values = conditions.stream()
+                .map(condition -> value(requirement, item, condition))
+                .distinct()
+                .collect(Collectors.joining(", "));
+        boolean isPlain =
+                conditions.stream().allMatch(one -> one.attribute().equals(main)) && main.type() == ValueType.TEXT;
+        return (isPlain ? " " : ": ") + values;
+    }
+
+    /** Content and output may hold a secret, and an age or size changes between scans, so only the condition is shown. */
+    private static String value(Requirement<?> requirement, Observation item, Condition condition) {
+        Attribute attribute = condition.attribute();
+        if (!(requirement.value(item, attribute) instanceof Reading.Known<String>(var value))) {
+            return attribute.words() + " unknown";
+        }
+        boolean holds = condition.test(value).orElse(false);
+        boolean isText = attribute.type() == ValueType.CONTENT || attribute.type() == ValueType.OUTPUT;
+        if (isText && condition.revealsValue()) {
+            return "its %s is %sas specified".formatted(attribute.words(), holds ? "" : "not ");
+        }
+        if (isText || attribute.type() == ValueType.DURATION || attribute.name().equals("size")) {
+            return (holds ? "" : "not true that ") + condition.phrase(false);
+        }
+        if (attribute.type() == ValueType.BOOLEAN) {
+            return (value.equals("true") ? "" : "not ") + attribute.words();
+        }
+        boolean isNamed = attribute.equals(requirement.fact().schema().main())
+                || attribute.name().equals("words");
+        return (isNamed ? "" : attribute.words() + " ") + attribute.type().show(value);
+    }
+}
