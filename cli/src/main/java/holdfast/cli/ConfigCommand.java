@@ -124,6 +124,7 @@ final class ConfigCommand implements Callable<Integer> {
             case PRIVATE_KEY -> "the SSH agent and the SSH configuration";
             case SSH_CONFIG -> "~/.ssh/config, /etc/ssh/ssh_config";
             case FORKS -> "automatic";
+            case TIME_FACTOR -> "1";
             case STORE -> environment.state().resolve("history.db").toString();
             case NOTIFY_SMTP -> "local sendmail";
             case TEMPLATES,

@@ -21,6 +21,8 @@ import holdfast.cli.options.StoreOptions;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Trust;
 import holdfast.result.Run;
+import holdfast.session.TimeFactor;
+import holdfast.text.Plural;
 import holdfast.text.Shell;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -333,6 +335,13 @@ final class InitCommand implements Callable<Integer> {
                     .formatted(project.inventory()));
             println(
                     "  2. Add that address's host key to known_hosts: connect once with ssh and verify the fingerprint.");
+            return 3;
+        }
+        List<String> timedOut = Baseline.timedOut(run);
+        if (!timedOut.isEmpty()) {
+            println("baseline not approved: %s timed out, and would appear as drift later"
+                    .formatted(Plural.list(timedOut, 5)));
+            println("next: run init again to continue; " + TimeFactor.ADVICE);
             return 3;
         }
         List<String> approve = new ArrayList<>(List.of("approve", run.id(), "--why", why));

@@ -19,6 +19,7 @@ final class Evidence {
 
     private static final int LINES = 6;
     private static final int NAMES = 5;
+    private static final int LENGTH = 195;
 
     private Evidence() {}
 
@@ -45,37 +46,54 @@ final class Evidence {
                     .toList();
             List<String> origins = same.getValue().stream()
                     .map(Observation::origin)
-                    .filter(origin -> !origin.isEmpty())
+                    .filter(origin -> origin.startsWith("set in ") || origin.equals("the default"))
                     .distinct()
                     .toList();
             shown = shown.evidence(
-                    (requirement.fact().takesShell()
-                                            && requirement
-                                                    .query()
-                                                    .option("json")
-                                                    .isEmpty()
-                                    ? "the command"
-                                    : Plural.list(names, NAMES))
-                            + same.getKey(),
+                    line(requirement, names, same.getKey()),
                     origins.isEmpty() ? source : source + "; " + Plural.list(origins, 2));
         }
         return byValues.size() > LINES ? shown.evidence("further items with other values", source) : shown;
     }
 
+    /** The values come last, so fewer names are shown if the line would be cut. */
+    private static String line(Requirement<?> requirement, List<String> names, String values) {
+        if (requirement.fact().takesShell()
+                && requirement.query().option("json").isEmpty()) {
+            return "the command: " + values;
+        }
+        String subject = requirement.query().subject();
+        if (names.size() == 1
+                && names.getFirst().endsWith(subject)
+                && !values.contains(" ")
+                && isSetting(requirement)) {
+            return subject + " " + values;
+        }
+        int count = NAMES;
+        while (count > 1 && Plural.list(names, count).length() + values.length() > LENGTH) {
+            count--;
+        }
+        return Plural.list(names, count) + ": " + values;
+    }
+
+    private static boolean isSetting(Requirement<?> requirement) {
+        return requirement.fact().schema().main().name().equals("value");
+    }
+
     private static String values(Requirement<?> requirement, Observation item) {
         Requirement.Terms terms = requirement.terms();
-        List<Condition> conditions = terms.conditions().isEmpty() ? terms.filter() : terms.conditions();
+        // An item's name is already shown, so the values that selected it say more.
+        List<Condition> compared = terms.conditions().stream()
+                .filter(condition -> !condition.attribute().name().equals("name"))
+                .toList();
+        List<Condition> conditions = compared.isEmpty() ? terms.filter() : compared;
         if (conditions.isEmpty()) {
-            return requirement.terms().isCompared() ? " is the same on all members" : " exists";
+            return terms.isCompared() ? "the same on all members" : "present";
         }
-        Attribute main = requirement.fact().schema().main();
-        String values = conditions.stream()
+        return conditions.stream()
                 .map(condition -> value(requirement, item, condition))
                 .distinct()
                 .collect(Collectors.joining(", "));
-        boolean isPlain =
-                conditions.stream().allMatch(one -> one.attribute().equals(main)) && main.type() == ValueType.TEXT;
-        return (isPlain ? " " : ": ") + values;
     }
 
     /** Content and output may hold a secret, and an age or size changes between scans, so only the condition is shown. */
@@ -95,8 +113,7 @@ final class Evidence {
         if (attribute.type() == ValueType.BOOLEAN) {
             return (value.equals("true") ? "" : "not ") + attribute.words();
         }
-        boolean isNamed = attribute.equals(requirement.fact().schema().main())
-                || attribute.name().equals("words");
+        boolean isNamed = attribute.name().equals("value") || attribute.name().equals("words");
         return (isNamed ? "" : attribute.words() + " ") + attribute.type().show(value);
     }
 }

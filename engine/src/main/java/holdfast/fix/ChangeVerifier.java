@@ -182,7 +182,7 @@ final class ChangeVerifier {
     /** Queries the node, because its timer can fire earlier than this machine's clock suggests. */
     private boolean hasRolledBack(Attempt attempt) throws InterruptedException {
         try (RootSession session = logins.open(attempt.target, attempt.connectDeadline)) {
-            String output = session.run(
+            String output = session.query(
                             attempt.script().call("decided").text(), Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT)
                     .output();
             return NodeScript.value(output, "failed").isPresent();

@@ -248,7 +248,7 @@ final class Health {
     }
 
     private static String run(RootSession session, String calls) throws NodeException {
-        RootSession.ScriptResult result = session.run(FUNCTIONS + calls, LIMIT, Attempt.OUTPUT_LIMIT);
+        RootSession.ScriptResult result = session.query(FUNCTIONS + calls, LIMIT, Attempt.OUTPUT_LIMIT);
         if (!result.ok()) {
             throw new NodeException(
                     Phase.PROBE,

@@ -66,7 +66,7 @@ final class Logins {
             if (byKey && !session.login().byKey()) {
                 return Optional.of("the login used a password instead of a key");
             }
-            RootSession.ScriptResult result = session.run("id -u", LIMIT, 1024);
+            RootSession.ScriptResult result = session.query("id -u", LIMIT, 1024);
             return result.ok() ? Optional.empty() : Optional.of("could not run a command as root");
         } catch (NodeException e) {
             return Optional.of(e.why());

@@ -85,7 +85,7 @@ final class PlanQueries {
     private static RootSession.ScriptResult execute(Change.Precondition query, RootSession session)
             throws NodeException {
         boolean listsUsers = query.kind() != Change.Precondition.Kind.SUCCEEDS;
-        return session.run(
+        return session.query(
                 "timeout -k 2 30 sh -c %s </dev/null 2>&1"
                         .formatted(Shell.quote((listsUsers ? FUNCTIONS : "") + query.command())),
                 Attempt.STEP_LIMIT,

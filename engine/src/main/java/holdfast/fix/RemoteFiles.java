@@ -38,7 +38,7 @@ final class RemoteFiles {
         NodeScript script = new NodeScript("planning");
         shown.forEach(path -> script.call("look", path, "shown"));
         kept.forEach(path -> script.call("look", path, "kept"));
-        return parse(session.run(script.text(), LIMIT, OUTPUT_LIMIT).output(), shown);
+        return parse(session.query(script.text(), LIMIT, OUTPUT_LIMIT).output(), shown);
     }
 
     static Map<String, RemoteFile> parse(String output, Set<String> shown) throws PlanException {

@@ -48,7 +48,7 @@ record NodeShell(Sessions sessions, ClusterReader clusters, String origin) {
 
     RootSession.ScriptResult execute(String node, Duration limit, String command) throws NodeException {
         try (RootSession session = sessions.open(clusters.assignment(node).target())) {
-            return session.run("RUN=%s\n%s\n%s".formatted(Shell.quote(origin), SCRIPT, command), limit, 4 << 20);
+            return session.query("RUN=%s\n%s\n%s".formatted(Shell.quote(origin), SCRIPT, command), limit, 4 << 20);
         }
     }
 

@@ -21,8 +21,9 @@ public record CephStatus(String health, List<String> warnings, List<Pool> pools)
      *
      * @param size the number of replicas or chunks of each object
      * @param minSize how many of them must be available for I/O
+     * @param needed how many of them contain the data: k of an erasure-coded pool if the input has it, otherwise 1
      */
-    public record Pool(String name, int size, int minSize) {}
+    public record Pool(String name, int size, int minSize, int needed) {}
 
     /**
      * One of Ceph's health checks that currently fails.
@@ -101,7 +102,8 @@ public record CephStatus(String health, List<String> warnings, List<Pool> pools)
             pools.add(new Pool(
                     PmxcfsJson.text(pool, "pool_name"),
                     Integer.parseInt(PmxcfsJson.text(pool, "size")),
-                    Integer.parseInt(PmxcfsJson.text(pool, "min_size"))));
+                    Integer.parseInt(PmxcfsJson.text(pool, "min_size")),
+                    pool.get("k").isPresent() ? Integer.parseInt(PmxcfsJson.text(pool, "k")) : 1));
         }
         return pools;
     }

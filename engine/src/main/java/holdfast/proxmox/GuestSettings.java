@@ -32,14 +32,15 @@ public record GuestSettings(
         List<HostAccess> hostAccess,
         List<Nic> nics) {
 
-    /** An option that gives a guest access to the host. */
+    /** An option that gives a guest access to the host. That of a pending change begins with {@code pending:}. */
     public record HostAccess(Kind kind, String option) {
         public enum Kind {
             PRIVILEGED,
             CONFINEMENT,
             DIRECTORY,
             DEVICE,
-            ARGUMENTS
+            ARGUMENTS,
+            HOOK
         }
     }
 
@@ -69,7 +70,7 @@ public record GuestSettings(
     private static final Pattern START = Pattern.compile("(?:vm|ct):\\d{1,9}(?:\t\\d{1,18}){3}(?:\t.*)?");
     private static final Pattern NIC = Pattern.compile("(net\\d{1,3})=(.*)");
     private static final Pattern HOST =
-            Pattern.compile("host=(privileged|confinement|directory|device|arguments) (\\S+)");
+            Pattern.compile("host=(privileged|confinement|directory|device|arguments|hook) (\\S+)");
 
     public GuestSettings {
         hostAccess = List.copyOf(hostAccess);

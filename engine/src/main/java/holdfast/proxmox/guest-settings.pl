@@ -8,16 +8,41 @@ my $groups = join "|", qw(prlimit proc sysctl init signal log uts start tty pty 
 my $singles = join "|", qw(arch autodev cap\.keep);
 my $harmless = qr/^lxc\.(?:(?:$groups)\.|environment|(?:$singles)$)/;
 
+my %storages = storages(needed("/etc/pve/storage.cfg"));
+
+# A hook script runs as root on the node, so only root on the node may be able to change it.
+sub is_exposed {
+    my ($volume) = @_;
+    my ($storage, $file) = split /:/, $volume, 2;
+    my $options = $storages{$storage} // return 1;
+    return 1 if $options->{shared} || $options->{type} !~ /^(?:dir|btrfs)$/;
+    my ($directory) = ($options->{"content-dirs"} // "") =~ m{\bsnippets=([^,]+)};
+    my $path = "$options->{path}/" . ($file // "") =~ s{^snippets}{$directory // "snippets"}er;
+    while (length $path) {
+        my ($mode, $owner) = (stat $path)[2, 4];
+        return 1 if $owner || ($mode // 0) & oct 22;
+        $path =~ s{/?[^/]*$}{};
+    }
+    return 0;
+}
+
+sub raw_access {
+    my ($key, $value) = @_;
+    return "confinement" if $key eq "lxc.idmap" && $value =~ /^[ugb]\s+\d+\s+0\s/;
+    return if $key =~ $harmless || $key eq "lxc.idmap" || ($key eq "lxc.cap.drop" && $value ne "");
+    return if $key =~ /\.devices\.deny$/ && $value ne "";
+    return if $key eq "lxc.mount.entry" && $value =~ /^\S+\s+\S+\s+tmpfs\s/ && $value !~ /\br?bind\b/;
+    return if $key eq "lxc.apparmor.profile" && $value =~ /^(?:generated|lxc-container-default(?:-cgns)?)$/;
+    return $key =~ /\.devices\./ ? "device" : $key eq "lxc.mount.entry" ? "directory" : "confinement";
+}
+
 sub host_access {
     my ($key, $value) = @_;
-    if ($key =~ /^lxc\./) {
-        return "confinement" if $key eq "lxc.idmap" && $value =~ /^[ugb]\s+\d+\s+0\s/;
-        return if $key =~ $harmless || $key eq "lxc.idmap" || ($key eq "lxc.cap.drop" && $value ne "");
-        return if $key eq "lxc.apparmor.profile" && $value =~ /^(?:generated|lxc-container-default(?:-cgns)?)$/;
-        return $key =~ /\.devices\./ ? "device" : $key eq "lxc.mount.entry" ? "directory" : "confinement";
-    }
+    return raw_access($key, $value) if $key =~ /^lxc\./;
+    return "hook" if $key eq "hookscript" && is_exposed($value);
+    return "confinement" if $key eq "features" && $value =~ /\bmount=[^,]/;
     return "arguments" if $key eq "args";
-    return "directory" if $key =~ /^virtiofs\d+$/;
+    return "directory" if $key =~ /^(?:virtiofs\d+|ivshmem)$/;
     return "device" if $key =~ /^(?:hostpci|dev|parallel)\d+$/ || ($key =~ /^(?:usb|serial)\d+$/ && $value !~ /^(?:(?:host=)?spice|socket)\b/);
     return if $key !~ /^(?:(?:ide|sata|scsi|virtio|efidisk|tpmstate|mp)\d+|rootfs)$/;
     return $value =~ m{(?:^|,)(?:file=|volume=)?(?:/dev/|cdrom(?:,|$))} ? "device" : $value =~ m{(?:^|,)(?:file=|volume=)?/} ? "directory" : undef;
@@ -40,6 +65,13 @@ sub summary {
         next if $key !~ /^(?:(?:ide|sata|scsi|virtio|efidisk|tpmstate|mp)\d+|rootfs)$/ || $value =~ /\bmedia=cdrom\b/;
         my ($size, $unit) = $value =~ /(?:^|,)size=(\d+(?:\.\d+)?)([KMGT]?)/ or next;
         $disk += $size * $mib{$unit};
+    }
+    # The next start applies these.
+    my ($pending) = $text =~ /^\[(?:pve:pending|PENDING)\]([^\[]*)/m;
+    my %next = ($pending // "") =~ /^([a-z][\w.-]*)[ \t]*[:=][ \t]*(.*?)\s*$/amg;
+    for my $key (sort keys %next) {
+        my $kind = host_access($key, $next{$key});
+        $fields{"host=$kind pending:$key"} = 1 if $kind && !$fields{"host=$kind $key"};
     }
     # A container without "cores" can use all of the node's; that is printed as 0.
     my $cores = $type eq "ct" ? $number->("cores", 0) : $number->("vcpus", $number->("sockets", 1) * $number->("cores", 1));

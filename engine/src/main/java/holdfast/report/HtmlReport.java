@@ -133,8 +133,12 @@ public final class HtmlReport {
                     .map(Severity::label)
                     .orElse("");
             return Html.format(
-                    "%s on %s (highest severity: %s)%s",
-                    count(fails, "failure"), String.join(" and ", where), worst, unreachableSuffix);
+                    "%s on %s (highest severity: %s)%s%s",
+                    count(fails, "failure"),
+                    String.join(" and ", where),
+                    worst,
+                    unknown == 0 ? "" : "; " + count(unknown, "unknown result"),
+                    unreachableSuffix);
         }
         if (unknown > 0) {
             return Html.format(
@@ -225,7 +229,7 @@ public final class HtmlReport {
         long unread = run.nodes().stream()
                 .filter(node -> node.state() != NodeResult.State.OK)
                 .count();
-        number(unread, "unreachable or incomplete", unread > 0 ? "u" : "");
+        number(unread, Plural.of(unread, "node not checked", "nodes not checked"), unread > 0 ? "u" : "");
         number(counts.of(Finding.Status.PASS), "passed", "p");
         for (Severity severity : SEVERITIES) {
             number(
@@ -243,6 +247,10 @@ public final class HtmlReport {
                         counts.of(Finding.Status.FAIL),
                         counts.passRate().isPresent()
                                 ? TrendChart.percent(counts) + " of evaluated checks passed"
+                                        + (counts.of(Finding.Status.UNKNOWN) == 0
+                                                ? ""
+                                                : ", not counting "
+                                                        + count(counts.of(Finding.Status.UNKNOWN), "unknown result"))
                                 : "no checks could be evaluated"))
                 .raw(
                         assessments.isEmpty() || counts.passRate().isEmpty()

@@ -60,10 +60,15 @@ final class HtmlSummary {
                                 cluster.members().contains(node.name()) && !hasNoOpenResult(cluster.findings())))
                 .count();
         int waived = run.counts().of(Finding.Status.WAIVED);
+        int unknown = run.counts().of(Finding.Status.UNKNOWN);
         int exempted = ExemptedCheck.of(run).size();
         return Html.format(
                         "%,d of %s %s with the policy.",
                         compliant, Plural.count(run.nodes().size(), "node"), Plural.of(compliant, "complies", "comply"))
+                + (unknown == 0
+                        ? ""
+                        : " %s, so there may be further failures."
+                                .formatted(Plural.count(unknown, "result is unknown", "results are unknown")))
                 + (waived == 0
                         ? ""
                         : " %s accepted for a limited time."
@@ -93,7 +98,8 @@ final class HtmlSummary {
                 earlier.stream().max(Comparator.comparing(TrendPoint::at)).orElseThrow();
         int now = run.counts().of(Finding.Status.FAIL);
         int before = last.counts().of(Finding.Status.FAIL);
-        int unknown = run.counts().of(Finding.Status.UNKNOWN) - last.counts().of(Finding.Status.UNKNOWN);
+        int unknown = run.counts().of(Finding.Status.UNKNOWN);
+        int unknownBefore = last.counts().of(Finding.Status.UNKNOWN);
         return Html.format(
                 "%s, %s the previous scan%s.%s",
                 Plural.count(now, "open failure"),
@@ -104,10 +110,13 @@ final class HtmlSummary {
                                 " (%,d on %s)",
                                 first.counts().of(Finding.Status.FAIL),
                                 LocalDate.ofInstant(first.at(), ZoneOffset.UTC)),
-                unknown > 0 ? " More results are unknown than before, so there may be further failures." : "");
+                unknown + unknownBefore == 0
+                        ? ""
+                        : Html.format(
+                                " Unknown results: %,d now, and %,d in the previous scan.", unknown, unknownBefore));
     }
 
-    /** Unreadable nodes come first, then failures by severity and by the number of affected nodes. */
+    /** Unreadable nodes come first, then failures by severity and by the number of affected nodes. Unknown results always have a place. */
     private List<String> actions() {
         List<String> actions = new ArrayList<>();
         List<String> unread = run.nodes().stream()
@@ -117,12 +126,15 @@ final class HtmlSummary {
         if (!unread.isEmpty()) {
             actions.add("Restore access to %s, which could not be checked.".formatted(Plural.list(unread, 3)));
         }
-        failures().forEach(action -> actions.add(sentence(action)));
         int unknown = run.counts().of(Finding.Status.UNKNOWN);
-        if (unread.isEmpty() && unknown > 0) {
+        boolean investigates = unread.isEmpty() && unknown > 0;
+        failures().stream()
+                .limit((long) ACTIONS - actions.size() - (investigates ? 1 : 0))
+                .forEach(action -> actions.add(sentence(action)));
+        if (investigates) {
             actions.add("Investigate %s.".formatted(Plural.count(unknown, "unknown result")));
         }
-        return actions.stream().limit(ACTIONS).toList();
+        return actions;
     }
 
     private List<Action> failures() {

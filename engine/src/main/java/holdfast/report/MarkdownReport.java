@@ -57,6 +57,9 @@ final class MarkdownReport {
         Counts counts = run.counts();
         String headline = counts.of(Finding.Status.FAIL) > 0
                 ? Plural.count(counts.of(Finding.Status.FAIL), "check failed", "checks failed")
+                        + (counts.of(Finding.Status.UNKNOWN) == 0
+                                ? ""
+                                : ", %d unknown".formatted(counts.of(Finding.Status.UNKNOWN)))
                 : counts.of(Finding.Status.UNKNOWN) > 0 || counts.unreachable() > 0
                         ? "some results are unknown"
                         : counts.of(Finding.Status.WAIVED) > 0

@@ -68,7 +68,7 @@ final class TrendChart {
         chart(
                 page,
                 points,
-                "Pass rate of evaluated checks",
+                "Pass rate, not counting unknown results",
                 100,
                 "%",
                 new Line(
@@ -166,8 +166,8 @@ final class TrendChart {
     private static void table(Html page, List<TrendPoint> points, String current) {
         page.raw(
                 "<details class=\"fold\" open><summary>Data table</summary>\n<div class=\"scroll\" role=\"region\" tabindex=\"0\" aria-label=\"Trend data\"><table>\n<thead><tr><th scope=\"col\">Started</th><th scope=\"col\">Run</th>");
-        for (String name :
-                List.of("Nodes", "Unreachable", "Fail", "Critical", "High", "Waived", "Unknown", "Pass rate")) {
+        for (String name : List.of(
+                "Nodes", "Unreachable", "Fail", "Critical", "High", "Waived", "Unknown", "Pass rate without unknown")) {
             page.raw("<th scope=\"col\" class=\"n\">" + name + "</th>");
         }
         page.raw("</tr></thead>\n<tbody>");

@@ -12,6 +12,7 @@ import holdfast.result.Causes;
 import holdfast.result.Finding;
 import holdfast.result.Fingerprint;
 import holdfast.result.Resolution;
+import holdfast.session.TimeFactor;
 import holdfast.template.Templates;
 import holdfast.text.Clean;
 import java.time.Clock;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Converts verdicts to findings: sanitizes them, applies waivers and notes the age and coverage of their data. Nodes
@@ -33,6 +35,8 @@ import java.util.function.Predicate;
 final class Findings {
 
     private static final DateTimeFormatter AS_OF = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm");
+
+    private static final Pattern TIMEOUT = Pattern.compile("timed out|exit status 124");
 
     private static final int EVIDENCE = 40;
     private static final int CACHE_SIZE = 2000;
@@ -67,7 +71,9 @@ final class Findings {
     Finding of(Check<?> check, Verdict result, Predicate<Waiver> applies, Policy policy, List<ScannedNode> evaluated) {
         Verdict verdict = ChecksVersion.apply(check.definition(), result, policy);
         boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
-        String suffix = (isCurrent ? "" : asOf(check, evaluated)).concat(coverage(check, verdict, evaluated));
+        String suffix = (isCurrent ? "" : asOf(check, evaluated))
+                .concat(coverage(check, verdict, evaluated))
+                .concat(timeAdvice(verdict, evaluated));
         Optional<Waiver> waiver = verdict instanceof Verdict.Fail || verdict instanceof Verdict.Unknown
                 ? waiver(check.id(), applies, policy)
                 : Optional.empty();
@@ -177,6 +183,16 @@ final class Findings {
 
     private static String message(FindingKey key) {
         return Clean.line(key.verdict().because(), 1000).concat(key.suffix());
+    }
+
+    /** For a limit inside a probe, which only its check reports. */
+    private static String timeAdvice(Verdict verdict, List<ScannedNode> evaluated) {
+        return verdict instanceof Verdict.Unknown unknown
+                        && TIMEOUT.matcher(unknown.because()).find()
+                        && !unknown.because().contains(TimeFactor.ADVICE)
+                        && evaluated.stream().allMatch(ScannedNode::wasRead)
+                ? "; " + TimeFactor.ADVICE
+                : "";
     }
 
     /** For a cluster's pass or skip that is based on only some of its members. */

@@ -25,8 +25,9 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * @param nonce the random word that distinguishes our lines from the node's other output
  * @param commands the probes' commands, with unique names
+ * @param factor scales their limits
  */
-record CollectScript(String nonce, List<ProbeCommand> commands) {
+record CollectScript(String nonce, List<ProbeCommand> commands, TimeFactor factor) {
 
     private static final String COLLECT = ScriptFile.beside(CollectScript.class, "collect.sh");
 
@@ -61,8 +62,12 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
         }
     }
 
-    static CollectScript of(Collection<ProbeCommand> commands) {
-        return new CollectScript(RootSession.nonce(), ProbeCommand.merge(commands));
+    CollectScript(String nonce, List<ProbeCommand> commands) {
+        this(nonce, commands, TimeFactor.NONE);
+    }
+
+    static CollectScript of(Collection<ProbeCommand> commands, TimeFactor factor) {
+        return new CollectScript(RootSession.nonce(), ProbeCommand.merge(commands), factor);
     }
 
     /** The first bytes of the script's output. Their arrival time is used to measure the node's clock offset. */
@@ -76,6 +81,7 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
                 .map(ProbeCommand::limit)
                 .max(Duration::compareTo)
                 .orElse(Duration.ofSeconds(1))
+                .multipliedBy(factor.value())
                 .plus(GRACE_PERIOD)
                 .plusSeconds(4);
     }
@@ -96,7 +102,7 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
     }
 
     private String nodeSpecific() {
-        StringBuilder nodeSpecific = new StringBuilder("N=" + nonce + "\n");
+        StringBuilder nodeSpecific = new StringBuilder("N=" + nonce + "\n" + factor.preamble());
         for (int i = 0; i < commands.size(); i++) {
             String before = commands.get(i).before();
             if (!before.isEmpty()) {
@@ -115,7 +121,7 @@ record CollectScript(String nonce, List<ProbeCommand> commands) {
                 .map(command -> new SharedCommand(
                         command.name(),
                         command.command(),
-                        command.limit(),
+                        factor.scale(command.limit()),
                         !command.before().isEmpty()))
                 .toList();
         if (COMMON.size() >= MAX_VARIANTS) {

@@ -78,7 +78,8 @@ record Frames(
             outputs.put(
                     name,
                     output(
-                            command.limit(),
+                            ProbeSubjects.of(command.name()),
+                            script.factor().scale(command.limit()),
                             files.get(name + ".r"),
                             files.get(name + ".o"),
                             files.get(name + ".e"),
@@ -123,7 +124,12 @@ record Frames(
     }
 
     private static Reading<Output> output(
-            Duration limit, byte @Nullable [] status, byte @Nullable [] out, byte @Nullable [] err, boolean ended) {
+            String subject,
+            Duration limit,
+            byte @Nullable [] status,
+            byte @Nullable [] out,
+            byte @Nullable [] err,
+            boolean ended) {
         String exit = status == null ? "" : new String(status, ISO_8859_1).strip();
         if (ended && (out == null || err == null || status == null)) {
             return Reading.unknown("the probe's output was truncated");
@@ -139,7 +145,8 @@ record Frames(
         }
         int code = Integer.parseInt(exit);
         if (code == TIMED_OUT || code == KILLED) {
-            return Reading.unknown("the probe timed out after %s s", limit.toSeconds());
+            return Reading.unknown(
+                    "reading %s timed out after %s s; %s", subject, limit.toSeconds(), TimeFactor.ADVICE);
         }
         boolean truncated = code == TOO_LONG || out.length >= CollectScript.PROBE_OUTPUT_LIMIT;
         return Reading.known(Output.of(code, out, err, truncated));

@@ -56,7 +56,8 @@ public final class Readings implements Source {
         }
         return switch (result) {
             case Reading.Known<Output> known -> known;
-            case Reading.Unknown<Output>(var why) -> Reading.unknown("%s: %s", command.name(), why);
+            case Reading.Unknown<Output>(var why) ->
+                why.endsWith(TimeFactor.ADVICE) ? result : Reading.unknown("%s: %s", command.name(), why);
         };
     }
 

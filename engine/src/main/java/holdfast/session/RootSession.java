@@ -43,19 +43,31 @@ public final class RootSession implements AutoCloseable {
     private final Become become;
     private final Optional<Secret> sudoPassword;
     private final Clock time;
+    private final TimeFactor factor;
 
     private RootSession(
-            Connection connection, Target target, Become become, Optional<Secret> sudoPassword, Clock time) {
+            Connection connection,
+            Target target,
+            Become become,
+            Optional<Secret> sudoPassword,
+            Clock time,
+            TimeFactor factor) {
         this.connection = connection;
         this.target = target;
         this.become = become;
         this.sudoPassword = sudoPassword;
         this.time = time;
+        this.factor = factor;
     }
 
     /** See {@link Sessions#open}. Closes the connection on failure. */
     static RootSession open(
-            Connection connection, Target target, Optional<Secret> sudoPassword, Clock time, Consumer<Phase> progress)
+            Connection connection,
+            Target target,
+            Optional<Secret> sudoPassword,
+            Clock time,
+            TimeFactor factor,
+            Consumer<Phase> progress)
             throws NodeException {
         try {
             boolean root = connection.user().equals("root");
@@ -63,7 +75,7 @@ public final class RootSession implements AutoCloseable {
             if (target.become() && !root) {
                 become = sudoPassword.isEmpty() ? Become.SUDO_WITHOUT_PASSWORD : Become.SUDO_WITH_PASSWORD;
             }
-            RootSession session = new RootSession(connection, target, become, sudoPassword, time);
+            RootSession session = new RootSession(connection, target, become, sudoPassword, time, factor);
             if (become == Become.SUDO_WITH_PASSWORD) {
                 progress.accept(Phase.BECOME);
                 session.tryPassword();
@@ -155,6 +167,11 @@ public final class RootSession implements AutoCloseable {
         return new ScriptResult(Integer.parseInt(end.group(1)), new String(output.getBytes(ISO_8859_1), UTF_8));
     }
 
+    /** Like {@link #run}, for a script that reads or verifies. The time factor scales its limits. */
+    public ScriptResult query(String body, Duration limit, long outputLimit) throws NodeException {
+        return run(factor.preamble() + body, factor.scale(limit), outputLimit);
+    }
+
     /** Runs probe commands in parallel, as one read-only script. */
     public Readings collect(Collection<ProbeCommand> commands) throws NodeException {
         return collect(commands, () -> {});
@@ -166,7 +183,7 @@ public final class RootSession implements AutoCloseable {
      * @param arrived called when the script has started on the node
      */
     public Readings collect(Collection<ProbeCommand> commands, Runnable arrived) throws NodeException {
-        CollectScript script = CollectScript.of(commands);
+        CollectScript script = CollectScript.of(commands, factor);
         Encoding encoding = target.local() ? Encoding.PLAIN : Encoding.quickest(script.length());
         Instant before = time.instant();
         long start = System.nanoTime();

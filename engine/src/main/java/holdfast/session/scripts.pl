@@ -10,6 +10,9 @@ common($common);
 my $output = \&output;
 local *output = sub {
     my @command = @_;
+    # A function that runs with a limit may call output again, and finds that limit already scaled.
+    my $limit = $::time_limit && $::time_limit != ($::scaled // 0) ? $::time_limit * ($ENV{HOLDFAST_TIME_FACTOR} // 1) : $::time_limit;
+    local ($::time_limit, $::scaled) = ($limit, $limit);
     return $output->(@command) if $::time_limit || "@command" !~ /^(?:sshd -T|systemctl show|ss) /;
     my $name = join("\n", @command) =~ s{([/%])}{sprintf "%%%x", ord $1}ger;
     open(my $shared, "+>>", "$folder/$name.shared") or return $output->(@command);

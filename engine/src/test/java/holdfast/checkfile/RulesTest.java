@@ -36,7 +36,7 @@ final class RulesTest {
             {file: /good, uid: 0, max_mode: 0640}                        | pass    | as required: file /good: uid 0, mode at most 0640
             {file: /bad, max_mode: 0700}                                 | fail    | the mode of /bad is 0644, expected at most 0700
             {file: /good, matches: '^b=\\d$', not_contains: c}           | pass    | as required
-            {file: /good, not_matches: '^b='}                            | fail    | /good matches ^b= on line 2
+            {file: /good, not_matches: '^b='}                            | fail    | /good has a match for the check's pattern on line 2
             {file: /good, contains: [a=1, c=3]}                          | fail    | /good does not contain c=3
             {file: /bad, contains: a}                                    | unknown | the content of /bad is unknown
             {file: /bad, contains: a, uid: 0}                            | fail    | the uid of /bad is 7, expected 0

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -95,7 +96,7 @@ final class CollectScriptTest {
     private record Printed(byte[] out, byte[] err, int exit) {}
 
     private static CollectScript script(List<ProbeCommand> commands) {
-        return CollectScript.of(commands);
+        return CollectScript.of(commands, TimeFactor.NONE);
     }
 
     private static Frames parse(CollectScript script, byte[] printed) {
@@ -222,7 +223,8 @@ final class CollectScriptTest {
 
     @Test
     void hungProbeIsKilledWithoutBlockingOthers() {
-        assertThat(unknown("e.hanging")).isEqualTo("the probe timed out after 1 s");
+        assertThat(unknown("e.hanging"))
+                .isEqualTo("reading the node's state timed out after 1 s; " + TimeFactor.ADVICE);
         // Had the script waited for the sleep, its own time limit would have ended it.
         assertThat(script.limit()).isLessThan(Duration.ofMinutes(5));
         assertThat(printed.exit()).isZero();
@@ -257,7 +259,8 @@ final class CollectScriptTest {
     void perlProbesShareInterpreterButNoState() {
         assertThat(known("p.perl")).isEqualTo(new Output(3, AWKWARD + "||2", "oops"));
         assertThat(known("q.dying")).isEqualTo(new Output(255, "partly", "no such thing\n"));
-        assertThat(unknown("r.hanging")).isEqualTo("the probe timed out after 1 s");
+        assertThat(unknown("r.hanging"))
+                .isEqualTo("reading the node's state timed out after 1 s; " + TimeFactor.ADVICE);
         assertThat(known("s.flood").truncated()).isTrue();
         assertThat(known("t.own-variables").stdout()).isEqualTo("none");
         assertThat(known("u.wrong")).satisfies(output -> {
@@ -278,7 +281,29 @@ final class CollectScriptTest {
 
     @Test
     void killedProbeIsUnknown() {
-        assertThat(unknown("k.killed")).contains("the probe timed out");
+        assertThat(unknown("k.killed")).contains("timed out");
+    }
+
+    @Test
+    void timeFactorScalesLimitsOfProbesAndThoseInsideThem() {
+        CollectScript slow = CollectScript.of(
+                List.of(
+                        command("sshd.shell", "timeout -k 1 1 sleep 2 && echo done", 1),
+                        command(
+                                "a.perl",
+                                Perl.command(
+                                        "$time_limit = 1; print join ' ', output(sub { print $time_limit, ' ', output('sleep', 3) })"),
+                                1),
+                        command("a.fraction", "timeout 0.1 sleep 60; echo $?", 1)),
+                new TimeFactor(10));
+        Map<String, Reading<Output>> outputs =
+                parse(slow, run(slow, input(slow)).out()).outputs();
+        assertThat(Objects.requireNonNull(outputs.get("sshd.shell")).orThrow().stdout())
+                .isEqualTo("done\n");
+        assertThat(Objects.requireNonNull(outputs.get("a.perl")).orThrow().stdout())
+                .isEqualTo("10 0 0");
+        assertThat(Objects.requireNonNull(outputs.get("a.fraction")).orThrow().stdout())
+                .isEqualTo("124\n");
     }
 
     @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class FramesTest {
 
     private final CollectScript script =
-            CollectScript.of(List.of(new ProbeCommand("one", "ps", Duration.ofSeconds(5))));
+            CollectScript.of(List.of(new ProbeCommand("one", "ps", Duration.ofSeconds(5))), TimeFactor.NONE);
 
     /** A process listing shows the script itself, including its nonce. */
     @Test

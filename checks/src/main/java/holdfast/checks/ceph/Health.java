@@ -139,7 +139,7 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
             }
         }
         for (CephStatus.Pool pool : report.status().pools()) {
-            if (pool.minSize() == 1 || pool.minSize() >= pool.size()) {
+            if (pool.minSize() <= pool.needed() || pool.minSize() >= pool.size()) {
                 faults.add(
                         FaultId.of("min-size", pool.name(), pool.size(), pool.minSize()),
                         "pool %s has size %d and min_size %d, so it %s"
@@ -147,7 +147,7 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
                                         pool.name(),
                                         pool.size(),
                                         pool.minSize(),
-                                        pool.minSize() == 1
+                                        pool.minSize() <= pool.needed()
                                                 ? "accepts writes without redundancy"
                                                 : "stops when one OSD is down"),
                         "use size 3 and min_size 2 for a replicated pool, or min_size k+1 with m of at least 2 for an erasure-coded one");
@@ -160,16 +160,24 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
                         : verdict)
                 .orElseGet(() -> report.status().healthy()
                         ? Verdict.pass(
-                                "HEALTH_OK, with %s%s",
-                                Plural.count(report.status().pools().size(), "pool"),
-                                report.checks().isEmpty()
-                                        ? ""
-                                        : "; muted: "
-                                                + Plural.list(
-                                                        report.checks().stream()
-                                                                .map(CephStatus.HealthCheck::code)
-                                                                .toList(),
-                                                        6))
+                                        "HEALTH_OK, with %s%s",
+                                        Plural.count(report.status().pools().size(), "pool"),
+                                        report.checks().isEmpty()
+                                                ? ""
+                                                : "; muted: "
+                                                        + Plural.list(
+                                                                report.checks().stream()
+                                                                        .map(CephStatus.HealthCheck::code)
+                                                                        .toList(),
+                                                                6))
+                                .evidence(health, "ceph health detail")
+                                .evidence(
+                                        "size and min_size",
+                                        report.status().pools().stream()
+                                                .map(pool ->
+                                                        "%s %d/%d".formatted(pool.name(), pool.size(), pool.minSize()))
+                                                .toList(),
+                                        "ceph osd pool ls detail")
                         : Verdict.unknown("Ceph reports %s without a health check", health));
     }
 }

@@ -2,17 +2,24 @@
 $time_limit = 5;
 # The library that the ceph command uses costs a ninth of two calls of that command.
 my $query = <<'END';
-import sys
+import json, sys
 sys.path.append("/usr/lib/python3/dist-packages")
 import rados
 try:
     ceph = rados.Rados(conffile="/etc/pve/ceph.conf", conf={"client_mount_timeout": "4", "rados_mon_op_timeout": "4"})
     ceph.connect()
-    for query in '"prefix":"health"', '"prefix":"osd pool ls","detail":"detail"':
-        status, result, error = ceph.mon_command('{%s,"format":"json"}' % query, b"")
+    def query(**command):
+        status, result, error = ceph.mon_command(json.dumps(dict(command, format="json")), b"")
         if status:
             sys.exit(error)
-        print("=" + result.decode().strip(), flush=True)
+        return result.decode().strip()
+    print("=" + query(prefix="health"), flush=True)
+    pools = []
+    for pool in json.loads(query(prefix="osd pool ls", detail="detail")):
+        pools.append({key: pool[key] for key in ("pool_name", "size", "min_size")})
+        if pool["type"] == 3:
+            pools[-1]["k"] = int(json.loads(query(prefix="osd erasure-code-profile get", name=pool["erasure_code_profile"]))["k"])
+    print("=" + json.dumps(pools, separators=(",", ":")), flush=True)
 except rados.Error as error:
     sys.exit(str(error))
 END
@@ -29,7 +36,7 @@ if (defined $hosts) {
     my ($health, $pools) = $text =~ /^=(.*)/mg;
     if (defined $pools) {
         section("health", $health);
-        section("pools", "[" . join(",", map { "{$_}" } map { join ",", /("(?:pool_name|size|min_size)":(?:"(?:[^"\\]|\\.)*+"|\d+))/g } split /(?="pool_name":)/, $pools =~ s/^.*?(?="pool_name":|\z)//sr) . "]");
+        section("pools", $pools);
     } else {
         section("health", $status == 124 ? "no response within $time_limit seconds" : ($text =~ /(.*\S)\s*\z/)[0], $status || 1);
     }

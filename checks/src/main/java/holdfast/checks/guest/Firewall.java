@@ -10,6 +10,7 @@ import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.proxmox.GuestSettings;
 import holdfast.text.Plural;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -47,12 +48,12 @@ public final class Firewall implements Check.OfNode<GuestFilters> {
         }
         Faults faults = new Faults();
         Set<String> exempted = new LinkedHashSet<>();
-        int filtered = 0;
+        List<String> filtered = new ArrayList<>();
         for (GuestSettings guest : node.guests()) {
             for (GuestSettings.Nic nic : guest.template() ? List.<GuestSettings.Nic>of() : guest.nics()) {
                 GuestFilters.Level level = node.level(guest, nic);
                 if (level.compareTo(wanted) >= 0) {
-                    filtered++;
+                    filtered.add(nic.name() + " of " + guest.name());
                 } else if (policy.guests().withoutFirewall().contains(guest.id())) {
                     exempted.add(guest.id());
                 } else {
@@ -68,9 +69,10 @@ public final class Firewall implements Check.OfNode<GuestFilters> {
             }
         }
         String filter = wanted == GuestFilters.Level.FIREWALL ? "a firewall" : "a firewall and an IP filter";
-        Verdict otherwise = filtered == 0
-                ? Verdict.pass("no guest on this node has a network device that needs a firewall")
-                : Verdict.pass("%s with %s", Plural.count(filtered, "network device"), filter);
+        Verdict otherwise = (filtered.isEmpty()
+                        ? Verdict.pass("no guest on this node has a network device that needs a firewall")
+                        : Verdict.pass("%s with %s", Plural.count(filtered.size(), "network device"), filter))
+                .evidence("devices with " + filter, filtered, "qm config ID; pct config ID; /etc/pve/firewall/ID.fw");
         return faults.failure(filter + " on every network device")
                 .orElse(otherwise.exempting("guests.without_firewall", exempted));
     }

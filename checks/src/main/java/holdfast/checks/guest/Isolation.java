@@ -27,6 +27,8 @@ import java.util.List;
         })
 public final class Isolation implements Check.OfNode<List<GuestSettings>> {
 
+    private static final String SOURCE = "/etc/pve/local/qemu-server; /etc/pve/local/lxc";
+
     @Override
     public Probe<List<GuestSettings>> probe(Policy policy) {
         return GuestSettings.PROBE;
@@ -38,7 +40,7 @@ public final class Isolation implements Check.OfNode<List<GuestSettings>> {
                 all.stream().filter(guest -> !guest.template()).toList();
         if (guests.isEmpty()) {
             // Not a skip, because a migration would then be drift.
-            return Verdict.pass("the node has no guests");
+            return Verdict.pass("the node has no guests").evidence("guests: none", SOURCE);
         }
         Faults faults = new Faults();
         List<String> exempted = new ArrayList<>();
@@ -52,25 +54,38 @@ public final class Isolation implements Check.OfNode<List<GuestSettings>> {
                         FaultId.of("host-access", guest.name(), access.option()),
                         guest.name() + " " + describe(access),
                         access.kind() == GuestSettings.HostAccess.Kind.PRIVILEGED
-                                ? "back up the container and restore it with pct restore --unprivileged 1, or list its ID under guests.unconfined in the policy"
-                                : "remove %s and restart the guest, or list its ID under guests.unconfined in the policy"
-                                        .formatted(access.option()));
+                                ? "back up %s and restore it with pct restore --unprivileged 1, or list its ID under guests.unconfined in the policy"
+                                        .formatted(guest.name())
+                                : "remove %s from %s and restart the guest, or list its ID under guests.unconfined in the policy"
+                                        .formatted(option(access), guest.name()));
             }
         }
         return faults.failure("unprivileged, confined guests without host directories, devices or raw arguments")
                 .orElseGet(() -> Verdict.pass(
                                 "%s checked, and none has unapproved access to the host",
                                 Plural.count(guests.size(), "guest"))
+                        .evidence(
+                                "guests without host access",
+                                guests.stream()
+                                        .filter(guest -> guest.hostAccess().isEmpty())
+                                        .map(GuestSettings::name)
+                                        .toList(),
+                                SOURCE)
                         .exempting("guests.unconfined", exempted));
     }
 
     private static String describe(GuestSettings.HostAccess access) {
         return switch (access.kind()) {
             case PRIVILEGED -> "is a privileged container";
-            case CONFINEMENT -> "overrides its confinement (%s)".formatted(access.option());
-            case DIRECTORY -> "has a host directory or file (%s)".formatted(access.option());
-            case DEVICE -> "has a host device (%s)".formatted(access.option());
-            case ARGUMENTS -> "has raw QEMU arguments (args)";
+            case CONFINEMENT -> "overrides its confinement (%s)".formatted(option(access));
+            case DIRECTORY -> "has a host directory or file (%s)".formatted(option(access));
+            case DEVICE -> "has a host device (%s)".formatted(option(access));
+            case ARGUMENTS -> "has raw QEMU arguments (%s)".formatted(option(access));
+            case HOOK -> "runs a script as root on the node that others can change (%s)".formatted(option(access));
         };
+    }
+
+    private static String option(GuestSettings.HostAccess access) {
+        return access.option().replace("pending:", "pending ");
     }
 }

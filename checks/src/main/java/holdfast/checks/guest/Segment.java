@@ -13,16 +13,27 @@ record Segment(String bridge, BitSet vlans) {
     private static final int LAST = 4094;
     private static final Pattern RANGE = Pattern.compile("(\\d{1,4})(?:-(\\d{1,4}))?");
 
+    /** The bridge to which Proxmox VE connects a tagged device if the configured one is not VLAN-aware. */
+    private static final Pattern VLAN_BRIDGE = Pattern.compile("(.+\\d)v(\\d{1,4})");
+
     /** Follows pve-common, PVE/Network.pm, tap_plug. Empty for a device without a bridge. */
     static Optional<Segment> of(GuestSettings.Nic nic) {
         BitSet vlans = new BitSet();
         add(vlans, nic.option("tag").orElse("1"));
-        if (nic.onTrunkBridge()) {
-            nic.option("trunks")
-                    .or(() -> nic.option("tag").isEmpty() ? Optional.of("1-" + LAST) : Optional.empty())
-                    .ifPresent(trunks -> add(vlans, trunks));
-        }
-        return nic.option("bridge").map(bridge -> new Segment(bridge, vlans));
+        // A bridge that is not VLAN-aware ignores trunks, and passes on the tags that the guest sets.
+        nic.option("trunks")
+                .filter(trunks -> nic.onTrunkBridge())
+                .or(() -> nic.option("tag").isEmpty() ? Optional.of("1-" + LAST) : Optional.empty())
+                .ifPresent(trunks -> add(vlans, trunks));
+        return nic.option("bridge").map(bridge -> {
+            Matcher ofVlan = VLAN_BRIDGE.matcher(bridge);
+            if (!ofVlan.matches()) {
+                return new Segment(bridge, vlans);
+            }
+            BitSet one = new BitSet();
+            add(one, ofVlan.group(2));
+            return new Segment(ofVlan.group(1), one);
+        });
     }
 
     private static void add(BitSet vlans, String list) {

@@ -115,8 +115,25 @@ public final class TenantSeparation implements Check.OfCluster<TenantSeparation.
                     return owned.isEmpty()
                             ? Verdict.notApplicable("none of the policy's tenants has guests in this cluster")
                             : Verdict.pass(
-                                    "%s of tenants: separated and within the limits",
-                                    Plural.count(owned.size(), "guest"));
+                                            "%s of tenants: separated and within the limits",
+                                            Plural.count(owned.size(), "guest"))
+                                    .evidence(
+                                            "networks",
+                                            owned.stream()
+                                                    .flatMap(one -> one.guest().nics().stream()
+                                                            .map(nic -> "%s of %s on %s%s"
+                                                                    .formatted(
+                                                                            one.guest()
+                                                                                    .name(),
+                                                                            one.tenant()
+                                                                                    .name(),
+                                                                            nic.option("bridge")
+                                                                                    .orElse("no bridge"),
+                                                                            nic.option("tag")
+                                                                                    .map(" tag "::concat)
+                                                                                    .orElse(""))))
+                                                    .toList(),
+                                            "qm config ID; pct config ID");
                 });
     }
 

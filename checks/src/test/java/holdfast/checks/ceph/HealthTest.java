@@ -47,4 +47,10 @@ final class HealthTest {
     void oneMemberThatReachesCephIsEnough() {
         bench(new Health(), member("hung"), member("healthy")).passesThoughUnread("HEALTH_OK");
     }
+
+    @Test
+    void erasureCodedPoolNeedsOneChunkMoreThanK() {
+        bench(new Health(), member("erasure-coded"))
+                .fails("pool ec has size 3 and min_size 2, so it accepts writes without redundancy");
+    }
 }

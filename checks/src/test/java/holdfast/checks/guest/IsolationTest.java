@@ -58,4 +58,20 @@ final class IsolationTest {
                                                 + finished()))
                 .passes("no guests");
     }
+
+    /** The transcript's guests 300 and 301 have a tmpfs entry, a denied device and a hook script that only root can change. */
+    @Test
+    void pendingAccessAndExposedHookScriptsFail() {
+        node("guests-pve9/guests-options.txt")
+                .fails("")
+                .showing("ct:302 has a host directory or file (pending mp0)")
+                .showing("ct:303 runs a script as root on the node that others can change")
+                .showing("vm:304 runs a script as root")
+                .showing("vm:304 has a host directory or file (ivshmem)")
+                .showing("ct:305 has a host directory or file (lxc.mount.entry)")
+                .showing("ct:305 overrides its confinement (features)")
+                .advising("remove pending mp0 from ct:302")
+                .notShowing("ct:300")
+                .notShowing("ct:301");
+    }
 }

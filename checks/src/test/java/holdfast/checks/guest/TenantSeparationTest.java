@@ -36,7 +36,7 @@ final class TenantSeparationTest {
     void differentBridgesVlansOrFirewallsSeparateTenants() {
         with("bridge=vmbr0", "bridge=vmbr1", "").passes("2 guests").detectsMutations();
         with("bridge=vmbr0,tag=5", "bridge=vmbr0,tag=6", "vmbr0").passes();
-        with("bridge=vmbr0", "bridge=vmbr0,tag=6", "").passes();
+        with("bridge=vmbr0v5", "bridge=vmbr0,tag=6", "").passes();
         with("bridge=vmbr0,firewall=1", "bridge=vmbr0,firewall=1", "").passes();
     }
 
@@ -53,6 +53,13 @@ final class TenantSeparationTest {
         with("bridge=vmbr0,trunks=2;4-7", "bridge=vmbr0,tag=6", "vmbr0").fails("VLAN 6");
         with("bridge=vmbr0,trunks=2;4-5", "bridge=vmbr0,tag=6", "vmbr0").passes();
         with("bridge=vmbr0,tag=x", "bridge=vmbr0,tag=6", "vmbr0").isUnknown("unrecognized VLAN");
+    }
+
+    @Test
+    void plainBridgeSeparatesOnlyTaggedDevices() {
+        with("bridge=vmbr0", "bridge=vmbr0,tag=6", "").fails("VLAN 6");
+        with("bridge=vmbr0,trunks=2", "bridge=vmbr0,tag=6", "").fails("VLAN 6");
+        with("bridge=vmbr0v10", "bridge=vmbr0,tag=10", "").fails("VLAN 10");
     }
 
     @Test

@@ -26,6 +26,7 @@ import holdfast.report.ReportFormat;
 import holdfast.report.ReportModel;
 import holdfast.result.Run;
 import holdfast.session.Sessions;
+import holdfast.session.TimeFactor;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,6 +55,7 @@ final class ChangeOperation implements AutoCloseable {
     private final List<String> quorumOverrides;
     private @Nullable OnInterrupt interrupted;
     private @Nullable Journal journal;
+    private TimeFactor factor = TimeFactor.NONE;
 
     /** The run that this one undoes; empty for a fix. */
     private String undoes = "";
@@ -129,6 +131,7 @@ final class ChangeOperation implements AutoCloseable {
 
     /** Shows the plan, prompts for confirmation if required, and applies it. */
     Result execute(Plan plan, Sessions sessions, InventoryLogins inventory, Scope scope) throws InterruptedException {
+        factor = sessions.factor();
         boolean hasChanges = !plan.changing().isEmpty();
         boolean prompting = !fixing.check && !fixing.yes && hasChanges;
         boolean last = fixing.check && command.equals("fix");
@@ -167,7 +170,7 @@ final class ChangeOperation implements AutoCloseable {
     }
 
     private void plan(Plan plan, PrintStream out, List<String> unreachable) {
-        new PlanView(screen, out, fixing.diff, options.verbose(), fixing.confirm(), options.typed(spec))
+        new PlanView(screen, out, fixing.diff, options.verbose(), fixing.confirm(factor), options.typed(spec))
                 .show(plan, unreachable);
     }
 
@@ -187,7 +190,7 @@ final class ChangeOperation implements AutoCloseable {
                         fixing.batches(),
                         fixing.allowed(),
                         options.forks.changes(),
-                        fixing.confirm(),
+                        fixing.confirm(factor),
                         quorumOverrides,
                         // Disabling the user must not wait for the changes to all nodes.
                         command.equals("undo") || command.equals("access offboard"),

@@ -4,10 +4,13 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.fix.Serial;
 import holdfast.fix.Share;
+import holdfast.session.TimeFactor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The rollout options shared by {@code fix} and {@code undo}. */
@@ -48,8 +51,9 @@ final class FixOptions {
             names = "--confirm-timeout",
             paramLabel = "SECONDS",
             description =
-                    "Roll back a change that is not verified within this many seconds, 15 to 3600 (default: ${DEFAULT-VALUE})")
-    int confirmTimeout = 60;
+                    "Roll back a change that is not verified within this many seconds, 15 to 3600 (default: 60, multiplied by --time-factor up to 300)")
+    @Nullable
+    Integer confirmTimeout;
 
     @Option(
             names = "--ignore-quorum",
@@ -65,7 +69,7 @@ final class FixOptions {
 
     /** Validates the options before any node is contacted. */
     void validate() {
-        if (confirmTimeout < 15 || confirmTimeout > 3600) {
+        if (confirmTimeout != null && (confirmTimeout < 15 || confirmTimeout > 3600)) {
             throw new UsageError("--confirm-timeout must be 15 to 3600 seconds, not " + confirmTimeout);
         }
         batches();
@@ -84,8 +88,9 @@ final class FixOptions {
         return parsed("--max-fail", maxFail, Share::parse);
     }
 
-    Duration confirm() {
-        return Duration.ofSeconds(confirmTimeout);
+    /** The default stays short, because a change that locks the operator out lasts this long. */
+    Duration confirm(TimeFactor factor) {
+        return Duration.ofSeconds(Objects.requireNonNullElse(confirmTimeout, Math.min(60 * factor.value(), 300)));
     }
 
     /** Returns the clusters whose quorum check is overridden, prompting for the full name where it was omitted. */

@@ -5,8 +5,10 @@ import holdfast.cli.console.Operator;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
+import holdfast.result.Finding;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
+import holdfast.session.TimeFactor;
 import holdfast.store.StoreException;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +61,15 @@ public record Baseline(StoreOptions store, Notices notices) {
         return run.nodes().stream()
                 .filter(node -> node.state() != NodeResult.State.OK)
                 .map(NodeResult::name)
+                .toList();
+    }
+
+    /** Returns the checks whose result is unknown because of a time limit. */
+    public static List<String> timedOut(Run run) {
+        return run.findings()
+                .filter(finding -> finding.undetermined() && finding.message().contains(TimeFactor.ADVICE))
+                .map(Finding::check)
+                .distinct()
                 .toList();
     }
 }

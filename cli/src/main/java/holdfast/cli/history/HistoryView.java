@@ -116,6 +116,17 @@ final class HistoryView {
                             failures.getFirst(),
                             arrow(),
                             failures.getLast()));
+            List<Double> unknown = points.stream()
+                    .map(point -> (double) point.counts().of(Finding.Status.UNKNOWN))
+                    .toList();
+            if (Collections.max(unknown) > 0) {
+                println("  unknown  %s  %.0f %s %.0f, not counted in the pass rate"
+                        .formatted(
+                                Sparkline.of(unknown, 0, Collections.max(unknown), terminal.unicode()),
+                                unknown.getFirst(),
+                                arrow(),
+                                unknown.getLast()));
+            }
             if (shares.isEmpty()) {
                 println("  pass   no evaluated checks");
                 continue;

@@ -22,6 +22,7 @@ import holdfast.node.ssh.SshEnvironment;
 import holdfast.node.ssh.SshOptions;
 import holdfast.node.ssh.Timeouts;
 import holdfast.session.Sessions;
+import holdfast.session.TimeFactor;
 import holdfast.text.Plural;
 import holdfast.text.Shell;
 import java.io.IOException;
@@ -100,6 +101,12 @@ public final class SshOptionGroup {
             description =
                     "Connection timeout; name resolution gets half as long, login twice as long (default: ${DEFAULT-VALUE})")
     int timeout = TIMEOUT;
+
+    @Option(
+            names = "--time-factor",
+            paramLabel = "N",
+            description = "Multiply the time limits for reading and verifying a slow node by N, 1 to 10 (default: 1)")
+    int timeFactor = 1;
 
     private final Environment environment;
 
@@ -237,6 +244,7 @@ public final class SshOptionGroup {
         askBecomePassword |= other.askBecomePassword;
         askPassword |= other.askPassword;
         timeout = timeout == TIMEOUT ? other.timeout : timeout;
+        timeFactor = timeFactor == 1 ? other.timeFactor : timeFactor;
     }
 
     /** Resolves relative paths against this directory. */
@@ -267,6 +275,7 @@ public final class SshOptionGroup {
         if (timeout < 1 || timeout > 600) {
             throw new UsageError("--timeout must be 1 to 600 seconds, not " + timeout);
         }
+        timeFactor();
         if (port != null && (port < 1 || port > 65_535)) {
             throw new UsageError("--port must be 1 to 65535, not " + port);
         }
@@ -329,7 +338,17 @@ public final class SshOptionGroup {
         if (timeout != TIMEOUT) {
             arguments.addAll(List.of("--timeout", Integer.toString(timeout)));
         }
+        if (timeFactor != 1) {
+            arguments.addAll(List.of("--time-factor", Integer.toString(timeFactor)));
+        }
         return arguments;
+    }
+
+    public TimeFactor timeFactor() {
+        if (timeFactor < 1 || timeFactor > TimeFactor.MAX) {
+            throw new UsageError("--time-factor must be 1 to %d, not %d".formatted(TimeFactor.MAX, timeFactor));
+        }
+        return new TimeFactor(timeFactor);
     }
 
     private static String absolute(Path file) {
@@ -370,7 +389,8 @@ public final class SshOptionGroup {
         return new Sessions(
                 new RootLoginHint(new RoutingConnector(remote, new LocalConnector()), environment::runs),
                 sudoPassword,
-                environment.clock());
+                environment.clock(),
+                timeFactor());
     }
 
     /** What a command does on its nodes. */

@@ -302,11 +302,12 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
     private void summarize(Run run) {
         Counts counts = run.counts();
         PrintStream out = environment.terminal().out();
-        out.println("  %s: %d passed, %d failed, %d waived"
+        out.println("  %s: %d passed, %d failed, %d unknown, %d waived"
                 .formatted(
                         Plural.count(counts.nodes(), "node"),
                         counts.of(Finding.Status.PASS),
                         counts.of(Finding.Status.FAIL),
+                        counts.of(Finding.Status.UNKNOWN),
                         counts.of(Finding.Status.WAIVED)));
         out.println("  %s report show %s".formatted(RunOptions.program(), run.id()));
     }

@@ -174,9 +174,16 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         return new ScanArguments(all);
     }
 
+    /** Returns the value of the scan's {@code --time-factor}. */
+    int timeFactor() {
+        int at = words.lastIndexOf(new Argument.Text(SettingKey.TIME_FACTOR.option()));
+        return at >= 0 && words.get(at + 1) instanceof Argument.Text(var value) ? Integer.parseInt(value) : 1;
+    }
+
     /** Returns the settings that every scheduled scan takes, besides the inventory. */
     static List<SettingKey> copiedSettings(boolean notifies) {
-        List<SettingKey> keys = new ArrayList<>(List.of(SettingKey.POLICY, SettingKey.SSH_CONFIG, SettingKey.FORKS));
+        List<SettingKey> keys = new ArrayList<>(
+                List.of(SettingKey.POLICY, SettingKey.SSH_CONFIG, SettingKey.FORKS, SettingKey.TIME_FACTOR));
         if (notifies) {
             keys.addAll(List.of(
                     SettingKey.NOTIFY,

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -61,10 +62,10 @@ final class ScheduleOptions {
     @Option(
             names = "--time-limit",
             paramLabel = "TIME",
-            description = "Stop a scan that runs longer than this (default: ${DEFAULT-VALUE})",
-            defaultValue = "2h",
+            description =
+                    "Stop a scan that runs longer than this (default: 2h, multiplied by the scan's --time-factor)",
             converter = DurationConverter.class)
-    private Duration limit = Duration.ofHours(2);
+    private @Nullable Duration limit;
 
     @Option(
             names = "--user",
@@ -152,7 +153,7 @@ final class ScheduleOptions {
                             userUnit ? scan.forUnit() : writingToOwnState(scan),
                             timerSpec,
                             delay,
-                            limit,
+                            Objects.requireNonNullElse(limit, Duration.ofHours(2L * scan.timeFactor())),
                             runner(environment),
                             Stream.concat(given.stream(), moreCredentials.stream())
                                     .toList(),

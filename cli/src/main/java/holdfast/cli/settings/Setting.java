@@ -57,7 +57,7 @@ public record Setting(SettingKey key, List<String> values, Level level, String s
                 values.stream()
                         .filter(value -> !value.contains(",") && !Files.exists(Path.of(value)))
                         .toList();
-            case FORKS, STORE, NOTIFY, NOTIFY_ON, NOTIFY_SMTP, NOTIFY_FROM -> List.of();
+            case FORKS, TIME_FACTOR, STORE, NOTIFY, NOTIFY_ON, NOTIFY_SMTP, NOTIFY_FROM -> List.of();
         };
     }
 

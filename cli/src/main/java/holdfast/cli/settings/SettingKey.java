@@ -1,5 +1,6 @@
 package holdfast.cli.settings;
 
+import holdfast.session.TimeFactor;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +18,7 @@ public enum SettingKey {
     TEMPLATES("--templates", Form.FILE, false),
     CHECKS_DIR("--checks-dir", Form.FILES, false),
     FORKS("--forks", Form.FORKS, false),
+    TIME_FACTOR("--time-factor", Form.FACTOR, false),
     STORE("--store", Form.STORE, false),
     NOTIFY("--notify", Form.CHANNELS, false),
     NOTIFY_ON("--notify-on", Form.TEXTS, false),
@@ -34,6 +36,7 @@ public enum SettingKey {
         FILES("a path or a list of paths", true),
         FILE("a path", false),
         FORKS("1 to " + MAX_FORKS, false),
+        FACTOR("1 to " + TimeFactor.MAX, false),
         STORE("a file, jdbc:postgresql://… or none", false),
         CHANNELS("a channel such as mail=ops@example.com, or a list of channels", true),
         TEXT("a string", false),
@@ -98,6 +101,15 @@ public enum SettingKey {
     /** Whether the setting cannot cause a program to run, so that an untrusted project may set it. */
     boolean isHarmless() {
         return harmless;
+    }
+
+    /** Whether the text is in range, if the setting is a number. */
+    boolean accepts(String text) {
+        return switch (form) {
+            case FORKS -> isForks(text);
+            case FACTOR -> text.matches("[1-9]\\d?") && Integer.parseInt(text) <= TimeFactor.MAX;
+            default -> true;
+        };
     }
 
     /** Whether the text is a valid number of forks. */

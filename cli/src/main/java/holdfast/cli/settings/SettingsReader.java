@@ -77,7 +77,7 @@ final class SettingsReader {
             if (text.isBlank() || key == SettingKey.TRUST) {
                 continue;
             }
-            if (key == SettingKey.FORKS && !SettingKey.isForks(text)) {
+            if (!key.accepts(text)) {
                 problems.add(
                         SourceLocation.in(key.variable()),
                         "expects %s, not \"%s\"".formatted(key.form().wanted(), Clean.line(text, 80)));
@@ -242,7 +242,7 @@ final class SettingsReader {
                     && !scalar.text().isBlank()
                     && scalar.kind() != Kind.NULL
                     && scalar.kind() != Kind.VAULT
-                    && (key != SettingKey.FORKS || SettingKey.isForks(scalar.text()))) {
+                    && key.accepts(scalar.text())) {
                 found(key, scalar, file).ifPresent(values::add);
             } else {
                 String what = item instanceof Scalar scalar && !scalar.isNull() && scalar.kind() != Kind.VAULT
@@ -267,7 +267,7 @@ final class SettingsReader {
                         case SOURCES -> text.contains(",") ? text : path(text, file);
                         case STORE -> text.startsWith("jdbc:") || text.equals("none") ? text : path(text, file);
                         case CHANNELS -> channel(text, file);
-                        case FORKS, TEXT, TEXTS -> text;
+                        case FORKS, FACTOR, TEXT, TEXTS -> text;
                     });
         } catch (InvalidPathException e) {
             problems.add(scalar.where(), "\"%s\" is not a valid path".formatted(Clean.line(text, 80)));

@@ -20,15 +20,10 @@ record RealScan(RealCluster cluster, Path directory) {
 
     /**
      * Like {@link #as}, for nodes on which nothing hangs. Probes have limits of a few seconds, which a node can exceed while
-     * other tests use all cores. So one node is read at a time, and the scan is repeated after a timeout.
+     * other tests use all cores. So they get longer limits.
      */
     Invocation withoutTimeouts(String user) {
-        Invocation run = as(user, "-v", "--forks", "1");
-        for (int i = 0; i < 3 && run.problems().matches("(?s).*(timed out|exit status 124|no output).*"); i++) {
-            System.getLogger(RealScan.class.getName()).log(System.Logger.Level.INFO, run.problems());
-            run = as(user, "-v", "--forks", "1");
-        }
-        return run;
+        return as(user, "-v", "--time-factor", "5");
     }
 
     /** Like {@link #as}, with additional policy rules. */

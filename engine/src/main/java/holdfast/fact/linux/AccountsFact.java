@@ -107,7 +107,11 @@ public final class AccountsFact implements Fact<Reading<AccountTables>> {
 
     @Override
     public String shownBy(Query query) {
-        return query.subject().equals("groups") ? "getent group" : "getent passwd; chage -l USER";
+        return query.subject().equals("groups")
+                ? "getent group"
+                : query.attributes().stream().anyMatch(name -> name.startsWith("password"))
+                        ? "getent passwd; /etc/shadow"
+                        : "getent passwd";
     }
 
     @Override

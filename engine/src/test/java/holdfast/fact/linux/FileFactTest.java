@@ -184,7 +184,7 @@ final class FileFactTest {
     @CsvSource(delimiter = '|', textBlock = """
             new | contains: Authorized, template: Keep out         | does not contain Authorized
             old | contains: Authorized, template: Keep out         | does not contain Authorized
-            old | contains: Keep, not_matches: ut, template: Keep out | matches ut on line 1
+            old | contains: Keep, not_matches: ut, template: Keep out | has a match for the check's pattern on line 1
             """)
     void templateThatFailsTheConditionsIsRefused(String name, String conditions, String reason) throws IOException {
         file("old", "rw-r--r--", "Welcome");

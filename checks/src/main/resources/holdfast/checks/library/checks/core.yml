@@ -8,10 +8,10 @@
   applies_to: { proxmox: true }
   require:
     - file: /sys/devices/system/cpu/vulnerabilities/*
-      not_matches: "Vulnerable|VMX: vulnerable"
+      not_matches: {pattern: "Vulnerable|VMX: vulnerable", meaning: the state Vulnerable}
   recognized:
     - file: /sys/devices/system/cpu/vulnerabilities/*
-      matches: "^(Not affected|(KVM: )?Mitigation: )"
+      matches: {pattern: "^(Not affected|(KVM: )?Mitigation: )", meaning: the state Not affected or Mitigation}
   advice:
     - "see what the kernel reports: grep -ri vulnerable /sys/devices/system/cpu/vulnerabilities"
     - install intel-microcode or amd64-microcode or update the firmware, remove mitigations=off from the kernel command line, and reboot

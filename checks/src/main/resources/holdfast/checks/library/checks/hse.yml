@@ -8,7 +8,7 @@
   require:
     - {package: unattended-upgrades, installed: true}
     - {unit: apt-daily-upgrade.timer, active: true, enabled: true}
-    - {command: apt-config dump APT::Periodic::Unattended-Upgrade, matches: '"([1-9]|always)'}
+    - {command: apt-config dump APT::Periodic::Unattended-Upgrade, matches: {pattern: '"([1-9]|always)', meaning: an interval other than 0}}
   advice: install unattended-upgrades, and limit it to Debian's security updates
 
 - id: hse.local-storage
@@ -35,7 +35,7 @@
   severity: low
   why: Lockdown keeps even root from changing the running kernel.
   require:
-    - {file: /sys/kernel/security/lockdown, matches: '\[(integrity|confidentiality)\]'}
+    - {file: /sys/kernel/security/lockdown, matches: {pattern: '\[(integrity|confidentiality)\]', meaning: the selected mode integrity or confidentiality}}
   advice: enable Secure Boot, or add lockdown=integrity to the kernel command line
 
 - id: hse.ksm
