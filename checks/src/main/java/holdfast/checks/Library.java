@@ -28,7 +28,7 @@ public final class Library {
 
     /** The check files of each family. */
     private static final Map<String, List<String>> FILES = Map.of(
-            "cis", List.of("accounts", "kernel", "logging", "logins", "pam", "services", "system"),
+            "cis", List.of("accounts", "controls", "kernel", "logging", "logins", "pam", "services", "system"),
             "hse", List.of("hse"));
 
     private final List<Framework> frameworks = new ArrayList<>();

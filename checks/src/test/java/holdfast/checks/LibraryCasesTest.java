@@ -4,41 +4,82 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.checkfile.CaseResult;
 import holdfast.checkfile.CheckFile;
-import holdfast.probe.ScriptFile;
 import holdfast.problem.Problems;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.regex.MatchResult;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Adds the cases in library-cases.yml to the checks of the library, and runs them. */
+/** Adds the cases in the test resources to the built-in YAML checks, and runs them with the checks' own cases. */
 final class LibraryCasesTest {
 
-    private static final Pattern CASES = Pattern.compile("(?m)^(\\S+):\n((?:  - .*\n?)+)");
+    private static final Path CHECKS = Path.of("src/main/resources/holdfast/checks/library/checks");
+    private static final Path RESOURCES = Path.of("src/test/resources/holdfast/checks");
+    private static final Pattern CHECK = Pattern.compile("(?m)^- id: (\\S+)\n(?:[ #].*+|\n)*+");
+    private static final Pattern CASES = Pattern.compile("(?m)^([^#\\s]+):\n((?:[ #].*+|\n)*+)");
+
+    private static final Map<String, List<CaseResult>> RESULTS = new TreeMap<>();
+
+    @BeforeAll
+    static void runCases() throws IOException {
+        Map<String, String> cases = new HashMap<>();
+        CASES.matcher(Files.readString(RESOURCES.resolve("library-cases.yml")) + text(RESOURCES.resolve("cases")))
+                .results()
+                .forEach(block -> cases.merge(block.group(1), block.group(2), String::concat));
+        String library = text(CHECKS);
+        StringBuilder merged = new StringBuilder();
+        CHECK.matcher(library).results().forEach(check -> {
+            String added = Objects.requireNonNullElse(cases.remove(check.group(1)), "");
+            boolean needsKey = !added.isEmpty() && !check.group().contains("\n  tests:\n");
+            merged.append(check.group()).append(needsKey ? "  tests:\n" : "").append(added.indent(2));
+        });
+        assertThat(cases.keySet()).as("cases without a check").isEmpty();
+
+        Problems problems = new Problems();
+        CheckFile.parse("library.yml", merged.toString(), Facts.ALL, problems)
+                .forEach(check -> RESULTS.put(check.check().id(), check.runCases()));
+        assertThat(problems.list()).isEmpty();
+        assertThat(RESULTS).hasSize((int)
+                library.lines().filter(line -> line.startsWith("- ")).count());
+    }
+
+    private static String text(Path directory) throws IOException {
+        StringBuilder text = new StringBuilder();
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.sorted().toList()) {
+                text.append('\n').append(Files.readString(file));
+            }
+        }
+        return text.toString();
+    }
 
     @Test
     void everyCaseHasItsExpectedResult() {
-        String cases = ScriptFile.beside(LibraryCasesTest.class, "library-cases.yml");
-        String checks = Stream.of("accounts", "kernel", "logging", "logins", "services", "system")
-                .map(name -> ScriptFile.beside(Library.class, "library/checks/" + name + ".yml"))
-                .collect(Collectors.joining("\n"));
-        for (MatchResult block : CASES.matcher(cases).results().toList()) {
-            String id = "- id: " + block.group(1) + "\n";
-            checks = checks.replace(id, id + "  tests:\n" + block.group(2).indent(2));
-        }
+        List<String> wrong = new ArrayList<>();
+        RESULTS.forEach((id, results) -> results.stream()
+                .filter(result -> !result.passed())
+                .forEach(result -> wrong.add("%s, %s: expected %s, got %s: %s%n"
+                        .formatted(id, result.name(), result.expected(), result.actual(), result.message()))));
+        assertThat(wrong).isEmpty();
+    }
 
-        Problems problems = new Problems();
-        List<CaseResult> results = CheckFile.parse("library.yml", checks, Facts.ALL, problems).stream()
-                .flatMap(check -> check.runCases().stream())
-                .toList();
-
-        assertThat(problems.list()).isEmpty();
-        assertThat(results)
-                .hasSize((int)
-                        cases.lines().filter(line -> line.startsWith("  - ")).count())
-                .filteredOn(result -> !result.passed())
-                .isEmpty();
+    @Test
+    void everyCheckHasAPassingAndAFailingCase() {
+        List<String> incomplete = new ArrayList<>();
+        RESULTS.forEach((id, results) -> {
+            if (!results.stream().map(CaseResult::expected).toList().containsAll(List.of("pass", "fail"))) {
+                incomplete.add(id);
+            }
+        });
+        assertThat(incomplete).isEmpty();
     }
 }

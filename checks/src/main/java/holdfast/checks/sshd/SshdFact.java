@@ -154,7 +154,8 @@ public final class SshdFact implements Fact<SshdFact.State> {
         if (doubt.isPresent()) {
             return new Reading.Unknown<>(doubt.get());
         }
-        if (sshd.callers().stream().noneMatch(caller -> caller.settings().containsKey(keyword))) {
+        if (!sshd.algorithms().containsKey(keyword)
+                && sshd.callers().stream().noneMatch(caller -> caller.settings().containsKey(keyword))) {
             return OPTIONAL.contains(keyword)
                     ? Reading.known(List.of())
                     : Reading.unknown(
@@ -171,7 +172,8 @@ public final class SshdFact implements Fact<SshdFact.State> {
         String keyword = SshdKeyword.of(query.subject());
         Map<List<String>, Sshd.Caller> distinct = new LinkedHashMap<>();
         for (Sshd.Caller caller : sshd.callers()) {
-            String value = caller.settings().getOrDefault(keyword, "");
+            String value =
+                    caller.settings().getOrDefault(keyword, sshd.algorithms().getOrDefault(keyword, ""));
             distinct.putIfAbsent(
                     selectsCallers(query) ? List.of(value, caller.user(), kind(caller)) : List.of(value), caller);
         }

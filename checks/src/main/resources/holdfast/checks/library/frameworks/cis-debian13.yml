@@ -166,7 +166,6 @@ controls:
     status: manual
     title: Listening services
     reason: Confirm that every listening service is needed.
-    checks: [firewall.exposure]
   "2.2.1": [cis.client-nis]
   "2.2.2": [cis.client-rsh]
   "2.2.3": [cis.client-talk]
@@ -179,10 +178,9 @@ controls:
   "2.3.2.1": [cis.timesyncd-servers]
   "2.3.2.2": [cis.timesyncd-service]
   "2.3.3.1":
+    status: manual
     title: Time servers of chrony
-    status: partly-covered
-    reason: Whether the time sources are approved needs a review.
-    checks: [time.synchronized]
+    reason: Confirm that chronyc sources lists only approved servers.
   "2.3.3.2": [cis.chrony-user]
   "2.3.3.3": [cis.chrony-service]
   "2.4.1.1": [cis.cron-service]
@@ -240,9 +238,9 @@ controls:
   "3.3.2.8": [cis.ipv6-router-advertisements-default]
   "4.1.1":
     status: deviation
-    title: A host firewall is active (the Proxmox VE firewall in place of ufw)
+    title: A host firewall is installed (the Proxmox VE firewall in place of ufw)
     reason: The Proxmox VE firewall manages the rules. A second firewall would overwrite them or block cluster traffic.
-    checks: [firewall.enabled]
+    checks: [cis.firewall-installed]
   "4.1.2":
     status: deviation
     title: A host firewall is active (the Proxmox VE firewall in place of ufw)
@@ -264,21 +262,21 @@ controls:
   "5.1.5": [cis.sshd-banner]
   "5.1.6":
     title: SSH ciphers
-    checks: [sshd.crypto]
+    checks: [cis.sshd-ciphers]
   "5.1.7": [cis.sshd-keepalive]
   "5.1.10": [cis.sshd-host-based]
   "5.1.11": [cis.sshd-rhosts]
   "5.1.12":
     title: SSH key exchange algorithms
-    checks: [sshd.crypto]
+    checks: [cis.sshd-key-exchange]
   "5.1.13": [cis.sshd-post-quantum]
   "5.1.14": [cis.sshd-login-time]
   "5.1.15": [cis.sshd-log-level]
   "5.1.16":
     title: SSH message authentication codes
     status: partly-covered
-    reason: sshd.crypto also accepts umac-128-etm@openssh.com.
-    checks: [sshd.crypto]
+    reason: The check accepts umac-128-etm@openssh.com.
+    checks: [cis.sshd-macs]
   "5.1.17": [cis.sshd-attempts]
   "5.1.18": [cis.sshd-sessions]
   "5.1.19": [cis.sshd-pending-logins]

@@ -35,7 +35,7 @@ controls:
     status: not-covered
     title: Firmware repository
     reason: holdfast has no check for it.
-  "1.1.8": [hse.microcode, host.cpu-vulnerabilities]
+  "1.1.8": [hse.microcode]
   "1.2.1.1":
     status: not-covered
     title: Secure Boot
