@@ -30,6 +30,9 @@ public record FailedLogins(
     /** The reserved address in the test lines that the fail2ban fix logs; they are not counted. */
     public static final String TEST_ADDRESS = "240.0.0.1";
 
+    /** The command that shows the counted lines on a node. */
+    public static final String SOURCE = "journalctl --since -24h -t sshd -t sshd-session -t pvedaemon -t pveproxy";
+
     /** The login method. */
     public enum LoginMethod {
         SSH("SSH"),

@@ -20,7 +20,7 @@ public final class Lockout {
     /** The restart that follows a change of their settings. */
     private static final Pattern HARMLESS_RELOAD =
             Pattern.compile("if systemctl is-active --quiet (systemd-(?:journald|journal-upload|timesyncd)\\.service); "
-                    + "then systemctl reset-failed \\1 && systemctl restart \\1; fi");
+                    + "then systemctl reset-failed \\1 && systemctl restart \\1(?: && journalctl --flush)?; fi");
 
     private Lockout() {}
 

@@ -5,6 +5,7 @@ import static holdfast.checks.access.Access.names;
 import static holdfast.text.Plural.count;
 
 import holdfast.access.AccessLog;
+import holdfast.access.LogPath;
 import holdfast.access.UserConfig;
 import holdfast.check.CheckInfo;
 import holdfast.check.Member;
@@ -75,10 +76,15 @@ public final class RootDailyUse implements AccessCheck {
         }
         return switch (access.log()) {
             case Reading.Unknown<AccessLog>(var why) -> access.unknown(why);
+            case Reading.Known<AccessLog>(var log)
+            when log.days().isEmpty() ->
+                Verdict.notApplicable("the access log has no requests; logging.retention checks that it is kept");
             case Reading.Known<AccessLog>(var log) ->
                 pass(
-                        "the access log shows root@pam in use on %s",
-                        "%d of %d days".formatted(days.size(), log.days().size()));
+                                "the access log shows root@pam in use on %s",
+                                "%d of %d days"
+                                        .formatted(days.size(), log.days().size()))
+                        .evidence("root@pam on at most " + count(allowed, "day", "days"), LogPath.ACCESS_LOG + "*");
         };
     }
 }

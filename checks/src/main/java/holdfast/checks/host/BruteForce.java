@@ -7,6 +7,7 @@ import static holdfast.check.Verdict.unknown;
 import holdfast.access.FailedLogins;
 import holdfast.access.FailedLogins.Guesser;
 import holdfast.access.FailedLogins.LoginMethod;
+import holdfast.access.LogPath;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
@@ -53,6 +54,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
      */
     record Facts(
             FailedLogins logins,
+            Reading<LogPath> path,
             Optional<Fail2banState> fail2ban,
             Reading<PacketFilter> filter,
             Reading<Membership> membership) {}
@@ -62,10 +64,17 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
     @Override
     public Probe<Facts> probe(Policy policy) {
         return Probe.both(
-                Probe.both(FailedLogins.probe(HOURS), Fail2banState.PROBE, Map::entry),
+                Probe.both(
+                        Probe.both(FailedLogins.probe(HOURS), Probe.attempt(LogPath.PROBE), Map::entry),
+                        Fail2banState.PROBE,
+                        Map::entry),
                 Probe.both(Probe.attempt(KernelRules.PROBE), Probe.attempt(Membership.PROBE), Map::entry),
                 (own, both) -> new Facts(
-                        own.getKey(), own.getValue(), both.getKey().then(KernelRules::packetFilter), both.getValue()));
+                        own.getKey().getKey(),
+                        own.getKey().getValue(),
+                        own.getValue(),
+                        both.getKey().then(KernelRules::packetFilter),
+                        both.getValue()));
     }
 
     @Override
@@ -81,14 +90,18 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
                 .filter(attacker -> !isBlocked(facts.filter(), attacker, policy))
                 .toList();
         if (unblocked.isEmpty()) {
+            Optional<String> uncounted = LogPath.whyUncounted(facts.path());
+            if (uncounted.isPresent()) {
+                return unknown("failed logins cannot be counted: %s", uncounted.get());
+            }
             return jails instanceof Verdict.Unknown
                     ? jails
-                    : pass(
-                            facts.logins().failures().isEmpty()
+                    : pass(facts.logins().failures().isEmpty()
                                     ? "no failed logins in the last 24 hours"
                                     : unstopped.isEmpty()
                                             ? "no address exceeded 100 failed logins in an hour"
-                                            : "every address that exceeded 100 failed logins in an hour is now blocked");
+                                            : "every address that exceeded 100 failed logins in an hour is now blocked")
+                            .evidence("no unblocked address with 100 failed logins in an hour", FailedLogins.SOURCE);
         }
         List<String> evidence = unblocked.stream()
                 .map(attacker -> "%s (%s)".formatted(attacker.address(), attacker.method().label))
@@ -109,7 +122,7 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
         if (!isSetUp(facts)) {
-            return pass("holdfast has not set up fail2ban");
+            return pass("holdfast has not set up fail2ban").evidence("no jail of holdfast", "/etc/fail2ban/jail.d");
         }
         Optional<List<Cidr>> required = requiredExemptions(facts, policy);
         List<FaultMessage> faults = faults(
@@ -127,6 +140,9 @@ public final class BruteForce implements Check.OnAllMembers<BruteForce.Facts> {
         }
         return required.isPresent()
                 ? pass("the fail2ban jails are running")
+                        .evidence(
+                                "jails %s and %s".formatted(Fail2ban.SSH_JAIL, Fail2ban.API_JAIL),
+                                "fail2ban-client status")
                 : unknown("fail2ban's exemptions could not be verified because the members' addresses are unknown");
     }
 

@@ -7,6 +7,7 @@ import static holdfast.check.Verdict.unknown;
 import holdfast.access.FailedLogins;
 import holdfast.access.FailedLogins.Breach;
 import holdfast.access.FailedLogins.Failure;
+import holdfast.access.LogPath;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
 import holdfast.check.FaultId;
@@ -38,7 +39,9 @@ import java.util.stream.Stream;
             "sshd(8), openssh auth.c auth_log",
             "pve-access-control PVE/AccessControl.pm, pve-manager PVE/HTTPServer.pm: authentication failure"
         })
-public final class AuthFailures implements Check.OfCluster<FailedLogins> {
+public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
+
+    record Facts(FailedLogins logins, Reading<LogPath> path) {}
 
     /** One day, so that daily scans cover the journal without gaps. */
     private static final int HOURS = 24;
@@ -51,8 +54,8 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
     private record Group(FaultId id, String description, long count) {}
 
     @Override
-    public Probe<FailedLogins> probe(Policy policy) {
-        return FailedLogins.probe(HOURS);
+    public Probe<Facts> probe(Policy policy) {
+        return Probe.both(FailedLogins.probe(HOURS), Probe.attempt(LogPath.PROBE), Facts::new);
     }
 
     @Override
@@ -61,15 +64,16 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
     }
 
     @Override
-    public Verdict evaluate(List<Member<FailedLogins>> members, Policy policy) {
+    public Verdict evaluate(List<Member<Facts>> members, Policy policy) {
         List<FailedLogins> logs = new ArrayList<>();
         List<String> unread = new ArrayList<>();
         List<FaultId> breachIds = new ArrayList<>();
         List<String> breaches = new ArrayList<>();
-        for (Member<FailedLogins> member : members) {
+        for (Member<Facts> member : members) {
             switch (member.reading()) {
-                case Reading.Unknown<FailedLogins>(var why) -> unread.add("%s: %s".formatted(member.node(), why));
-                case Reading.Known<FailedLogins>(var log) -> {
+                case Reading.Unknown<Facts>(var why) -> unread.add("%s: %s".formatted(member.node(), why));
+                case Reading.Known<Facts>(Facts(var log, var path)) -> {
+                    LogPath.whyUncounted(path).ifPresent(why -> unread.add("%s: %s".formatted(member.node(), why)));
                     logs.add(log);
                     log.breaches()
                             .forEach(breach -> breachIds.add(
@@ -125,17 +129,20 @@ public final class AuthFailures implements Check.OfCluster<FailedLogins> {
         }
         return unread.isEmpty()
                 ? pass(
-                        "%s per address or user in the last 24 hours (limit: %d)",
-                        all.isEmpty()
-                                ? "no failed logins"
-                                : "at most %s"
-                                        .formatted(Plural.count(
-                                                all.stream()
-                                                        .mapToLong(Group::count)
-                                                        .max()
-                                                        .orElse(0),
-                                                "failed login")),
-                        limit)
+                                "%s per address or user in the last 24 hours (limit: %d)",
+                                all.isEmpty()
+                                        ? "no failed logins"
+                                        : "at most %s"
+                                                .formatted(Plural.count(
+                                                        all.stream()
+                                                                .mapToLong(Group::count)
+                                                                .max()
+                                                                .orElse(0),
+                                                        "failed login")),
+                                limit)
+                        .evidence(
+                                "no address or user with more than %d failed logins".formatted(limit),
+                                FailedLogins.SOURCE)
                 : unknown("the failed logins could not be read on every member: %s", unread.getFirst());
     }
 

@@ -5,6 +5,8 @@ import static holdfast.check.Verdict.notApplicable;
 import static holdfast.check.Verdict.pass;
 import static holdfast.check.Verdict.unknown;
 
+import holdfast.access.LogPath;
+import holdfast.access.LogPath.Gap;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
@@ -47,7 +49,12 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
      *
      * @param ca the certificates that holdfast's drop-in trusts; empty for those of the node
      */
-    record State(Rows rows, String ca) {
+    record State(Rows rows, String ca, LogPath path) {
+
+        /** Returns where logins or API requests are lost before they reach the forwarder. */
+        Optional<Gap> gap() {
+            return (rows.has("through-syslog") ? path.syslogGap() : path.journalGap()).or(path::accessLogGap);
+        }
 
         /** The text comes from the node and reaches a command on the controller, so its form is checked. */
         Optional<String> marker() {
@@ -60,9 +67,10 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
 
     private static final String SCRIPT = ScriptFile.beside(Forwarding.class, "forwarding.pl");
 
-    private static final String LINES = "rsyslog [a-z-]+ [a-z-]+( [a-z-]+)?|linked|driver|drop-in (current|other)"
-            + "|module im(file|journal)|running \\S+\\.service|unread /\\S+|marker (sent|pending)( \\S+)?"
-            + "|connection \\S+:\\d+ (sending|idle|plain|stalled) \\S+\\.service( [a-z-]+)?";
+    private static final String LINES =
+            "rsyslog [a-z-]+ [a-z-]+( [a-z-]+)?|linked|driver|through-syslog|drop-in (current|other)"
+                    + "|module im(file|journal)|running \\S+\\.service|unread /\\S+|marker (sent|pending)( \\S+)?"
+                    + "|connection \\S+:\\d+ (sending|idle|plain|stalled) \\S+\\.service( [a-z-]+)?";
 
     /** Nothing is read, and no marked line is written, unless the policy requires forwarding. */
     @Override
@@ -87,7 +95,7 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
     }
 
     static Probe<State> forwarder(String host, String port, boolean alwaysMark) {
-        return ExpectedLines.of(
+        Probe<Map.Entry<Rows, String>> forwarder = ExpectedLines.of(
                 Probe.any(
                         "logging.forwarder",
                         Perl.command(SCRIPT, host, port, alwaysMark ? "1" : ""),
@@ -97,12 +105,13 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
                                 : Reading.unknown("logging.forwarder: %s", output.errorMessage())),
                 "logging.forwarder",
                 Map.of("state", LINES));
+        return Probe.both(forwarder, LogPath.PROBE, (own, path) -> new State(own.getKey(), own.getValue(), path));
     }
 
-    static Reading<State> parse(String text) {
+    private static Reading<Map.Entry<Rows, String>> parse(String text) {
         Sections sections = Sections.parse(text).finished();
         return sections.text("state")
-                .then(state -> sections.text("ca").then(ca -> Reading.known(new State(Rows.parse(state), ca))));
+                .then(state -> sections.text("ca").then(ca -> Reading.known(Map.entry(Rows.parse(state), ca))));
     }
 
     @Override
@@ -117,13 +126,17 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
                 && (state.rows().has("drop-in") || state.rows().has("connection"))) {
             return onNode;
         }
+        if (state.gap().isPresent()) {
+            return lost(state.gap().get());
+        }
         String marker = state.marker().orElse("the marked line");
         return switch (facts.lookup().get()) {
             case Reading.Known<Integer>(var status)
             when status == 0 ->
                 onNode instanceof Verdict.Pass passed
                         ? passed.and(", which has received the marked line")
-                        : pass("the collector has received the marked line; only the journal was verified");
+                        : pass("the collector has received the marked line; only the journal was verified")
+                                .evidence("exit status 0", "logging.verify_command, on the controller");
             case Reading.Known<Integer>(var status)
             when status == 1 ->
                 onNode instanceof Verdict.Fail
@@ -167,10 +180,17 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
         Optional<List<String>> sending =
                 connections.stream().filter(one -> one.get(1).equals("sending")).findFirst();
         if (sending.isEmpty()) {
+            // A forwarder that receives nothing opens no connection.
             Verdict.Fail failed = notSending(connections, target)
                     .comparedOn("not-sending")
                     .expected("a connection that delivers the logs")
-                    .actual("none");
+                    .actual("none")
+                    .evidence(state.gap().map(Gap::text).stream().toList());
+            if (rows.has("through-syslog")
+                    && Collector.of(policy).isEmpty()
+                    && state.gap().isPresent()) {
+                return failed.advice(state.gap().get().advice());
+            }
             return rows.has("drop-in")
                     ? failed.remedy(Remedy.refused(
                             "forwarding is set up, but the collector is unreachable or its certificate is not trusted",
@@ -185,19 +205,41 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
         }
         List<String> unread = rows.values("unread");
         if (!unread.isEmpty()) {
-            return fixable(
-                    fail("no log forwarder reads %s", String.join(" or ", unread))
-                            .comparedOn("unread", unread),
-                    state,
-                    policy);
+            Verdict.Fail failed = fail("no log forwarder reads %s", String.join(" or ", unread))
+                    .comparedOn("unread", unread);
+            return Collector.of(policy).isPresent() && !rows.has("module")
+                    ? fixable(failed, state, policy)
+                    : described(failed)
+                            .advice(unread.stream()
+                                    .map(file -> input(rows, file))
+                                    .toArray(String[]::new));
         }
         String unit = sending.get().get(2);
         if (!sending.get().getLast().matches("disabled|enabled|static|generated|indirect|alias")) {
             return unknown("it is unknown whether %s starts at boot", unit);
         }
-        return sending.get().contains("disabled")
-                ? fixable(fail("%s does not start at boot", unit).comparedOn("disabled", unit), state, policy)
-                : pass("%s sends the logs to %s", unit, sending.get().getFirst());
+        if (sending.get().contains("disabled")) {
+            return fixable(fail("%s does not start at boot", unit).comparedOn("disabled", unit), state, policy);
+        }
+        String peer = sending.get().getFirst();
+        return state.gap()
+                .map(Forwarding::lost)
+                .orElseGet(() -> pass("%s sends the logs to %s", unit, peer)
+                        .evidence("%s is connected to %s".formatted(unit, peer), "ss -tip"));
+    }
+
+    private static Verdict lost(Gap gap) {
+        return described(fail("%s", gap.text()).comparedOn(gap.key(), gap.subject()))
+                .advice(gap.advice());
+    }
+
+    /** Returns the advice for a log that the operator's own forwarder does not read. */
+    private static String input(Rows rows, String file) {
+        return rows.values("running").equals(List.of("rsyslog.service"))
+                        && rows.values("module").contains("imfile")
+                ? "add this line to rsyslog's configuration, and restart rsyslog: input(type=\"imfile\" File=\"%s\" Tag=\"%s\")"
+                        .formatted(file, file.endsWith("index") ? "pve-tasks" : "pveproxy-access")
+                : "add %s to the inputs of the forwarder".formatted(file);
     }
 
     private static Verdict.Fail notSending(List<List<String>> connections, String target) {
@@ -212,9 +254,18 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
         };
     }
 
+    /** The fix reads the journal's files, so it cannot work if they lack the lines. */
     private static Verdict fixable(Verdict.Fail failed, State state, Policy policy) {
+        return described(failed)
+                .remedy(state.path()
+                        .journalGap()
+                        .or(state.path()::accessLogGap)
+                        .<Remedy>map(gap -> Remedy.refused(gap.text(), gap.advice()))
+                        .orElseGet(() -> Rsyslog.remedy(state.rows(), policy)));
+    }
+
+    private static Verdict.Fail described(Verdict.Fail failed) {
         return failed.expected("the journal, the API access log and the task index are sent to a collector")
-                .actual(failed.because())
-                .remedy(Rsyslog.remedy(state.rows(), policy));
+                .actual(failed.because());
     }
 }

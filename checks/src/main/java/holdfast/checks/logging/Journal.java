@@ -1,5 +1,6 @@
 package holdfast.checks.logging;
 
+import holdfast.access.LogPath;
 import holdfast.change.Change;
 import holdfast.check.FaultId;
 import holdfast.check.FaultMessage;
@@ -59,17 +60,17 @@ public final class Journal {
      * @param now the node's time, in seconds
      * @throws IllegalArgumentException if a limit cannot be parsed
      */
-    Journal(Rows rows, long now, int days) {
+    Journal(LogPath path, Rows rows, long now, int days) {
         this.days = days;
         onDisk = rows.value("stored").orElseThrow().equals("disk")
-                && !rows.value("Storage").orElse("auto").matches("volatile|none");
-        maxAge = rows.value("MaxRetentionSec")
+                && !path.setting("Storage").orElse("auto").matches("volatile|none");
+        maxAge = path.setting("MaxRetentionSec")
                 .filter(text -> !text.equals("infinity"))
                 .map(text -> quantity(text, SECONDS))
                 .orElse(0L);
-        maxUse = rows.value("SystemMaxUse").map(text -> quantity(text, BYTES)).filter(bytes -> bytes > 0);
-        keepFree = rows.value("SystemKeepFree").map(text -> quantity(text, BYTES));
-        maxFiles = rows.number("SystemMaxFiles").orElse(100L);
+        maxUse = path.setting("SystemMaxUse").map(text -> quantity(text, BYTES)).filter(bytes -> bytes > 0);
+        keepFree = path.setting("SystemKeepFree").map(text -> quantity(text, BYTES));
+        maxFiles = path.setting("SystemMaxFiles").map(Long::valueOf).orElse(100L);
         usage = rows.all("short").stream().findFirst().map(row -> {
             long[] n = row.stream().mapToLong(Long::parseLong).toArray();
             return new Usage(Math.max(1, now - n[0]), n[1], n[2], n[3] * n[4], n[3] * n[5]);
@@ -135,6 +136,11 @@ public final class Journal {
                                         Plural.count(now.files(), "file"),
                                         span(now.seconds())))));
         return faults;
+    }
+
+    /** The limit by age, for the evidence of a pass. */
+    String ageLimit() {
+        return maxAge > 0 ? "MaxRetentionSec " + span(maxAge) : "no MaxRetentionSec";
     }
 
     static String span(long seconds) {

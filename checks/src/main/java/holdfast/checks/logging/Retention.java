@@ -3,6 +3,8 @@ package holdfast.checks.logging;
 import static holdfast.check.Verdict.fail;
 import static holdfast.check.Verdict.pass;
 
+import holdfast.access.LogPath;
+import holdfast.access.LogPath.Gap;
 import holdfast.change.Change;
 import holdfast.change.Remedy;
 import holdfast.check.Check;
@@ -47,15 +49,17 @@ public final class Retention implements Check.OfNode<Retention.Facts> {
      * @param tasks the start of the oldest task in the index
      */
     record Facts(
-            Journal journal, Optional<Rotation> rotation, Optional<FaultMessage> accessLog, Optional<Long> tasks) {}
+            LogPath path,
+            Journal journal,
+            Optional<Rotation> rotation,
+            Optional<FaultMessage> accessLog,
+            Optional<Long> tasks) {}
 
     private record Logs(Rows rows, long now) {}
 
     private static final String SCRIPT = ScriptFile.beside(Retention.class, "retention.pl");
 
-    private static final String LINES = "Storage (auto|persistent|volatile|none)|stored (disk|memory)"
-            + "|(MaxRetentionSec|SystemMaxUse|SystemKeepFree|SystemMaxFiles) \\S+"
-            + "|short( \\d+){6}|rotated \\d+ \\d+|tasks \\d+";
+    private static final String LINES = "stored (disk|memory)|short( \\d+){6}|rotated \\d+ \\d+|tasks \\d+";
 
     private static final Probe<Optional<Rotation>> ROTATION = ExpectedLines.of(
             Probe.recalling(
@@ -79,11 +83,12 @@ public final class Retention implements Check.OfNode<Retention.Facts> {
                 });
         return Probe.both(
                 ExpectedLines.of(logs, "logging.logs", Map.of("state", LINES)),
-                ROTATION,
-                (read, rotation) -> new Facts(
-                        new Journal(read.rows(), read.now(), days),
-                        rotation,
-                        rotation.flatMap(rule -> rule.fault(read.rows(), read.now(), days)),
+                Probe.both(LogPath.PROBE, ROTATION, Map::entry),
+                (read, other) -> new Facts(
+                        other.getKey(),
+                        new Journal(other.getKey(), read.rows(), read.now(), days),
+                        other.getValue(),
+                        other.getValue().flatMap(rule -> rule.fault(read.rows(), read.now(), days)),
                         read.rows().number("tasks")));
     }
 
@@ -102,8 +107,26 @@ public final class Retention implements Check.OfNode<Retention.Facts> {
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
-        int days = policy.logging().days();
-        List<FaultMessage> faults = new ArrayList<>(facts.journal().faults());
+        LogPath path = facts.path();
+        // With Storage=none, the journal is reported as not stored on disk, which has a fix.
+        List<Gap> gaps = new ArrayList<>(
+                path.journalGap().filter(gap -> !path.setting("Storage").equals(Optional.of("none"))).stream()
+                        .toList());
+        path.accessLogGap().ifPresent(gaps::add);
+        gaps.addAll(path.memoryGaps());
+        return evaluate(facts, gaps, policy.logging().days());
+    }
+
+    /** The fix changes only the limits, and the login of its connection can precede it. */
+    @Override
+    public Verdict evaluateFixed(Facts facts, Policy policy) {
+        return evaluate(facts, List.of(), policy.logging().days());
+    }
+
+    private static Verdict evaluate(Facts facts, List<Gap> gaps, int days) {
+        List<FaultMessage> faults = new ArrayList<>();
+        gaps.forEach(gap -> faults.add(new FaultMessage(FaultId.of(gap.key(), gap.subject()), gap.text())));
+        faults.addAll(facts.journal().faults());
         facts.accessLog().ifPresent(faults::add);
         String tasks = facts.tasks()
                 .map(first ->
@@ -111,17 +134,29 @@ public final class Retention implements Check.OfNode<Retention.Facts> {
                 .orElse("the task index is empty");
         if (faults.isEmpty()) {
             return pass(
-                    "the journal and the API access log are kept for at least %s; %s",
-                    Plural.count(days, "day"), tasks);
+                            "the journal and the API access log are kept for at least %s; %s",
+                            Plural.count(days, "day"), tasks)
+                    .evidence(facts.path().observed(), facts.path().source())
+                    .evidence("the active journal is on disk", "journalctl --header; findmnt -T /var/log/journal")
+                    .evidence(facts.journal().ageLimit(), "systemd-analyze cat-config systemd/journald.conf")
+                    .evidence(
+                            facts.rotation().map(Rotation::observed).orElse("the access log is never rotated"),
+                            "logrotate -d /etc/logrotate.conf");
         }
-        return FaultId.addTo(
+        Verdict.Fail failed = FaultId.addTo(
                         fail("%s%s", faults.getFirst().text(), Plural.moreClauses(faults.size(), 1)),
                         faults.stream().map(FaultMessage::id))
                 .expected("logs on disk for at least " + Plural.count(days, "day"))
                 .actual(faults.getFirst().text())
                 .evidence(faults.stream().map(FaultMessage::text).toList())
-                .alsoEvidence(List.of(tasks))
-                .remedy(remedy(facts, days));
+                .alsoEvidence(List.of(tasks));
+        if (gaps.isEmpty()) {
+            return failed.remedy(remedy(facts, days));
+        }
+        // log2ram copies the logs to disk, so only a crash loses some.
+        boolean isCopied = faults.stream().allMatch(fault -> fault.text().endsWith(" log2ram mount"));
+        return (isCopied ? failed.severity(Severity.LOW) : failed)
+                .advice(gaps.stream().map(Gap::advice).distinct().toArray(String[]::new));
     }
 
     private static Remedy remedy(Facts facts, int days) {

@@ -36,6 +36,12 @@ record Rotation(int count, int every, int maxAge, boolean bySize) {
                 row.get(3).equals("size")));
     }
 
+    /** The rule, for the evidence of a pass. */
+    String observed() {
+        return "access log: rotate %d, %s"
+                .formatted(count, every > 0 ? "every " + Plural.count(every, "day") : "by size or hourly");
+    }
+
     boolean keepsTooFew(int days) {
         return count == 0 || (count > 0 && every > 0 && (long) count * every < days);
     }

@@ -31,7 +31,7 @@ public final class Rsyslog {
             marker=holdfast-marker-$(date +%s)-$$
             echo "$marker" >/run/holdfast-log-marker || exit
             for i in $(seq 20); do
-                if [ $((i % 4)) = 1 ]; then logger -t holdfast-marker "$marker" || exit; fi
+                if [ $((i % 4)) = 1 ]; then logger -p auth.info -t holdfast-marker "$marker" || exit; fi
                 sleep 1
                 if grep -qs "$marker" /var/spool/rsyslog/holdfast-sent; then exit 0; fi
             done

@@ -26,14 +26,19 @@ sub open_files {
     return %open;
 }
 
-# A syslog daemon receives the journal's lines. Other forwarders open its files, or run journalctl.
-sub unread {
+# A forwarder opens the journal's files or runs journalctl. Otherwise it depends on what journald passes to a syslog
+# daemon: it is that daemon, or reads its files.
+sub sources {
+    my ($connections) = @_;
     my %open = open_files();
-    my @children = map { split " ", needed("$_/children") } map { entries("/proc/$_->{MainPID}/task") } @running;
-    my $journal = grep({ $_->{Id} =~ /syslog/ } @running) || grep({ /[.]journal$/ } keys %open)
+    my @senders = grep { $connections !~ / sending / || $connections =~ / sending \Q$_->{Id}\E / } @running;
+    my @files = map { readlink($_) // "" } map { entries("/proc/$_->{MainPID}/fd") } @senders;
+    my @children = map { split " ", needed("$_/children") } map { entries("/proc/$_->{MainPID}/task") } @senders;
+    my $journal = active_lines($drop_in) =~ /imjournal/ || grep({ /[.]journal$/ } @files)
         || grep { needed("/proc/$_/comm") eq "journalctl\n" } @children;
-    return grep({ -s && !$open{$_} } "/var/log/pveproxy/access.log", "/var/log/pve/tasks/index"),
-        @running && !$journal ? "/var/log/journal" : ();
+    my $syslog = grep { $_->{Id} =~ /syslog/ } grep({ m{/log/(?:syslog|auth[.]log|messages)$} } @files) ? @running : @senders;
+    return (map { "unread $_\n" } grep { -s && !$open{$_} } "/var/log/pveproxy/access.log", "/var/log/pve/tasks/index"),
+        !@running || $journal ? () : $syslog ? "through-syslog\n" : "unread /var/log/journal\n";
 }
 
 my $config = active_lines($drop_in);
@@ -47,7 +52,7 @@ if ((@running || $always) && abs(time - $written) >= 86_400) {
     open(my $out, ">", $stamp) or give_up("$stamp: $!");
     print {$out} $line;
     close($out) or give_up("$stamp: $!");
-    my ($error, $status) = output("logger", "-t", "holdfast-marker", $line);
+    my ($error, $status) = output("logger", "-p", "auth.info", "-t", "holdfast-marker", $line);
     give_up("logger failed: $error") if $status;
     sleep 2 if $always;
 }
@@ -76,25 +81,32 @@ sub connections {
     return @found;
 }
 
-my ($connections, $sent) = ("", 0);
-for my $attempt (0 .. (@running ? $always && $config eq "" ? 1 : 6 : -1)) {
-    sleep 1 if $attempt;
-    $connections = join "", connections();
-    $sent = defined $marker && ($config eq "" || needed("/var/spool/rsyslog/holdfast-sent") =~ /\Q$marker\E$/m);
-    last if $sent && $connections =~ / sending /;
+sub observe {
+    my ($connections, $sent) = ("", 0);
+    for my $attempt (0 .. (@running ? $always && $config eq "" ? 1 : 6 : -1)) {
+        sleep 1 if $attempt;
+        $connections = join "", connections();
+        $sent = defined $marker && ($config eq "" || needed("/var/spool/rsyslog/holdfast-sent") =~ /\Q$marker\E$/m);
+        last if $sent && $connections =~ / sending /;
+    }
+    return ($connections, $sent);
 }
+my ($links, $has_sent) = observe();
 
-my $others = join "", map { active_lines($_) } "/etc/rsyslog.conf", grep { /[.]conf$/ && $_ ne $drop_in } entries("/etc/rsyslog.d");
-my $driver = grep { -e "$_/rsyslog/lmnsd_ossl.so" } entries("/usr/lib");
+sub modules {
+    my $others = join "", map { active_lines($_) } "/etc/rsyslog.conf", grep { /[.]conf$/ && $_ ne $drop_in } entries("/etc/rsyslog.d");
+    return grep { $others =~ /(?:load\s*=\s*"|ModLoad\s+)$_\b/i } qw(imfile imjournal);
+}
+sub driver { return (grep { -e "$_/rsyslog/lmnsd_ossl.so" } entries("/usr/lib")) ? "driver\n" : () }
 section("state", join "",
     "rsyslog @{$units[0]}{qw(LoadState ActiveState UnitFileState)}\n",
     -l "/etc/systemd/system/multi-user.target.wants/rsyslog.service" ? "linked\n" : (),
-    $driver ? "driver\n" : (),
+    driver(),
     $config eq "" ? () : $named ? "drop-in current\n" : "drop-in other\n",
-    (map { "module $_\n" } grep { $others =~ /(?:load\s*=\s*"|ModLoad\s+)$_\b/i } qw(imfile imjournal)),
+    (map { "module $_\n" } modules()),
     (map { "running $_->{Id}\n" } @running),
-    (map { "unread $_\n" } unread()),
-    $connections,
-    join(" ", "marker", $sent ? "sent" : "pending", $marker // ()) . "\n");
+    sources($links),
+    $links,
+    join(" ", "marker", $has_sent ? "sent" : "pending", $marker // ()) . "\n");
 section("ca", $config =~ /\Q$ca\E/ ? join "\n", needed($ca) =~ /-BEGIN CERTIFICATE-+\n([^-]+)\n/g : "");
 section("finished");

@@ -1,4 +1,4 @@
-# Reads how far back the logs reach, and journald's limits. No log line leaves the node. Argument: the required days.
+# Reads how far back the logs reach. No log line leaves the node. Argument: the required days.
 # Requires sections.pl.
 my ($days) = @ARGV;
 
@@ -16,19 +16,6 @@ sub head {
     return $text // "";
 }
 
-# A file hides those of the same name in the directories before it.
-my (%drop_in, %setting, $base);
-for my $directory ("/usr/lib/systemd", "/usr/local/lib/systemd", "/run/systemd", "/etc/systemd") {
-    $base = "$directory/journald.conf" if -e "$directory/journald.conf";
-    $drop_in{$_} = "$directory/journald.conf.d/$_" for grep { /^[^.].*[.]conf$/ } names("$directory/journald.conf.d");
-}
-for my $file ($base // (), @drop_in{sort keys %drop_in}) {
-    my $text = join "\n", needed($file) =~ /^\s*\[Journal\](.*?)(?=^\s*\[|\z)/msg;
-    %setting = (%setting, $text =~ /^[ \t]*(\w+)[ \t]*=(.*)/mg);
-}
-my @lines = map { "$_ " . $setting{$_} =~ s/\s//gr }
-    grep { ($setting{$_} // "") =~ /\S/ } qw(Storage MaxRetentionSec SystemMaxUse SystemKeepFree SystemMaxFiles);
-
 my ($machine) = needed("/etc/machine-id") =~ /^(\w+)/ or give_up("/etc/machine-id is empty");
 my $journal = "/var/log/journal/$machine";
 my @files = grep { /[.]journal~?$/ } names($journal);
@@ -44,7 +31,7 @@ for my $name (@files) {
 }
 # After a change of Storage, the former file can remain.
 my ($disk, $memory) = map { (stat "$_/system.journal")[9] // 0 } $journal, "/run/log/journal/$machine";
-push @lines, "stored " . ($disk && $disk >= $memory ? "disk" : "memory");
+my @lines = ("stored " . ($disk && $disk >= $memory ? "disk" : "memory"));
 if ($first > 1 && time - $oldest < $days * 86_400) {
     local $time_limit = 5;
     my ($space, $failed) = output("stat", "-f", "-c", "%S %b %a", $journal);

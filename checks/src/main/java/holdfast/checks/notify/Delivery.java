@@ -6,6 +6,7 @@ import static holdfast.check.Verdict.unknown;
 
 import holdfast.check.Check;
 import holdfast.check.CheckInfo;
+import holdfast.check.FaultId;
 import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
@@ -20,11 +21,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Checks that Proxmox VE's own notifications, such as that of a failed backup, can be delivered. */
 @CheckInfo(
         id = "notify.delivery",
-        title = "Proxmox VE can deliver its notifications",
+        title = "Fencing, replication and backup errors are routed to a notification target",
         problem = "Proxmox VE cannot deliver its notifications",
         severity = Severity.MEDIUM,
         since = 2,
@@ -39,7 +41,7 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
      * @param stuck the number of messages that are older than an hour
      * @param complete false if the queue is too long to be read completely
      */
-    record Facts(List<Entry> entries, String mailer, int stuck, boolean complete) {}
+    record Facts(List<Entry> entries, List<Route> routes, String mailer, int stuck, boolean complete) {}
 
     /** A target or matcher, with its settings reduced to keywords. */
     record Entry(String name, String type, List<String> settings) {
@@ -47,19 +49,31 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
         boolean has(String setting) {
             return settings.contains(setting);
         }
+    }
 
-        /** Whether this matcher can match an error. Rules on fields and times are assumed to match sometimes. */
-        boolean routesErrors() {
-            if (!type.equals("matcher") || has("disable")) {
-                return false;
-            }
-            boolean rules = has("errors") || has("no-errors") || has("condition");
-            boolean any = has("any") && rules;
-            boolean canMatch = any ? has("errors") || has("condition") : !has("no-errors");
-            boolean canMiss = any ? !has("errors") : has("no-errors") || has("condition");
-            return has("invert-match") ? canMiss : canMatch;
+    /**
+     * The targets of one kind of error. It has several routes if the matchers depend on the time.
+     *
+     * @param job the job's id, or {@code -}
+     */
+    record Route(String type, String job, List<String> targets) {
+
+        String errors() {
+            String kind = type.equals("vzdump") ? "backup" : type;
+            return job.equals("-") ? kind + " errors" : "errors of the %s job %s".formatted(kind, job);
+        }
+
+        boolean bypassesMatchers() {
+            return targets.contains(MAILTO) || targets.contains(NO_MAILTO);
         }
     }
+
+    /** The targets of a backup job that sends its own mail, with and without an address. */
+    private static final String MAILTO = "(mailto)";
+
+    private static final String NO_MAILTO = "(no-mailto)";
+
+    private static final List<String> TYPES = List.of("fencing", "replication", "vzdump");
 
     private static final String NAME = "notify.targets";
 
@@ -75,7 +89,9 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
             Map.of(
                     "entries",
                     "\\S+ (matcher|sendmail|smtp|gotify|webhook|filter|group)"
-                            + "( (recipient|disable|invert-match|any|errors|no-errors|condition|target=\\S+))*+",
+                            + "( (recipient|disable|invert-match|any|unevaluated|target=\\S+))*+",
+                    "routes",
+                    "(fencing|replication|vzdump)( \\S+)++",
                     "mailer",
                     "present|stopped|missing",
                     "queue",
@@ -88,6 +104,10 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                         .then(mailer -> sections.text("queue")
                                 .then(queue -> Reading.known(new Facts(
                                         entries.lines().map(Delivery::entry).toList(),
+                                        sections.required("routes")
+                                                .lines()
+                                                .map(Delivery::route)
+                                                .toList(),
                                         mailer,
                                         Integer.parseInt(queue.substring(0, queue.indexOf(' '))),
                                         queue.endsWith(" complete"))))));
@@ -96,6 +116,11 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
     private static Entry entry(String line) {
         List<String> words = List.of(line.split(" "));
         return new Entry(words.get(0), words.get(1), words.subList(2, words.size()));
+    }
+
+    private static Route route(String line) {
+        List<String> words = List.of(line.split(" ", -1));
+        return new Route(words.get(0), words.get(1), words.subList(2, words.size()));
     }
 
     @Override
@@ -108,11 +133,23 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
         if (facts.mailer().isEmpty()) {
             return unknown("the state of the mail server could not be determined");
         }
-        List<String> routed = facts.entries().stream()
-                .filter(Entry::routesErrors)
-                .flatMap(matcher -> matcher.settings().stream())
-                .filter(setting -> setting.startsWith("target="))
-                .map(setting -> setting.substring("target=".length()))
+        if (!facts.routes().stream().map(Route::type).toList().containsAll(TYPES)) {
+            return unknown("the routes of the notifications are incomplete");
+        }
+        List<Route> lost = facts.routes().stream()
+                .filter(route -> working(facts, route).findAny().isEmpty())
+                .toList();
+        Optional<Entry> unevaluated = facts.entries().stream()
+                .filter(entry -> entry.has("unevaluated") && !entry.has("disable"))
+                .findFirst();
+        if (unevaluated.isPresent() && !lost.isEmpty() && lost.stream().noneMatch(Route::bypassesMatchers)) {
+            return unknown(
+                    "%s depend on the matcher %s, which has a rule that holdfast cannot evaluate",
+                    lost.getFirst().errors(), unevaluated.get().name());
+        }
+        List<String> routed = facts.routes().stream()
+                .filter(route -> !route.bypassesMatchers())
+                .flatMap(route -> route.targets().stream())
                 .distinct()
                 .toList();
         List<String> working =
@@ -138,6 +175,10 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                             "for mail-to-root, Postfix must run and root@pam needs an address: pveum user modify root@pam --email ADDRESS");
             return facts.stuck() > 0 ? failed.comparedOn("stuck-mail").alsoEvidence(List.of(queue)) : failed;
         }
+        if (!lost.isEmpty()) {
+            Verdict.Fail failed = unrouted(facts, lost);
+            return facts.stuck() > 0 ? failed.comparedOn("stuck-mail").alsoEvidence(List.of(queue)) : failed;
+        }
         if (facts.stuck() > 0) {
             return fail("%s", queue)
                     .comparedOn("stuck-mail")
@@ -147,14 +188,68 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                             "show the reasons: postqueue -p",
                             "fix the relay in /etc/postfix/main.cf, then retry: postqueue -f");
         }
-        return facts.complete()
-                ? pass("errors are sent to %s, and no mail is stuck in Postfix", Plural.list(working, 5))
-                : unknown("the mail queue has more than 1,000 messages and was not read completely");
+        if (!facts.complete()) {
+            return unknown("the mail queue has more than 1,000 messages and was not read completely");
+        }
+        Verdict.Pass passed = pass("errors are sent to %s, and no mail is stuck in Postfix", Plural.list(working, 5));
+        for (String type : TYPES) {
+            List<String> targets = facts.routes().stream()
+                    .filter(route -> route.type().equals(type))
+                    .flatMap(route -> working(facts, route))
+                    .distinct()
+                    .toList();
+            passed = passed.evidence(
+                    "%s errors go to %s".formatted(type, Plural.list(targets, 5)),
+                    targets.contains(MAILTO)
+                            ? "/etc/pve/jobs.cfg, /etc/vzdump.conf"
+                            : "pvesh get /cluster/notifications/matchers");
+        }
+        return passed;
+    }
+
+    private static Stream<String> working(Facts facts, Route route) {
+        return route.targets().stream().filter(name -> defect(facts, name).isEmpty());
+    }
+
+    private static Verdict.Fail unrouted(Facts facts, List<Route> lost) {
+        List<String> texts =
+                lost.stream().map(route -> describe(facts, route)).distinct().toList();
+        return FaultId.addTo(
+                        fail("%s", String.join("; ", texts.subList(0, Math.min(3, texts.size())))),
+                        lost.stream()
+                                .map(route -> FaultId.of("no-route", route.type(), route.job()))
+                                .distinct())
+                .expected("a working target for fencing, replication and backup errors")
+                .actual(texts.getFirst())
+                .evidence(texts)
+                .advice(lost.stream()
+                        .map(route -> route.bypassesMatchers()
+                                ? "set notification-mode to notification-system in the backup job, or in /etc/vzdump.conf"
+                                : "in Datacenter > Notifications, add a matcher whose only rule is the severity error")
+                        .distinct()
+                        .toArray(String[]::new));
+    }
+
+    private static String describe(Facts facts, Route route) {
+        if (route.bypassesMatchers()) {
+            return "%s bypass the matchers, and the legacy mail %s"
+                    .formatted(
+                            route.errors(),
+                            defect(facts, route.targets().getFirst()).orElseThrow());
+        }
+        boolean atTimes = facts.routes().stream()
+                .anyMatch(other -> other.errors().equals(route.errors())
+                        && working(facts, other).findAny().isPresent());
+        return "%s reach no working target%s".formatted(route.errors(), atTimes ? " at some times of the week" : "");
     }
 
     /** Returns why a target cannot deliver. */
     private static Optional<String> defect(Facts facts, String name) {
-        Optional<Entry> found = facts.entries().stream()
+        Optional<Entry> found = Stream.concat(
+                        facts.entries().stream(),
+                        Stream.of(
+                                new Entry(MAILTO, "sendmail", List.of("recipient")),
+                                new Entry(NO_MAILTO, "sendmail", List.of())))
                 .filter(entry -> entry.name().equals(name) && !entry.type().equals("matcher"))
                 .findFirst();
         if (found.isEmpty()) {

@@ -1,6 +1,7 @@
-# Reads the notification targets and matchers, and counts old mail in the queue of Postfix. Requires sections.pl.
-# Addresses, URLs, headers, comments and the contents of mail stay on the node.
+# Reads the notification targets, determines which of them receive each kind of error, and counts old mail in the queue of
+# Postfix. Requires sections.pl. Addresses, URLs, headers, comments and the contents of mail stay on the node.
 -l "/etc/pve/local" or give_up("/etc/pve is not mounted");
+my $node = readlink("/etc/pve/local") =~ s{.*/}{}r;
 my %has_address = map { $_->[1] => scalar(($_->[6] // "") =~ /\S/ && $_->[6] !~ /[.]invalid$/) }
     map { [split /:/] } needed("/etc/pve/user.cfg") =~ /^(user:[^:\n]+.*)/mg;
 
@@ -12,21 +13,102 @@ sub setting {
     return $value =~ /^(?:1|true|yes|on)$/i ? $key : () if $key eq "disable" || $key eq "invert-match";
     return map { "target=$_" } $value =~ /([\w.-]+)/g if $key eq "target";
     return $value eq "any" ? "any" : () if $key eq "mode";
-    return $value =~ /\berror\b/ ? "errors" : "no-errors" if $key eq "match-severity";
-    return $key =~ /^(?:match-|expression)/ ? "condition" : ();
+    return;
+}
+
+# Each rule becomes a function of an error's fields and its minute of the week. The result changes only at these minutes of a day.
+my %boundary = (0 => 1);
+my @days = qw(mon tue wed thu fri sat sun);
+my %day = map { $days[$_] => $_ } 0 .. $#days;
+sub calendar {
+    my ($value) = @_;
+    my ($names, @time) = lc($value) =~ /^([a-z.,]+\s+)?(\d+)(?::(\d+))?\s*-\s*(\d+)(?::(\d+))?$/ or return;
+    my %on;
+    for my $range (split /,/, $names // "mon..sun") {
+        my @ends = map { $day{substr $_, 0, 3} // return } $range =~ /([a-z]+)/g or return;
+        $on{($ends[0] + $_) % 7} = 1 for 0 .. ($ends[-1] - $ends[0]) % 7;
+    }
+    my ($start, $end) = map { 60 * $time[$_] + ($time[$_ + 1] // 0) } 0, 2;
+    return if $end < $start;
+    # 23:59 usually means the end of the day.
+    $end = 1440 if $end == 1439;
+    $boundary{$_ % 1440} = 1 for $start, $end;
+    return sub { $on{int($_[1] / 1440)} && $_[1] % 1440 >= $start && $_[1] % 1440 < $end };
+}
+sub rule {
+    my ($key, $value) = @_;
+    return sub { scalar $value =~ /\berror\b/ } if $key eq "match-severity";
+    return calendar($value) if $key eq "match-calendar";
+    my ($kind, $field, $wanted) = "$key $value" =~ /^match-field (exact|regex):([\w.-]+)=(.*)/ or return;
+    my $source = $kind eq "regex" ? $wanted : "^(?:" . join("|", map { quotemeta } split /\s*,\s*/, $wanted) . ")\$";
+    my $pattern = eval { qr/$source/ } or return;
+    return sub { defined $_[0]{$field} && scalar $_[0]{$field} =~ $pattern };
 }
 
 # The built-in entries apply unless the file has one of the same name.
 my %entry = ("mail-to-root" => ["sendmail", recipient('root@pam')], "default-matcher" => ["matcher", "target=mail-to-root"]);
-my ($current, $number, @invalid);
-for my $line (split /\n/, needed("/etc/pve/notifications.cfg")) {
-    $number++;
-    next if $line =~ /^\s*(?:#|$)/;
-    if ($line =~ /^([a-z]+):\s*([\w.-]+)\s*$/) { $current = $entry{$2} = ["$1"]; next }
-    if ($current && $line =~ /^\s+([\w-]+)\s*(.*?)\s*$/) { push @{$current}, setting("$1", "$2"); next }
-    push @invalid, "line $number of notifications.cfg is invalid\n";
+my %rules;
+sub configure {
+    my ($current, $number, @invalid);
+    for my $line (split /\n/, needed("/etc/pve/notifications.cfg")) {
+        $number++;
+        next if $line =~ /^\s*(?:#|$)/;
+        if ($line =~ /^([a-z]+):\s*([\w.-]+)\s*$/) { $current = "$2"; $entry{$current} = ["$1"]; next }
+        my ($key, $value) = defined $current ? $line =~ /^\s+([\w-]+)\s*(.*?)\s*$/ : ();
+        if (!defined $key) { push @invalid, "line $number of notifications.cfg is invalid\n"; next }
+        push @{$entry{$current}}, setting($key, $value);
+        next if $key !~ /^(?:match-|expression)/;
+        my $rule = rule($key, $value);
+        if ($rule) { push @{$rules{$current}}, $rule } else { push @{$entry{$current}}, "unevaluated" }
+    }
+    return @invalid;
 }
-section("entries", join "", @invalid, map { "$_ @{$entry{$_}}\n" } sort keys %entry);
+my @errors = configure();
+section("entries", join "", @errors, map { "$_ @{$entry{$_}}\n" } sort keys %entry);
+
+# A matcher without rules always matches, also if it is inverted.
+sub targets {
+    my ($name, @error) = @_;
+    my %has = map { $_ => 1 } @{$entry{$name}};
+    return if !$has{matcher} || $has{disable} || $has{unevaluated};
+    my @all = @{$rules{$name} // []};
+    my $held = grep { $_->(@error) } @all;
+    return if @all && !(($has{any} ? $held : $held == @all) xor $has{"invert-match"});
+    return map { /^target=(.*)/ } keys %has;
+}
+# Returns one row for each set of targets that an error reaches in the course of a week.
+sub routes {
+    my ($type, $job) = @_;
+    my %rows;
+    for my $minute (map { ($_, $_ + 1440, $_ + 2880, $_ + 4320, $_ + 5760, $_ + 7200, $_ + 8640) } keys %boundary) {
+        my %targets = map { $_ => 1 } map { targets($_, {type => $type, hostname => $node, "job-id" => $job}, $minute) } keys %entry;
+        $rows{join " ", $type, $job // "-", sort keys %targets} = 1;
+    }
+    my @sorted = sort keys %rows;
+    return @sorted;
+}
+sub jobs {
+    my ($file, $type) = @_;
+    my @jobs = map { +{/^\s+([\w-]+)[ \t]*(.*?)[ \t]*$/mg, id => (split /[:\s]+/)[1]} } grep { /^$type:\s*\S/ } split /^(?=\S)/m, needed($file) =~ s/^#.*\n//mgr;
+    return grep { ($_->{enabled} // 1) && ($_->{disable} // "0") eq "0" && ($_->{node} // $node) eq $node } @jobs;
+}
+# A backup job with the legacy mode, or with an address and no mode, bypasses the matchers.
+my %default = needed("/etc/vzdump.conf") =~ /^([\w-]+):[ \t]*(.*?)[ \t]*$/mg;
+sub backup {
+    my ($own) = @_;
+    my %job = (%default, %{$own});
+    my ($mode, $mails) = ($job{"notification-mode"} // "auto", ($job{mailto} // "") =~ /\S/);
+    return routes("vzdump", $job{id}) if $mode ne "legacy-sendmail" && !($mode eq "auto" && $mails);
+    return join " ", "vzdump", $job{id} // "-", $mails ? "(mailto)" : "(no-mailto)";
+}
+sub cron_jobs {
+    my @jobs = map { +{/--([\w-]+)[ =](\S+)/g} } needed("/etc/pve/vzdump.cron") =~ /^[^#\n]*\svzdump (.*)/mg;
+    return grep { ($_->{node} // $node) eq $node } @jobs;
+}
+# Without jobs, an error that has no job id is evaluated.
+sub or_any { my @jobs = @_; return @jobs ? @jobs : {} }
+section("routes", join "\n", routes("fencing"), (map { routes("replication", $_->{id}) } or_any(jobs("/etc/pve/replication.cfg", "local"))),
+    map { backup($_) } or_any(jobs("/etc/pve/jobs.cfg", "vzdump"), cron_jobs()));
 
 my $spool = "/var/spool/postfix";
 my ($master) = needed("$spool/pid/master.pid") =~ /(\d+)/;

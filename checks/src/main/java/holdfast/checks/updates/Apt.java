@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
  * @param unconfigured the number of packages whose installation is incomplete
  * @param pendingCount the number of updates from security and Proxmox repositories
  * @param pending the first of them
+ * @param withheld the packages whose pins exclude such an update
  * @param historyStart the first scan of the node in the history
  */
 record Apt(
@@ -30,6 +31,7 @@ record Apt(
         int unconfigured,
         int pendingCount,
         List<Update> pending,
+        List<String> withheld,
         Optional<Instant> historyStart) {
 
     /**
@@ -81,15 +83,34 @@ record Apt(
                 (int) sections.number("unconfigured"),
                 count,
                 pending,
+                sections.section("withheld").stream()
+                        .flatMap(section -> section.text().lines())
+                        .toList(),
                 times.stream().findFirst());
     }
 
-    /** Whether the last update did not fetch it. apt exits with 0 if a server is unreachable. */
+    /** Returns Debian's own repository for the same release, if apt prefers its versions to the updates in this one. */
+    Optional<Repository> outranking(Repository repository) {
+        return repositories.stream()
+                .filter(one -> one.isBase() && one.component().equals("main") && one.isIndexed())
+                .filter(one -> repository.release().isEmpty() || one.release().equals(repository.release()))
+                .filter(one -> one.priority() > repository.priority())
+                .findFirst();
+    }
+
+    /** Whether priorities keep apt from installing its updates. An installed version has the priority 100. */
+    boolean isPinnedOut(Repository repository) {
+        return repository.priority() < 100
+                || (repository.isIndexed() && outranking(repository).isPresent());
+    }
+
+    /** Whether the last update did not fetch it, or the next one will not. apt exits with 0 if a server is unreachable. */
     boolean hasFailed(Repository repository) {
         return repository
                         .age()
                         .filter(age -> repository.lacksInRelease() || age.compareTo(lastUpdate) <= 0)
                         .isEmpty()
+                || repository.isUntrusted()
                 // Other components can be empty, and then have no list.
                 || (repository.isPve() && !repository.isIndexed());
     }

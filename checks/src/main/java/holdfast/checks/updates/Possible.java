@@ -77,13 +77,8 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
         List<Fault> mixed = release.map(one -> mixed(facts, one)).orElse(List.of());
         faults.addAll(mixed);
         faults.addAll(repositories(facts.apt(), policy, repository -> true));
-        if (facts.apt().repositories().stream().noneMatch(Repository::isSecurity)) {
-            faults.add(new Fault(
-                    FaultId.of("no-security-repository"),
-                    "Debian's security repository is not enabled",
-                    Severity.HIGH,
-                    "add Debian's security repository to apt's sources"));
-        }
+        faults.addAll(securityComponents(facts.apt()));
+        faults.addAll(pins(facts.apt()));
         if (!faults.isEmpty()) {
             Verdict.Fail failure = failure(faults);
             return release.flatMap(one -> policy.updates()
@@ -106,25 +101,38 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
         if (facts.node().debianRelease().isEmpty()) {
             return unknown("the Debian release could not be determined");
         }
-        return pass("Proxmox VE %s is supported, and the last update fetched all repositories", facts.version())
-                .exempting(
-                        "updates.supported_until",
-                        isSupported ? List.of() : extended.stream().toList());
+        Verdict.Pass passed = pass(
+                        "Proxmox VE %s is supported, and the last update fetched all repositories", facts.version())
+                .evidence("pve-manager " + facts.version(), "pveversion");
+        for (Repository one : facts.apt().repositories()) {
+            if (one.isPve() || one.isCeph() || one.isMainSecurity()) {
+                passed = passed.evidence("%s, priority %d".formatted(one.name(), one.priority()), "apt-cache policy");
+            }
+        }
+        return passed.exempting(
+                "updates.supported_until",
+                isSupported ? List.of() : extended.stream().toList());
     }
 
     /** The fix is responsible only for the repositories of Proxmox VE and Ceph. */
     @Override
     public Verdict evaluateFixed(Facts facts, Policy policy) {
         List<Fault> faults = repositories(facts.apt(), policy, one -> one.isPve() || one.isOfficial());
-        return faults.isEmpty() ? pass("apt fetched the Proxmox repositories") : failure(faults);
+        return faults.isEmpty()
+                ? pass("apt fetched the Proxmox repositories").evidence("current lists", "/var/lib/apt/lists")
+                : failure(faults);
     }
 
     /** A fix's own steps replace the advice for the faults that it addresses. */
     private static List<String> advice(List<Fault> faults, Remedy remedy) {
         return Stream.concat(
                         faults.stream()
-                                .filter(fault -> remedy instanceof Remedy.Refused
-                                        || fault.id().key().matches("end-of-life|no-security-repository|lists-stale"))
+                                .filter(
+                                        fault -> remedy instanceof Remedy.Refused
+                                                || fault.id()
+                                                        .key()
+                                                        .matches(
+                                                                "end-of-life|no-security-(repository|component)|pinned-out|lists-stale"))
                                 .map(Fault::advice),
                         remedy.advice().stream())
                 .distinct()
@@ -160,7 +168,7 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
                         advice)));
         for (Repository one : facts.apt().repositories()) {
             one.release()
-                    .filter(name -> !name.equals(release.codename()))
+                    .filter(name -> !name.equals(release.codename()) && !isDormant(facts.apt(), one, release))
                     .ifPresent(name -> faults.add(new Fault(
                             FaultId.of("other-release", one.name(), name),
                             "releases are mixed: %s in %s is for %s, not %s"
@@ -169,6 +177,85 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
                             advice)));
         }
         return faults;
+    }
+
+    /** Whether a repository of another release supplies no package, and ranks below those of the node's release. */
+    private static boolean isDormant(Apt apt, Repository other, Release release) {
+        return !other.isUsed()
+                && !other.isPve()
+                && (other.priority() < 100
+                        || apt.repositories().stream()
+                                        .filter(one -> one.release().equals(Optional.of(release.codename())))
+                                        .filter(one -> one.isPve() || one.isMainSecurity() || one.isBase())
+                                        .mapToInt(Repository::priority)
+                                        .min()
+                                        .orElse(0)
+                                > other.priority());
+    }
+
+    private static List<Fault> securityComponents(Apt apt) {
+        List<Repository> security =
+                apt.repositories().stream().filter(Repository::isSecurity).toList();
+        if (security.isEmpty()) {
+            return List.of(new Fault(
+                    FaultId.of("no-security-repository"),
+                    "Debian's security repository is not enabled",
+                    Severity.HIGH,
+                    "add Debian's security repository to apt's sources"));
+        }
+        String file = security.getFirst().file();
+        return Stream.concat(
+                        Stream.of("main"),
+                        apt.repositories().stream()
+                                .filter(one -> one.isBase() && one.isUsed())
+                                .map(Repository::component))
+                .distinct()
+                .filter(component -> security.stream()
+                        .noneMatch(one -> one.component().equals(component)
+                                || one.component().equals("-")))
+                .map(component -> new Fault(
+                        FaultId.of("no-security-component", component),
+                        "Debian's security repository in %s lacks the component %s, from which packages are installed"
+                                .formatted(file, component),
+                        component.equals("main") ? Severity.HIGH : Severity.MEDIUM,
+                        "add the component %s to the security repository in %s".formatted(component, file)))
+                .toList();
+    }
+
+    /** One repository of a kind is enough, so that a test repository can have a low priority. */
+    private static List<Fault> pins(Apt apt) {
+        return Stream.<Predicate<Repository>>of(Repository::isMainSecurity, Repository::isPve, Repository::isCeph)
+                .map(kind -> apt.repositories().stream().filter(kind).toList())
+                .filter(all -> all.stream().allMatch(apt::isPinnedOut))
+                .flatMap(List::stream)
+                .map(
+                        one -> new Fault(
+                                FaultId.of("pinned-out", one.name()),
+                                "apt does not install the updates from %s: its priority %d is below %s"
+                                        .formatted(
+                                                one.name(),
+                                                one.priority(),
+                                                apt.outranking(one)
+                                                        .map(base -> "the %d of %s%s"
+                                                                .formatted(
+                                                                        base.priority(),
+                                                                        base.suite(),
+                                                                        base.priority() == 990
+                                                                                ? ", as with APT::Default-Release"
+                                                                                : ""))
+                                                        .orElse("the 100 of installed packages")),
+                                Severity.HIGH,
+                                "remove the default release or the pin, or make it cover this repository too: grep -riE 'Default-Release|^Pin' /etc/apt"))
+                .toList();
+    }
+
+    /** The fix switches only Proxmox VE and Ceph, not other products such as Proxmox Backup Server. */
+    private static String withoutSubscription(Repository one, String choose) {
+        String product = one.component().replaceFirst("-enterprise$", "");
+        return one.isOfficial() || one.isPve() || product.equals(one.component())
+                ? choose
+                : "without a subscription, change the entry in %s to the URI http://download.proxmox.com/debian/%s and the component %s-no-subscription"
+                        .formatted(one.file(), product, product);
     }
 
     private static List<Fault> repositories(Apt apt, Policy policy, Predicate<Repository> counts) {
@@ -190,12 +277,20 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
                         FaultId.of("repository-failed", one.name()),
                         "%s %s in %s%s"
                                 .formatted(
-                                        one.age().isEmpty() ? "apt has never fetched" : "the last update did not fetch",
+                                        one.isUntrusted()
+                                                ? "apt has no valid key for"
+                                                : one.age().isEmpty()
+                                                        ? "apt has never fetched"
+                                                        : "the last update did not fetch",
                                         one.name(),
                                         one.file(),
-                                        isEnterprise ? ", which requires a subscription" : ""),
+                                        isEnterprise && !one.isUntrusted() ? ", which requires a subscription" : ""),
                         isIndispensable(apt, one) ? Severity.HIGH : Severity.MEDIUM,
-                        isEnterprise && !channel.equals(Optional.of("enterprise")) ? choose : UPDATE));
+                        one.isUntrusted()
+                                ? "install the repository's current keyring, then show apt's errors: apt-get update"
+                                : isEnterprise && !(one.isOfficial() && channel.equals(Optional.of("enterprise")))
+                                        ? withoutSubscription(one, choose)
+                                        : UPDATE));
             } else if (channel.filter(wanted -> RepositoryFix.isOther(one, wanted))
                     .isPresent()) {
                 faults.add(new Fault(
@@ -234,6 +329,6 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
         return (failed.isPve() || failed.isSecurity())
                 && apt.repositories().stream()
                         .filter(failed.isPve() ? Repository::isPve : Repository::isSecurity)
-                        .noneMatch(one -> one.isFresh() && one.isIndexed());
+                        .noneMatch(one -> one.isFresh() && one.isIndexed() && !one.isUntrusted());
     }
 }

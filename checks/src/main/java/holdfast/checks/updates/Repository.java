@@ -15,6 +15,9 @@ import java.util.regex.Pattern;
  * @param age the time since its server last responded to apt; empty if it never did
  * @param lacksInRelease whether it has no InRelease file; the age is then the time since its content last changed
  * @param isIndexed whether apt has its list of packages
+ * @param priority its pin priority
+ * @param isUsed whether it is the preferred source of an installed version
+ * @param isUntrusted whether apt rejects the signature of its stored Release file
  */
 record Repository(
         String file,
@@ -27,13 +30,17 @@ record Repository(
         boolean isSecurity,
         Optional<Duration> age,
         boolean lacksInRelease,
-        boolean isIndexed) {
+        boolean isIndexed,
+        int priority,
+        boolean isUsed,
+        boolean isUntrusted) {
 
     /** {@code apt.pl} has the same limit. */
     static final Duration STALE = Duration.ofDays(3);
 
     private static final Pattern ROW = Pattern.compile(
-            "(/\\S+) (\\S+) (-|pve|ceph-[a-z]+) (\\S+) (\\S+) (\\S+) (\\S+) (security|other) (never|-?\\d{1,12})(-unchanged)? (indexed|empty)");
+            "(/\\S+) (\\S+) (-|pve|ceph-[a-z]+) (\\S+) (\\S+) (\\S+) (\\S+) (security|other) (never|-?\\d{1,12})(-unchanged)? (indexed|empty)"
+                    + "(?: (-?\\d{1,6}))?( used)?( untrusted)?");
 
     static Repository parse(String line) {
         Matcher row = ROW.matcher(line);
@@ -53,7 +60,11 @@ record Repository(
                         .filter(age -> !age.equals("never"))
                         .map(age -> Duration.ofSeconds(Long.parseLong(age))),
                 row.group(10) != null,
-                row.group(11).equals("indexed"));
+                row.group(11).equals("indexed"),
+                // apt shows no priority for a repository without a list.
+                row.group(12) == null ? 500 : Integer.parseInt(row.group(12)),
+                row.group(13) != null,
+                row.group(14) != null);
     }
 
     /** The channel of a component of Proxmox VE or Ceph. {@code main} is the former name of Ceph's public one. */
@@ -64,6 +75,16 @@ record Repository(
     /** By component, so that a mirror counts. */
     boolean isPve() {
         return component.matches("pve-?(?:enterprise|no-subscription|test)");
+    }
+
+    /** Whether it has the security updates of the base system. A flat mirror has no component. */
+    boolean isMainSecurity() {
+        return isSecurity && component.matches("main|-");
+    }
+
+    /** Whether it is a Debian release itself, without its updates or backports. */
+    boolean isBase() {
+        return origin.equals("Debian") && !isSecurity && !codename.contains("-");
     }
 
     boolean isCeph() {

@@ -104,10 +104,14 @@ public final class Running implements Check.OfNode<Running.Facts> {
             return unknown("no kernel was found in /boot; see host.boots");
         }
         return pass(
-                "%s, and no service or VM uses a deleted program or library",
-                kernel.isContainer()
-                        ? "a container uses its host's kernel"
-                        : "the running kernel %s is selected for the next boot".formatted(kernel.running()));
+                        "%s, and no service or VM uses a deleted program or library",
+                        kernel.isContainer()
+                                ? "a container uses its host's kernel"
+                                : "the running kernel %s is selected for the next boot".formatted(kernel.running()))
+                .evidence("no deleted program or library in a service or VM", "grep deleted /proc/*/maps")
+                .evidence(
+                        kernel.isContainer() ? "a container" : "kernel " + kernel.running(),
+                        kernel.isContainer() ? "systemd-detect-virt" : "uname -r");
     }
 
     private static Verdict failure(NextKernel kernel, Optional<String> other, List<Stale> stale) {

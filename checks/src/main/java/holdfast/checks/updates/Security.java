@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Checks how long updates from Debian's security repository and from Proxmox have been pending. */
 @CheckInfo(
@@ -53,12 +54,16 @@ public final class Security implements Check.OfNode<Security.Facts> {
             return failure(facts, overdue, days);
         }
         Optional<String> stale = stale(apt, "Proxmox VE", Repository::isPve)
-                .or(() -> stale(apt, "Debian security", Repository::isSecurity))
+                .or(() -> stale(apt, "Debian security", Repository::isMainSecurity))
                 .or(() -> stale(apt, "Ceph", Repository::isCeph)
                         .filter(any -> apt.repositories().stream().anyMatch(Repository::isCeph)));
         if (stale.isPresent()) {
             return unknown("apt has no current list of %s updates; see updates.possible", stale.get())
                     .evidence(apt.pending().stream().map(Security::text).toList());
+        }
+        if (Stream.<Predicate<Repository>>of(Repository::isMainSecurity, Repository::isPve)
+                .anyMatch(kind -> apt.repositories().stream().filter(kind).allMatch(apt::isPinnedOut))) {
+            return unknown("apt's priorities hide security or Proxmox updates; see updates.possible");
         }
         if (apt.unconfigured() > 0) {
             return unknown(
@@ -66,7 +71,7 @@ public final class Security implements Check.OfNode<Security.Facts> {
                     Plural.count(apt.unconfigured(), "package"));
         }
         if (apt.pending().isEmpty()) {
-            return pass("no update from a security or Proxmox repository is pending");
+            return observed(pass("no update from a security or Proxmox repository is pending"), apt, "none");
         }
         String pending = Plural.count(apt.pendingCount(), "update is", "updates are") + " pending";
         String names = Plural.list(apt.pending().stream().map(Update::name).toList(), 10);
@@ -75,13 +80,23 @@ public final class Security implements Check.OfNode<Security.Facts> {
             return notApplicable(
                     "%s: %s, and the history does not show since when: %s", Verdict.COLLECTING, pending, names);
         }
-        return pass("%s, none for more than %s: %s", pending, Plural.count(days, "day"), names);
+        return observed(pass("%s, none for more than %s: %s", pending, Plural.count(days, "day"), names), apt, names);
+    }
+
+    private static Verdict observed(Verdict.Pass passed, Apt apt, String pending) {
+        Verdict.Pass shown =
+                passed.evidence("pending security and Proxmox updates: " + pending, "apt list --upgradable");
+        String withheld = Plural.list(apt.withheld(), 10);
+        return apt.withheld().isEmpty()
+                ? shown
+                : shown.evidence("pinned: " + withheld, "apt-cache policy")
+                        .and("; pins withhold updates of " + withheld);
     }
 
     private static Optional<String> stale(Apt apt, String name, Predicate<Repository> kind) {
         return apt.repositories().stream()
                         .filter(kind)
-                        .anyMatch(one -> one.isFresh() && (one.isIndexed() || one.isCeph()))
+                        .anyMatch(one -> one.isFresh() && !one.isUntrusted() && (one.isIndexed() || one.isCeph()))
                 ? Optional.empty()
                 : Optional.of(name);
     }

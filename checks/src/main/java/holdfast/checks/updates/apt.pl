@@ -1,5 +1,5 @@
-# Reads apt's repositories, when each last responded, and the pending updates. Changes none of apt's state. Requires
-# sections.pl.
+# Reads apt's repositories, their keys and priorities, when each last responded, and the pending updates. Changes none of
+# apt's state. Requires sections.pl.
 my $lists = "/var/lib/apt/lists";
 
 sub entries { my ($directory) = @_; opendir(my $all, $directory) or return; return map { "$directory/$_" } sort grep { !/^\./ } readdir $all }
@@ -31,13 +31,46 @@ my @tasks = (slurp("/var/log/pve/tasks/index") // "") =~ /^(UPID:\S+:aptupdate:.
 my $task = $tasks[-1] // "";
 my $stale = grep { /Release$/ && time - ((lstat)[10] // 0) > 3 * 86_400 } entries($lists);
 inputs(\$task, \$stale, $lists, "$lists/partial", "/var/lib/dpkg/status", "/etc/apt/sources.list", "/etc/apt/preferences", "/etc/apt/apt.conf",
-    map { entries("/etc/apt/$_.d") } qw(sources.list preferences apt.conf));
+    "/etc/apt/trusted.gpg", (map { entries("/etc/apt/$_.d") } qw(sources.list preferences apt.conf trusted.gpg)),
+    map { entries($_) } "/etc/apt/keyrings", "/usr/share/keyrings");
 
 my $now = time;
 my %relevant;
 my $newest = 0;
 
-# Returns the row of one index target, and its stored list. Repository.java describes the row.
+# Returns the options of a source, which apt names as FILE:LINE or FILE:STANZA.
+sub options {
+    my ($entry) = @_;
+    my ($file, $number) = $entry =~ /(.*):(\d+)$/ or return;
+    my $text = needed($file) =~ tr/\r//dr;
+    if ($file !~ /[.]sources$/) {
+        my ($options) = ((split /\n/, $text)[$number - 1] // "") =~ /^\s*deb\s+\[([^\]]*)/;
+        return ($options // "") =~ /([\w-]+)=(\S+)/g;
+    }
+    my %field = ((grep { /\S/ } split /\n\n+/, $text =~ s/^#.*\n?//mgr)[$number - 1] // "") =~ /^([\w-]+):\s*(.*(?:\n[ \t].*)*)/mg;
+    return map { (lc, $field{$_} =~ s/\s+$//r) } keys %field;
+}
+
+# Whether apt would accept a stored Release file today. apt's own method verifies it, with the keys of the source.
+my (%verified, $configuration);
+sub is_trusted {
+    my ($entry, $release) = @_;
+    my %option = options($entry);
+    my $signature = $release =~ /InRelease$/ ? $release : "$release.gpg";
+    return 1 if !-e $signature || ($option{trusted} // "") =~ /^(?:yes|true|on|1)$/i;
+    my $keys = $option{"signed-by"} // "";
+    $keys = $keys =~ /BEGIN PGP/ ? $keys =~ s/^[ \t]+[.]?//mgr . "\n" : join ",", split /[\s,]+/, $keys;
+    my $method = -x "/usr/lib/apt/methods/sqv" && installed("sqv") ? "sqv" : "gpgv";
+    $configuration //= apt("apt-config", "dump", "--no-empty", "--format", "Config-Item: %F=%V%n", qw(Dir APT::Key APT::Sandbox));
+    my ($uri, $signers) = map { s/([%\n])/sprintf "%%%02x", ord $1/ger } $signature, $keys;
+    my $request = "601 Configuration\n$configuration\n600 URI Acquire\nURI: $method:$uri\nFilename: $release\n"
+        . ($keys eq "" ? "" : "Signed-By: $signers\n");
+    $verified{$request} //= (output("sh", "-c", 'printf "%s\n" "$1" | "$0"', "/usr/lib/apt/methods/$method", $request))[0];
+    my ($status) = $verified{$request} =~ /^(201|400) URI /m or give_up("apt's method $method did not verify a signature");
+    return $status == 201;
+}
+
+# Returns the row of one index target, its stored list, its description and whether it is trusted. Repository.java describes the row.
 sub source {
     my ($target) = @_;
     my ($entry, $site, $suite, $component, $key, $index, $description) = split /\t/, $target;
@@ -58,7 +91,8 @@ sub source {
     my $security = ($field{Label} // "") eq "Debian-Security" || $suite =~ /^[a-z]+-security$/;
     $relevant{$description} = 1 if $security || ($field{Origin} // "") eq "Proxmox" || $path;
     my @words = map { word($_) } $host, $path, $suite, $component, @field{qw(Origin Codename)};
-    return (join(" ", $entry =~ s/:\d+$//r =~ tr/ /?/r, @words, $security ? "security" : "other", $age), $stored);
+    return (join(" ", $entry =~ s/:\d+$//r =~ tr/ /?/r, @words, $security ? "security" : "other", $age), $stored, $description,
+        !$release || is_trusted($entry, $release));
 }
 
 # Returns when the last update started, and whether it was a task in which apt failed.
@@ -72,25 +106,52 @@ sub last_update {
     return (hex $start > $started ? hex $start : $started, hex $end >= $ended && $result =~ /apt-get update/ ? 1 : 0);
 }
 
-my %sources;
-my $format = join "\t", map { "\$($_)" } qw(SOURCESENTRY SITE RELEASE COMPONENT METAKEY FILENAME DESCRIPTION);
-for (split /\n/, apt("apt-get", "indextargets", "--no-release-info", "--format", $format, "Created-By: Packages")) {
-    my ($row, $stored) = source($_) or next;
-    $sources{$row} ||= $stored;
+# A version table is sorted from newest to oldest. Below each version are its sources, with their priorities.
+my @packages = split /^(?=\S+:$)/m, apt("apt-cache", "policy", "?installed");
+my %priority = reverse apt("apt-cache", "policy") =~ /^ {0,3}(-?\d+) (.+)/mg;
+
+# The repositories that are the preferred source of an installed version.
+sub used {
+    my %used;
+    for (@packages) {
+        my ($rows) = /^ \*\*\* .*\n((?: {6,}.*\n)+)/m or next;
+        my %source = reverse $rows =~ /(-?\d+) ([^\/].*)/g;
+        my ($best) = sort { $b <=> $a } values %source;
+        $used{$_} = 1 for grep { $source{$_} == $best } keys %source;
+    }
+    return %used;
 }
-section("sources", join "", map { "$_ " . ($sources{$_} ? "indexed" : "empty") . "\n" } sort keys %sources);
+
+sub sources {
+    my %used = used();
+    my %sources;
+    my $format = join "\t", map { "\$($_)" } qw(SOURCESENTRY SITE RELEASE COMPONENT METAKEY FILENAME DESCRIPTION);
+    for (split /\n/, apt("apt-get", "indextargets", "--no-release-info", "--format", $format, "Created-By: Packages")) {
+        my ($row, $stored, $description, $trusted) = source($_) or next;
+        my $state = $sources{$row} //= ["empty", "", "", ""];
+        $state->[0] = "indexed" if $stored;
+        $state->[1] ||= " $priority{$description}" if defined $priority{$description};
+        $state->[2] = " used" if $used{$description};
+        $state->[3] = " untrusted" if !$trusted;
+    }
+    return join "", map { ("$_ ", @{$sources{$_}}, "\n") } sort keys %sources;
+}
+section("sources", sources());
 my ($since, $task_failed) = last_update();
 section("started", $now - $since);
 section("task", $task_failed ? "failed" : "ok");
 section("unconfigured", scalar(() = needed("/var/lib/dpkg/status") =~ /^Status: \S+ \S+ (?:half-|unpacked|triggers-)/mg));
 
-# A version table is sorted from newest to oldest. The versions from the candidate down to the installed one count.
-my @pending;
-for (split /^(?=\S+:$)/m, apt("apt-cache", "policy", "?upgradable")) {
+# The versions from the candidate down to the installed one are pending. A pin of the package withholds those above.
+my (@pending, @withheld);
+for (@packages) {
     my ($name, $installed, $candidate) = /^(\S+):\n +Installed: (\S+)\n +Candidate: (\S+)/ or next;
-    my ($newer) = /^ {5}\Q$candidate\E (.*?)^ \*\*\* /ms or next;
-    push @pending, "$name $installed\t$candidate\n" if grep { $relevant{$_} } $newer =~ /^ {6,}-?\d+ (.+)/mg;
+    my ($newer) = /(.*?)^ \*\*\* /ms or next;
+    my ($above, $below) = split /^ {5}\Q$candidate\E /m, $newer;
+    push @pending, "$name $installed\t$candidate\n" if grep { $relevant{$_} } ($below // "") =~ /^ {6,}-?\d+ (.+)/mg;
+    push @withheld, $name if grep { $relevant{$_} && ($priority{$_} // 0) >= 500 } $above =~ /^ {6,}-?\d+ (.+)/mg;
 }
+section("withheld", join "\n", sort @withheld);
 @pending = sort @pending;
 section("pending", scalar @pending);
 section("dated", join "", splice @pending, 0, 500);

@@ -12,6 +12,11 @@ import org.junit.jupiter.api.Test;
 final class RootDailyUseTest {
 
     @Test
+    void logWithoutRequestsIsSkipped() {
+        bench(new RootDailyUse(), compliant().log("end\n").source()).skips("the access log has no requests");
+    }
+
+    @Test
     void dailyRootUseIsReportedWithAddresses() {
         bench(new RootDailyUse(), compliant().log(log("root@pam")).source())
                 .failsAs(Severity.LOW, "the access log shows root@pam in use on 11 of 11 days, from 192.0.2.77")

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.change.Change;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.LogPathOutput;
 import holdfast.text.Cidr;
 import java.util.HashMap;
 import java.util.List;
@@ -56,10 +57,15 @@ final class BruteForceTest {
      * @param fail2ban the sections of the probe; empty if fail2ban is not installed
      */
     private static CheckBench node(String unstopped, Map<String, String> fail2ban) {
+        return node(unstopped, fail2ban, LogPathOutput.HEALTHY);
+    }
+
+    private static CheckBench node(String unstopped, Map<String, String> fail2ban, String path) {
         String state = fail2ban.entrySet().stream()
                 .map(entry -> section(entry.getKey(), entry.getValue()))
                 .collect(Collectors.joining());
         FakeSource source = new FakeSource()
+                .outputs(LogPathOutput.NAME, path)
                 .outputs(
                         "access.failed-logins",
                         section("failed", "")
@@ -73,6 +79,11 @@ final class BruteForceTest {
                 .outputs("cluster.members", "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n")
                 .outputs("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"));
         return bench(new BruteForce(), source).under("firewall: { admin_networks: [%s] }".formatted(ADMINS));
+    }
+
+    @Test
+    void journalWithoutLoginsIsUnknown() {
+        node("", Map.of(), LogPathOutput.ONLY_WARNINGS).isUnknown("MaxLevelStore=warning");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static holdfast.testkit.SectionOutput.section;
 
 import holdfast.check.Severity;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.LogPathOutput;
 import org.junit.jupiter.api.Test;
 
 final class AuthFailuresTest {
@@ -14,6 +15,7 @@ final class AuthFailuresTest {
 
     private static FakeSource member(String failed, String broken) {
         return new FakeSource()
+                .outputs(LogPathOutput.NAME, LogPathOutput.HEALTHY)
                 .outputs(
                         LOG,
                         section("failed", failed)
@@ -26,6 +28,16 @@ final class AuthFailuresTest {
 
     private static String row(String method, String user, String address, int count) {
         return "%s\t%s\t%s\t%d\t1795310000\t1795390000\n".formatted(method, user, address, count);
+    }
+
+    @Test
+    void journalWithoutLoginsIsUnknownButHidesNoFailure() {
+        bench(new AuthFailures(), member("", "").outputs(LogPathOutput.NAME, LogPathOutput.ONLY_WARNINGS))
+                .isUnknown("MaxLevelStore=warning");
+        bench(
+                        new AuthFailures(),
+                        member(row("token", "-", "-", 90), "").outputs(LogPathOutput.NAME, LogPathOutput.ONLY_WARNINGS))
+                .fails("90 logins failed");
     }
 
     @Test
@@ -67,7 +79,9 @@ final class AuthFailuresTest {
 
     @Test
     void unreachableMemberDoesNotHideFailure() {
-        FakeSource unreachable = new FakeSource().unavailable(LOG, "the node did not respond");
+        FakeSource unreachable = new FakeSource()
+                .unavailable(LOG, "the node did not respond")
+                .unavailable(LogPathOutput.NAME, "the node did not respond");
         bench(new AuthFailures(), member("", ""), unreachable).isUnknown("pve2: the node did not respond");
         bench(new AuthFailures(), member(row("ssh", "-", "203.0.113.9", 60), ""), unreachable)
                 .fails("203.0.113.9");

@@ -2,14 +2,17 @@ package holdfast.checks.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.access.LogPath;
 import holdfast.policy.Policies;
 import holdfast.probe.Probe;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
+import holdfast.testkit.LogPathOutput;
 import holdfast.testkit.ScriptNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,12 +30,16 @@ final class ForwardingTest {
             + "running rsyslog.service\n" + CONNECTION + "marker sent holdfast-marker-1798311150-29650\n";
 
     private static CheckBench bench(String state, String policy) {
-        return bench(new FakeSource(), state, policy);
+        return bench(path(LogPathOutput.HEALTHY), state, policy);
+    }
+
+    private static FakeSource path(String output) {
+        return new FakeSource().outputs(LogPathOutput.NAME, output);
     }
 
     private static CheckBench lookedUp(String state, int status) {
         return bench(
-                new FakeSource().fails("logging.verify-command", status, ""),
+                path(LogPathOutput.HEALTHY).fails("logging.verify-command", status, ""),
                 state,
                 "logging: { verify_command: find-it }");
     }
@@ -78,6 +85,35 @@ final class ForwardingTest {
     }
 
     @Test
+    void loginsMustReachTheForwarder() {
+        String notPassed = LogPathOutput.with("ForwardToSyslog no /etc/systemd/journald.conf");
+        String syslog = FIXED + "through-syslog\n";
+        bench(path(notPassed), FIXED, COLLECTOR).passes();
+        bench(path(notPassed), syslog.replace(CONNECTION, ""), REQUIRED).advising("set ForwardToSyslog=yes");
+        bench(path(notPassed), syslog, REQUIRED)
+                .fails("ForwardToSyslog=no")
+                .advising("set ForwardToSyslog=yes in /etc");
+        bench(path(LogPathOutput.with("MaxLevelSyslog 4 /proc/cmdline")), syslog, REQUIRED)
+                .fails("MaxLevelSyslog=4");
+        bench(path(LogPathOutput.ONLY_WARNINGS), syslog, REQUIRED).passes();
+        bench(path(LogPathOutput.ONLY_WARNINGS), FIXED, COLLECTOR).fails("MaxLevelStore=warning");
+        bench(path(LogPathOutput.HEALTHY.replace("kept", "discarded")), FIXED, COLLECTOR)
+                .fails("access log is discarded");
+    }
+
+    @Test
+    void fixIsRefusedIfTheJournalDropsLogins() {
+        bench(path(LogPathOutput.ONLY_WARNINGS), "rsyslog not-found inactive\nmarker pending\n", COLLECTOR)
+                .refusesToFix("MaxLevelStore=warning");
+    }
+
+    @Test
+    void ownRsyslogGetsTheMissingInputLine() {
+        bench(FIXED.replace("drop-in current", "module imfile") + "unread /var/log/pve/tasks/index\n", REQUIRED)
+                .advising("input(type=\"imfile\" File=\"/var/log/pve/tasks/index\"");
+    }
+
+    @Test
     void commandConfirmsTheNodeOrDecidesAlone() {
         lookedUp(FIXED, 0).passes("which has received");
         lookedUp(FIXED, 1).fails("did not find holdfast-marker-1798311150-29650");
@@ -85,7 +121,8 @@ final class ForwardingTest {
         lookedUp(FIXED.replace(CONNECTION, ""), 0).fails("TCP connection");
         lookedUp("rsyslog not-found inactive\nmarker pending holdfast-marker-1-2\n", 0)
                 .passes("only the journal");
-        assertThat(new Forwarding.State(Rows.parse("marker sent $(id)"), "").marker())
+        assertThat(new Forwarding.State(Rows.parse("marker sent $(id)"), "", new LogPath(Map.of(), "recorded", false))
+                        .marker())
                 .isEmpty();
     }
 
@@ -96,7 +133,10 @@ final class ForwardingTest {
                 .moving("proc|var|usr")
                 .file(Rsyslog.DROP_IN, "action(target=\"logs\" port=\"6514\" queue.fullDelayMark=\"5000\")\n")
                 .program("systemctl", "printf 'Id=rsyslog.service\\nLoadState=loaded\\nActiveState=inactive\\n'")
-                .read(Forwarding.forwarder("logs", port, false));
+                .run(Forwarding.forwarder("logs", port, false)
+                        .commands()
+                        .findFirst()
+                        .orElseThrow());
         assertThat(Files.readString(root.resolve("out"))).contains("drop-in " + state);
     }
 
@@ -127,6 +167,7 @@ final class ForwardingTest {
                 .passes("vector.service sends the logs to [2001:db8::9]:514");
 
         assertThat(Files.readAllLines(root.resolve("marked"))).hasSize(1);
-        assertThat(Files.readString(root.resolve("out"))).doesNotContain("SECRET");
+        assertThat(node.run(probe.commands().findFirst().orElseThrow()).stdout())
+                .doesNotContain("SECRET");
     }
 }

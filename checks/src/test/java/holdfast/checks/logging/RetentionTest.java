@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.change.EditException;
+import holdfast.check.Severity;
 import holdfast.policy.Policies;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.ScriptNode;
@@ -34,7 +35,7 @@ final class RetentionTest {
     @BeforeEach
     void install() {
         node = new ScriptNode(root)
-                .moving("var|usr")
+                .moving("var|usr|proc")
                 .program("stat", "echo 4096 25000000 20000000")
                 .file("/etc/machine-id", "abc\n")
                 .file("/etc/logrotate.conf", "weekly\n")
@@ -58,6 +59,11 @@ final class RetentionTest {
         ByteBuffer header = ByteBuffer.allocate(1 << 20).order(ByteOrder.LITTLE_ENDIAN);
         header.putLong(168, firstEntry).putLong(184, (Instant.now().getEpochSecond() - 3700) * 1_000_000);
         Files.write(Path.of(root + JOURNAL), header.array());
+    }
+
+    /** A process that started 90 seconds after the boot. */
+    private static String stat(int pid, String name, int parent) {
+        return "%d (%s) S %d%s 9000\n".formatted(pid, name, parent, " 0".repeat(17));
     }
 
     private CheckBench bench() {
@@ -98,6 +104,60 @@ final class RetentionTest {
         bench().passes();
         Files.setLastModifiedTime(Path.of(root + JOURNAL), FileTime.fromMillis(1_000_000));
         bench().fails("not stored on disk");
+    }
+
+    @Test
+    void levelBelowInfoFails() {
+        node.file(OWN, "[Journal]\nMaxLevelStore=info\n");
+        bench().passes();
+        node.file(OWN, "[Journal]\nMaxLevelStore = notice\n");
+        bench().fails("MaxLevelStore=notice").advising("own.conf").offersNoFix();
+        node.file(OWN, "").file("/proc/cmdline", "quiet systemd.journald.max_level_store=3\n");
+        bench().fails("MaxLevelStore=3");
+    }
+
+    @Test
+    void scansOwnLoginMustBeInTheJournal() {
+        // The script's process has the id of the shell that starts it.
+        node.program(
+                        "perl",
+                        "mkdir -p @ROOT@/proc/$$; printf '%s' >@ROOT@/proc/$$/stat; exec /usr/bin/perl \"$@\""
+                                .formatted(stat(9, "perl", 2)))
+                .file("/proc/2/stat", stat(2, "sshd-session", 0))
+                .file("/proc/uptime", "100.00 1.00\n")
+                .program("journalctl", "case $* in *_PID=2) echo Accepted publickey for root ;; esac");
+        bench().passes();
+        node.program("journalctl", "echo session opened");
+        bench().fails("the SSH login of this scan is not in the journal");
+        node.file("/proc/uptime", "9000.00 1.00\n");
+        bench().passes();
+    }
+
+    @Test
+    void accessLogLinkedToDevNullFails() throws IOException {
+        Files.createSymbolicLink(
+                Files.createDirectories(root.resolve("var/log/pveproxy")).resolve("access.log"), Path.of("/dev/null"));
+        bench().fails("the API access log is discarded");
+    }
+
+    private void mountedAs(String typeAndSource) throws IOException {
+        long device = (Long) Files.getAttribute(root, "unix:dev");
+        node.file(
+                "/proc/self/mountinfo",
+                "90 1 %d:%d / /var/log rw shared:1 - %s rw\n"
+                        .formatted((device >> 8) & 0xfff, (device & 0xff) | ((device >> 12) & 0xfff00), typeAndSource));
+    }
+
+    @Test
+    void fileSystemInMemoryFails() throws IOException {
+        mountedAs("ext4 /dev/sda1");
+        bench().passes();
+        mountedAs("tmpfs tmpfs");
+        bench().failsAs(Severity.MEDIUM, "/var/log is a tmpfs mount");
+        mountedAs("ext4 /dev/zram1");
+        bench().fails("/var/log is a zram mount");
+        mountedAs("tmpfs log2ram");
+        bench().failsAs(Severity.LOW, "/var/log is a log2ram mount");
     }
 
     @Test

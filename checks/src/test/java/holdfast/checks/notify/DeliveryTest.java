@@ -63,14 +63,22 @@ final class DeliveryTest {
 
     @ParameterizedTest
     @CsvSource(
-            delimiter = '|',
+            delimiter = '>',
             value = {
-                "disable true|false",
-                "match-severity info,notice|false",
-                "match-severity warning,error|true",
-                "invert-match true|false",
-                "invert-match 1;match-severity info|true",
-                "mode any;match-severity info;match-field exact:type=vzdump|true"
+                "disable true>false",
+                "match-severity info,notice>false",
+                "match-severity warning,error>true",
+                "invert-match true>true",
+                "invert-match 1;match-severity info>true",
+                "mode any;match-severity error;match-field exact:type=vzdump>true",
+                "match-field exact:type=package-updates>false",
+                "match-field exact:type=vzdump, fencing,replication>true",
+                "match-field regex:type=^(vz|fen|rep)>true",
+                "match-field exact:type=system-mail;invert-match 1>true",
+                "match-field exact:type=fencing;match-field exact:type=vzdump>false",
+                "match-field exact:hostname=pve1>true",
+                "match-field exact:hostname=pve2>false",
+                "match-calendar mon..sun 00:00-23:59>true"
             })
     void matcherMustRouteErrors(String rules, boolean routes) {
         node.file(CONFIG, "matcher: default-matcher\n\ttarget mail-to-root\n\t" + rules.replace(";", "\n\t") + "\n");
@@ -79,6 +87,54 @@ final class DeliveryTest {
         } else {
             bench().fails("no enabled matcher");
         }
+    }
+
+    private void matcher(String rules) {
+        node.file(CONFIG, "matcher: default-matcher\n\ttarget mail-to-root\n\t" + rules + "\n");
+    }
+
+    @Test
+    void eachTypeOfErrorNeedsARoute() {
+        matcher("match-field exact:type=vzdump");
+        bench().fails("fencing errors reach no working target; replication errors reach no working target");
+    }
+
+    @Test
+    void eachJobNeedsARoute() {
+        matcher("match-field exact:job-id=100-0\n\tinvert-match 1");
+        bench().passes();
+        node.file("/etc/pve/replication.cfg", "local: 100-0\n\ttarget pve2\n\nlocal: 101-0\n\ttarget pve2\n");
+        bench().fails("errors of the replication job 100-0 reach no");
+    }
+
+    @Test
+    void calendarsMustCoverTheWeek() {
+        String workday = "match-calendar mon..fri 9-17:30";
+        matcher(workday);
+        bench().fails("fencing errors reach no working target at some times");
+        matcher(workday + "\n\nmatcher: night\n\ttarget mail-to-root\n\tinvert-match 1\n\t" + workday);
+        bench().passes();
+    }
+
+    @Test
+    void errorThatDependsOnAnUnrecognizedRuleIsUnknown() {
+        matcher("match-field regex:type=(");
+        bench().isUnknown("default-matcher, which has a rule that holdfast cannot evaluate");
+    }
+
+    @Test
+    void backupJobWithLegacyMailBypassesTheMatchers() throws IOException {
+        String job = "vzdump: nightly\n\tall 1\n";
+        node.file(CONFIG, "gotify: phone\n\nmatcher: default-matcher\n\ttarget phone\n")
+                .file("/etc/pve/jobs.cfg", job + "\tnotification-mode legacy-sendmail\n");
+        bench().fails("backup job nightly bypass the matchers, and the legacy mail has no recipient");
+        node.file("/etc/pve/jobs.cfg", job).file("/etc/vzdump.conf", "mailto: SECRET@example.com\n");
+        bench().passes();
+        node.file("/var/spool/postfix/pid/master.pid", "78\n");
+        bench().fails("the legacy mail needs Postfix");
+        assertThat(Files.readString(root.resolve("out"))).doesNotContain("SECRET");
+        node.file("/etc/pve/jobs.cfg", job + "\tnotification-mode notification-system\n");
+        bench().passes();
     }
 
     @Test

@@ -66,6 +66,11 @@ final class AptNode {
         return this;
     }
 
+    /** Installs only this package, in the version that the repositories offer. */
+    void installedCurrent(String name) {
+        node.file("/var/lib/dpkg/status", paragraphs("Version: 2\nStatus: install ok installed\n", name));
+    }
+
     private static String paragraphs(String fields, String... packages) {
         StringBuilder text = new StringBuilder();
         for (String name : packages) {

@@ -4,15 +4,19 @@ import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import holdfast.check.Severity;
 import holdfast.probe.CacheMode;
 import holdfast.probe.Output;
 import holdfast.probe.Sections;
+import holdfast.testkit.FakeSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the probe with the real apt. */
 final class AptTest {
@@ -41,12 +45,54 @@ final class AptTest {
         assertThat(Apt.parse(output.stdout()).pending())
                 .extracting(Apt.Update::name)
                 .containsExactly("openssl", "pve-manager");
+        assertThat(Apt.parse(output.stdout()).withheld()).containsExactly("pinned");
         bench(new Possible(), AptNode.pve(9, output.stdout())).passes();
         assertThat(apt.sh(state)).isEqualTo(before);
         apt.node.variable("before", "inputs=" + Sections.parse(output.stdout()).required("inputs"));
         assertThat(apt.probe().exit()).isEqualTo(CacheMode.Daily.UNCHANGED);
         apt.repository("new", "trixie", "main", "Vendor", "other");
         bench(new Possible(), apt.read()).fails("apt has never fetched local trixie main");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "apt.conf.d/release|APT::Default-Release \"trixie\";|below the 990 of trixie, as with APT::Default-Release",
+                "preferences|Package: *~Pin: release o=Debian,n=trixie~Pin-Priority: 550|priority 500 is below the 550",
+                "preferences|Package: *~Pin: release n=trixie-security~Pin-Priority: -1|trixie-security main: its priority -1",
+                "preferences|Package: *~Pin: release o=Proxmox~Pin-Priority: 50|pve-no-subscription: its priority 50"
+            })
+    void pinOfAnEntireRepositoryFails(String file, String text, String fault, @TempDir Path root) {
+        AptNode apt = healthy(root);
+        apt.node.file("/etc/apt/" + file, text.replace('~', '\n') + "\n");
+        FakeSource source = apt.read();
+        bench(new Possible(), source).fails(fault);
+        bench(new Security(), source).isUnknown("priorities hide");
+    }
+
+    @Test
+    void securityRepositoryNeedsTheComponentsInUse(@TempDir Path root) {
+        AptNode apt = healthy(root).repository("firmware", "trixie", "non-free-firmware", "Debian", "microcode");
+        apt.sh("apt-get -qq update");
+        bench(new Possible(), apt.read()).passes();
+        apt.installedCurrent("microcode");
+        bench(new Possible(), apt.read()).failsAs(Severity.MEDIUM, "lacks the component non-free-firmware");
+        apt.repository("security", "trixie-security", "non-free-firmware", "Debian", "microcode");
+        apt.sh("rm '/var/'lib/apt/lists/*_*; apt-get -qq update");
+        bench(new Possible(), apt.read()).failsAs(Severity.HIGH, "lacks the component main");
+        bench(new Security(), apt.read()).isUnknown("Debian security");
+    }
+
+    @Test
+    void otherReleasePassesWhileItIsPinnedOutAndUnused(@TempDir Path root) {
+        AptNode apt = healthy(root).repository("next", "forky", "main", "Debian", "tool");
+        apt.sh("apt-get -qq update");
+        bench(new Possible(), apt.read()).fails("releases are mixed");
+        apt.node.file("/etc/apt/preferences", "Package: *\nPin: release n=forky\nPin-Priority: 100\n");
+        bench(new Possible(), apt.read()).passes();
+        apt.installedCurrent("tool");
+        bench(new Possible(), apt.read()).fails("releases are mixed");
     }
 
     @Test
@@ -84,6 +130,15 @@ final class AptTest {
                 .hasSize(2);
         bench(new Possible(), apt.read()).passes();
 
+        String list = "/etc/apt/sources.list.d/pve.list";
+        apt.node.file(list, "deb file:@ROOT@/repo/pve trixie pve-no-subscription\n");
+        bench(new Possible(), apt.read()).passes();
+        apt.sh("cd %s; mv etc/apt/trusted.gpg.d/test.gpg etc/test.gpg".formatted(root));
+        bench(new Possible(), apt.read()).failsAs(Severity.HIGH, "no valid key for local trixie pve-no-subscription");
+        apt.node.file(list, "deb [signed-by=@ROOT@/etc/test.gpg] file:@ROOT@/repo/pve trixie pve-no-subscription\n");
+        bench(new Possible(), apt.read()).passes();
+        apt.sh("cd %s; cp etc/test.gpg etc/apt/trusted.gpg.d".formatted(root));
+
         apt.sh("rm -r %s/repo/pve; %s".formatted(root, update));
         bench(new Possible(), apt.read()).fails("the last update did not fetch local trixie pve-no-subscription");
     }
@@ -95,7 +150,7 @@ final class AptTest {
         assertThat(apt.probe().toString()).contains("apt.example.invalid").doesNotContain("SECRET");
 
         apt.node.file("/etc/apt/sources.list", "https://me:SECRET@apt.example.invalid/ any main\n");
-        assertThat(apt.probe().toString()).contains("apt-get failed").doesNotContain("SECRET");
+        assertThat(apt.probe().toString()).contains("apt-cache failed").doesNotContain("SECRET");
     }
 
     @Test

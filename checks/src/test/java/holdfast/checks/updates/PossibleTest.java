@@ -98,6 +98,15 @@ final class PossibleTest {
     }
 
     @Test
+    void backupServerGetsItsOwnAdvice() {
+        String pbs =
+                "/etc/apt/sources.list.d/pbs.list enterprise.proxmox.com - trixie pbs-enterprise - - other never empty\n";
+        check(changed("#: sources\n", "$0" + pbs))
+                .under(PUBLIC)
+                .advising("http://download.proxmox.com/debian/pbs and the component pbs-no-subscription");
+    }
+
+    @Test
     void otherChannelFailsAndEnterpriseNeedsCredentials() {
         check(pve(9, HEALTHY))
                 .under("updates: { channel: enterprise }")

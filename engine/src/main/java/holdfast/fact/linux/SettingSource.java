@@ -39,7 +39,8 @@ record SettingSource(String name, Syntax syntax, String file, String section, St
             plain("faillock", Syntax.FAILLOCK, "/etc/security/faillock.conf"),
             plain("pwhistory", Syntax.PWHISTORY, "/etc/security/pwhistory.conf"),
             plain("sudoers", Syntax.SUDOERS, "/etc/sudoers"),
-            systemd("journald", "Journal", restart("systemd-journald")),
+            // A journald that wrote to memory moves to the disk only on request.
+            systemd("journald", "Journal", restart("systemd-journald").replace("; fi", " && journalctl --flush; fi")),
             systemd("journal-upload", "Upload", restart("systemd-journal-upload")),
             systemd("coredump", "Coredump", ""),
             systemd("timesyncd", "Time", restart("systemd-timesyncd")),

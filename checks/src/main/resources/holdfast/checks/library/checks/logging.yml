@@ -1,4 +1,4 @@
-# Logs and file integrity. The journal is the logging system unless rsyslog is running.
+# Logs and file integrity. The journal is the logging system unless rsyslog or syslog-ng is running.
 
 - id: cis.journal-service
   title: The journal is running
@@ -20,7 +20,8 @@
     when:
       - {unit: [rsyslog.service, syslog-ng.service], active: false, enabled: false}
   require:
-    - {setting: ForwardToSyslog, in: journald, equals: "no", if_missing: pass}
+    # Debian 12 forwards by default, and Debian 13 through a drop-in.
+    - {setting: ForwardToSyslog, in: journald, equals: "no"}
   warning: a syslog daemon that you install later receives no messages until ForwardToSyslog is yes
   fix:
     - unless_used: |
@@ -29,16 +30,45 @@
       problem: these programs receive the messages that the journal forwards
       advice: let them read the journal directly, or waive the check for this node
     - auto
+  tests:
+    - given: [&no-rsyslog {unit: rsyslog.service, active: false, enabled: false}, &no-syslog-ng {unit: syslog-ng.service, active: false, enabled: false},
+              {setting: ForwardToSyslog, in: journald, value: "no"}]
+      then: pass
+    - name: the default of Debian 12
+      given: [*no-rsyslog, *no-syslog-ng, {setting: ForwardToSyslog, in: journald, exists: false}]
+      then: fail
 
 - id: cis.journal-persistent
   title: The journal is always stored on disk
-  problem: The journal is not configured as persistent
+  problem: The journal is not always stored on disk
   severity: medium
   tags: [logging]
   why: *logs-why
   require:
     - {setting: Storage, in: journald, equals: persistent}
+    # The running journald can have other settings. The second alternative leaves a wrong setting to the first item, which has a fix.
+    - any:
+        - command: &open-journal find /proc/$(systemctl show --value -p MainPID systemd-journald)/fd -ignore_readdir_race -lname '*/system.journal' -printf %l
+          contains: system.journal
+          not_contains: /run/log/
+        - command: &storage systemd-analyze cat-config systemd/journald.conf | grep '^\s*Storage' | tail -n 1
+          not_contains: persistent
+    - {mount: [/var/log, /var/log/journal], type: {not_one_of: [tmpfs, ramfs]}, if_missing: pass}
+  advice: keep /var/log on a disk, set Storage=persistent, and run systemctl restart systemd-journald && journalctl --flush
   fix: auto
+  tests:
+    - given: [&persistent {setting: Storage, in: journald, value: persistent}, &configured {command: *storage, output: Storage=persistent},
+              &flushed {command: *open-journal, output: /var/log/journal/1/system.journal},
+              &log-on-root {mount: /var/log, exists: false}, &journal-on-root {mount: /var/log/journal, exists: false}]
+      then: pass
+    - given: [{setting: Storage, in: journald, value: volatile}, {command: *storage, output: Storage=volatile}, *flushed, *log-on-root, *journal-on-root]
+      then: fail
+    - name: journald still runs with its former settings
+      given: [*persistent, *configured, {command: *open-journal, output: /run/log/journal/1/system.journal}, *log-on-root, *journal-on-root]
+      then: fail
+    - name: log2ram
+      given: [*persistent, *configured, *flushed, {mount: /var/log, type: tmpfs}, *journal-on-root]
+      then: fail
 
 - id: cis.journal-compressed
   title: The journal compresses large entries
@@ -58,10 +88,17 @@
   why: &remote-why An intruder with root access can delete local logs.
   applies_to:
     when:
-      - {unit: rsyslog.service, active: false}
+      - {unit: [rsyslog.service, syslog-ng.service], active: false}
   require:
     - {package: systemd-journal-remote, installed: true}
   advice: apt install systemd-journal-remote
+  tests:
+    - given: [*no-rsyslog, *no-syslog-ng, {package: systemd-journal-remote, installed: true}]
+      then: pass
+    - given: [*no-rsyslog, *no-syslog-ng, &no-remote {package: systemd-journal-remote, installed: false}]
+      then: fail
+    - given: [*no-rsyslog, &syslog-ng {unit: syslog-ng.service, active: true}, *no-remote]
+      then: skip
 
 - id: cis.journal-upload
   title: The journal is sent to a collector
@@ -71,10 +108,17 @@
   why: *remote-why
   applies_to:
     when:
-      - {unit: rsyslog.service, active: false}
+      - {unit: [rsyslog.service, syslog-ng.service], active: false}
   require:
     - {unit: systemd-journal-upload.service, active: true, enabled: true}
   advice: set URL in /etc/systemd/journal-upload.conf, and enable systemd-journal-upload
+  tests:
+    - given: [*no-rsyslog, *no-syslog-ng, {unit: systemd-journal-upload.service, active: true, enabled: true}]
+      then: pass
+    - given: [*no-rsyslog, *no-syslog-ng, &no-upload {unit: systemd-journal-upload.service, active: false, enabled: false}]
+      then: fail
+    - given: [*no-rsyslog, *syslog-ng, *no-upload]
+      then: skip
 
 - id: cis.journal-receiver
   title: The node receives no journals from other hosts
@@ -119,8 +163,24 @@
     when:
       - {unit: rsyslog.service, active: true}
   require:
-    - {setting: ForwardToSyslog, in: journald, equals: "yes"}
+    - {setting: ForwardToSyslog, in: journald, equals: "yes", if_missing: pass}
+    # Only Debian 12 forwards without the setting.
+    - any: [{setting: ForwardToSyslog, in: journald, exists: true}, {package: systemd, version: {at_most: "255"}}]
+    - {setting: MaxLevelSyslog, in: journald, one_of: [info, debug, "6", "7"], if_missing: pass}
+  advice: set ForwardToSyslog=yes and MaxLevelSyslog=info for journald, and restart it
   fix: auto
+  tests:
+    - name: the default of Debian 12
+      given: [&rsyslog {unit: rsyslog.service, active: true}, &unset {setting: ForwardToSyslog, in: journald, exists: false},
+              &debian-12 {package: systemd, version: 252.39-1}, &all-levels {setting: MaxLevelSyslog, in: journald, exists: false}]
+      then: pass
+    - name: Debian 13 without its drop-in
+      given: [*rsyslog, *unset, {package: systemd, version: 257.9-1}, *all-levels]
+      then: fail
+    - given: [*rsyslog, {setting: ForwardToSyslog, in: journald, value: "no"}, *debian-12, *all-levels]
+      then: fail
+    - given: [*rsyslog, *unset, *debian-12, {setting: MaxLevelSyslog, in: journald, value: warning}]
+      then: fail
 
 - id: cis.rsyslog-file-mode
   title: rsyslog creates private log files

@@ -1,0 +1,78 @@
+# Reads whether logins and API requests are recorded, and where. No log line leaves the node. Requires sections.pl.
+sub entries {
+    my ($directory) = @_;
+    return unless -d $directory;
+    opendir(my $all, $directory) or give_up("$directory: $!");
+    return grep { !/^[.]/ } readdir $all;
+}
+
+# Returns journald's settings, and the file of each. A file hides those of the same name in the directories before it.
+sub settings {
+    my (%drop_in, %setting, $base);
+    for my $directory ("/usr/lib/systemd", "/usr/local/lib/systemd", "/run/systemd", "/etc/systemd") {
+        $base = "$directory/journald.conf" if -e "$directory/journald.conf";
+        $drop_in{$_} = "$directory/journald.conf.d/$_" for grep { /[.]conf$/ } entries("$directory/journald.conf.d");
+    }
+    for my $file ($base // (), @drop_in{sort keys %drop_in}) {
+        my %own = join("\n", needed($file) =~ /^\s*\[Journal\](.*?)(?=^\s*\[|\z)/msg) =~ /^[ \t]*(\w+)[ \t]*=(.*)/mg;
+        $setting{$_} = [$own{$_} =~ s/\s//gr, $file =~ s/\s/?/gr] for keys %own;
+    }
+    for my $option (split " ", needed("/proc/cmdline")) {
+        my ($key, $value) = $option =~ /^systemd[.]journald[.]([\w-]+)(?:=(\S+))?$/ or next;
+        $setting{join "", map { ucfirst } split /[_-]/, $key} = [$value // "yes", "/proc/cmdline"];
+    }
+    # Up to release 12, Debian builds journald with another default.
+    $setting{ForwardToSyslog} = [needed("/etc/debian_version") =~ /^1[012]\b/ ? "yes" : "no", "default"]
+        if ($setting{ForwardToSyslog}[0] // "") eq "";
+    return %setting;
+}
+
+# Returns the mount point and kind of the file system with this path, if it is in memory.
+my @mounts = map { [/^\S+ \S+ (\d+:\d+) \S+ (\S+) .*? - (\S+) (\S*) (.*)/] } split /\n/, needed("/proc/self/mountinfo");
+sub memory {
+    my ($path) = @_;
+    my $device = (stat $path)[0] // return;
+    my $number = (($device >> 8) & 0xfff) . ":" . (($device & 0xff) | (($device >> 12) & 0xfff00));
+    my ($mount) = grep { ($_->[0] // "") eq $number } @mounts or return;
+    my (undef, $point, $type, $source, $options) = @{$mount};
+    return "$point log2ram" if $source eq "log2ram";
+    return "$point $1" if "$type $source" =~ m{(^tmpfs|^ramfs|(?<=/)z?ram(?=\d+$))};
+    my ($upper) = $options =~ /\bupperdir=([^,]+)/;
+    return $upper && ((stat $upper)[0] // $device) != $device ? memory($upper) : ();
+}
+
+# The SSH login of this scan is a test line that costs nothing: it passes sshd's log level, the unit's filters and the
+# running journald. The entry of an old connection may have been deleted.
+sub own_login {
+    my ($pid, $started, @sshd) = ($$);
+    while (my ($name, $rest) = (slurp("/proc/$pid/stat") // "") =~ /^\d+ [(](.*)[)] (.*)/s) {
+        my @field = split " ", $rest;
+        if ($name =~ /^sshd(?:-session)?$/ && (slurp("/proc/$pid/cmdline") // "") !~ /\[listener\]/) {
+            push @sshd, "_PID=$pid";
+            $started //= $field[19] / 100;
+        }
+        $pid = $field[1];
+    }
+    return "untested" if !@sshd || (split " ", needed("/proc/uptime"))[0] - $started > 600;
+    for my $pause (0, 1, 2) {
+        sleep $pause;
+        my ($text, $status) = output("journalctl", "-q", "--no-pager", "-o", "cat", "-r", "-n", "1000", "PRIORITY=6", @sshd);
+        return "recorded" if $text =~ /^Accepted /m;
+        give_up("journalctl ended with status $status") if $status;
+    }
+    return "missing";
+}
+
+my %setting = settings();
+my @lines = map { "$_ @{$setting{$_}}" } grep { $setting{$_} && $setting{$_}[0] ne "" }
+    qw(Storage MaxLevelStore MaxLevelSyslog ForwardToSyslog MaxRetentionSec SystemMaxUse SystemKeepFree SystemMaxFiles);
+my $access = "/var/log/pveproxy/access.log";
+push @lines, (map { "journal-memory $_" } memory("/var/log/journal")),
+    map { "access-memory $_" } memory(-f $access ? $access : "/var/log/pveproxy");
+section("state", join "\n", @lines);
+
+my ($proxy) = -e $access ? () : needed("/run/pveproxy/pveproxy.pid") =~ /^(\d+)/;
+my $deleted = $proxy && grep { (readlink("/proc/$proxy/fd/$_") // "") eq "$access (deleted)" } entries("/proc/$proxy/fd");
+section("access-log", $deleted || (-e $access && !-f $access) ? "discarded" : "kept");
+section("login", own_login());
+section("finished");
