@@ -9,8 +9,10 @@ import holdfast.fact.linux.ListeningFact;
 import holdfast.fact.linux.ModuleFact;
 import holdfast.fact.linux.MountFact;
 import holdfast.fact.linux.PackageFact;
+import holdfast.fact.linux.PamFact;
 import holdfast.fact.linux.RoutingFact;
 import holdfast.fact.linux.SearchFact;
+import holdfast.fact.linux.SessionFact;
 import holdfast.fact.linux.SettingFact;
 import holdfast.fact.linux.SysctlFact;
 import holdfast.fact.linux.UnitFact;
@@ -27,8 +29,10 @@ public final class Facts {
             new ModuleFact(),
             new MountFact(),
             new PackageFact(),
+            new PamFact(),
             new RoutingFact(),
             new SearchFact(),
+            new SessionFact(),
             new SettingFact(),
             new SshdFact(),
             new SysctlFact(),

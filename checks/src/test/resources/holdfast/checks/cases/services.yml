@@ -199,9 +199,3 @@ cis.single-firewall:
   - {then: fail, given: [{package: pve-firewall, installed: true}, {unit: ufw.service, active: true, enabled: true}]}
   - {then: fail, given: [{package: pve-firewall, installed: true}, {unit: netfilter-persistent.service, active: false, enabled: true}]}
 
-# Checks that also have cases elsewhere.
-
-cis.server-rsync:
-  - {then: pass, given: [{unit: rsync.service, active: false, enabled: true}, {file: /etc/rsyncd.conf, exists: false}]}
-  - {then: fail, given: [{unit: rsync.service, active: true, enabled: true}]}
-  - {then: fail, given: [{unit: rsync.service, active: false, enabled: true}, {file: /etc/rsyncd.conf, type: file}]}

@@ -176,7 +176,3 @@ cis.banner-network-permissions:
   - {then: fail, given: [{file: /etc/issue.net, owner: root, group: root, mode: "0666"}]}
   - {then: fail, given: [{file: /etc/issue.net, owner: deploy, group: root, mode: "0644"}]}
 
-# Checks that also have cases elsewhere.
-
-cis.banner-console:
-  - {then: pass, given: [{file: /etc/issue, content: "Authorized use only."}, {unit: pvebanner.service, active: false, enabled: false}]}

@@ -18,6 +18,7 @@ import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
+import holdfast.text.Shell;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,9 +35,12 @@ public final class FileFact implements Fact<Rows> {
 
     static final Attribute MODE = new Attribute("mode", ValueType.MODE, "The permissions, in octal");
 
+    private static final String ACL = "shared_by_acl";
+    private static final Set<String> OF_SSHD = Set.of("sshd:Include", "sshd:HostKey", "sshd:Banner");
+
     private static final FactSchema SCHEMA = new FactSchema(
             "file",
-            "An absolute path, which may contain *, ?, [a-z] and **",
+            "An absolute path, which may contain *, ?, [a-z] and **; or sshd:Include, sshd:HostKey or sshd:Banner",
             new Attribute("content", ValueType.CONTENT, "The text of the file"),
             List.of(
                     Attribute.choice("type", "file", "directory", "socket", "fifo", "device", "link"),
@@ -46,6 +50,7 @@ public final class FileFact implements Fact<Rows> {
                     new Attribute("uid", ValueType.NUMBER, "The owner's ID"),
                     new Attribute("gid", ValueType.NUMBER, "The group's ID"),
                     MODE,
+                    new Attribute(ACL, ValueType.BOOLEAN, "An ACL can give further users or groups access"),
                     new Attribute("age", ValueType.DURATION, "The time since the last modification"),
                     new Attribute("size", ValueType.NUMBER, "The size in bytes"),
                     new Attribute("link_target", ValueType.TEXT, "The target of a symbolic link; otherwise empty")),
@@ -79,6 +84,9 @@ public final class FileFact implements Fact<Rows> {
     @Override
     public Optional<String> problem(Query query) {
         String path = query.subject();
+        if (OF_SSHD.contains(path)) {
+            return query.option(TEMPLATE).map(template -> "a template needs a path, not " + path);
+        }
         if (!path.startsWith("/") || (path + "/").matches(".*/\\.\\.?/.*") || path.length() > 1000) {
             return Optional.of("'%s' must be an absolute path without '.' or '..'".formatted(path));
         }
@@ -100,7 +108,8 @@ public final class FileFact implements Fact<Rows> {
     private static String subject(Query query) {
         // Without ages and sizes, the output of most nodes is identical and is evaluated once.
         Set<String> compared = query.attributes();
-        return (compared.contains("age") || compared.contains("size") ? "~" : "")
+        return (compared.contains(ACL) ? "@" : "")
+                + (compared.contains("age") || compared.contains("size") ? "~" : "")
                 + (compared.contains("content") ? "+" : "-")
                 + query.subject();
     }
@@ -110,10 +119,18 @@ public final class FileFact implements Fact<Rows> {
         return state.of(subject(query)).then(rows -> {
             List<Observation> files = new ArrayList<>(rows.size());
             for (List<String> row : rows) {
-                if (row.size() != 12 || !TYPES.contains(row.get(1))) {
+                boolean withAcl = query.attributes().contains(ACL);
+                if (row.size() != (withAcl ? 13 : 12) || !TYPES.contains(row.get(1))) {
                     return Reading.unknown("unrecognized output");
                 }
-                files.add(file(row));
+                files.add(
+                        withAcl
+                                ? file(row)
+                                        .with(
+                                                ACL,
+                                                Reading.known(Boolean.toString(
+                                                        !row.getLast().equals("0"))))
+                                : file(row));
             }
             return Reading.known(files);
         });
@@ -152,11 +169,16 @@ public final class FileFact implements Fact<Rows> {
 
     @Override
     public String describeMissing(Query query) {
+        if (OF_SSHD.contains(query.subject())) {
+            return "no file that sshd's %s names exists"
+                    .formatted(query.subject().substring("sshd:".length()));
+        }
         return isGlob(query) ? "no file matches " + query.subject() : query.subject() + " does not exist";
     }
 
     private static boolean isGlob(Query query) {
-        return query.subject().chars().anyMatch(one -> one == '*' || one == '?' || one == '[');
+        return OF_SSHD.contains(query.subject())
+                || query.subject().chars().anyMatch(one -> one == '*' || one == '?' || one == '[');
     }
 
     @Override
@@ -214,6 +236,15 @@ public final class FileFact implements Fact<Rows> {
             }
         }
         return Optional.empty();
+    }
+
+    @Override
+    public List<String> advice(Query query, List<Deviation> deviations) {
+        return deviations.stream()
+                .filter(deviation -> deviation.attributes().contains(ACL))
+                .flatMap(deviation -> deviation.found().stream())
+                .map(file -> "review the ACL with getfacl, then remove it: setfacl -b " + Shell.word(file.name()))
+                .toList();
     }
 
     @Override

@@ -23,7 +23,12 @@ public final class RoutingFact implements Fact<SysctlFact.State> {
                     "used",
                     ValueType.BOOLEAN,
                     "The node has forwarded packets, or is configured to route or translate them"),
-            List.of(new Attribute("autoconfigured", ValueType.BOOLEAN, "A route comes from a router advertisement")),
+            List.of(
+                    new Attribute(
+                            "autoconfigured",
+                            ValueType.BOOLEAN,
+                            "An address or route comes from a router advertisement"),
+                    Attribute.choice("advertisements", "unused", "configured", "unexpected")),
             List.of(),
             false);
 
@@ -62,7 +67,19 @@ public final class RoutingFact implements Fact<SysctlFact.State> {
                                     "used",
                                     Boolean.toString(kinds.contains(query.subject())),
                                     "autoconfigured",
-                                    Boolean.toString(isAdvertised)))));
+                                    Boolean.toString(isAdvertised),
+                                    "advertisements",
+                                    query.subject().equals("ipv6") ? advertisements(rows) : "unused"))));
                 });
+    }
+
+    /** One configured interface does not excuse what another has learned from an advertisement. */
+    private static String advertisements(List<List<String>> rows) {
+        if (rows.stream()
+                .anyMatch(row ->
+                        row.getFirst().equals("advertised") && !rows.contains(List.of("configured", row.get(1))))) {
+            return "unexpected";
+        }
+        return rows.stream().anyMatch(row -> row.getFirst().equals("configured")) ? "configured" : "unused";
     }
 }

@@ -42,7 +42,7 @@ public final class SettingFact implements Fact<Rows> {
                     new FactSchema.Option("section", "A glob for the sections of a Proxmox VE file; default: all")),
             true);
 
-    private static final FactProbe<Rows> LOCAL = probe("setting", "-files", "-pam", "-sudoers", "-proxmox", "");
+    static final FactProbe<Rows> LOCAL = probe("setting", "-files", "-pam", "-sudoers", "-proxmox", "");
 
     /** A separate process, so that a hung /etc/pve affects only these settings. */
     private static final FactProbe<Rows> CLUSTER = probe("setting-pve", "-proxmox", "");

@@ -7,7 +7,8 @@ import java.util.Locale;
  * One row of {@code setting.pl}.
  *
  * @param scope the section, PAM service, PAM type or scope of a sudoers Defaults line; empty if it is global
- * @param more for a PAM rule, its control and the modules before it
+ * @param more for a PAM rule, its control and the modules before it; in a stack, its control, its module and
+ *     whether that is installed
  */
 record SettingRow(Kind kind, String file, int line, String scope, String value, List<String> more) {
 

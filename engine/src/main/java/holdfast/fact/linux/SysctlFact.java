@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A kernel parameter: its running value, and its value after the next boot. */
@@ -32,6 +33,9 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
     static final String AT_BOOT = "after the next boot";
 
     private static final String PERSISTENT = "persistent";
+    private static final String INTERFACES = "interfaces";
+    private static final Pattern OF_INTERFACES =
+            Pattern.compile("net/ipv4/conf/all/(accept|secure|send)_redirects|net/ipv6/conf/all/accept_(ra|redirects)");
     private static final Pattern KEY = Pattern.compile("[a-z]+(/[\\w*@-][\\w*@.:-]{0,63}){1,8}");
 
     private static final FactSchema SCHEMA = new FactSchema(
@@ -39,8 +43,11 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
             "A kernel parameter, such as net.ipv4.ip_forward; * matches within one component",
             new Attribute(VALUE, ValueType.TEXT, "The running value, and the value after the next boot"),
             List.of(),
-            List.of(new FactSchema.Option(
-                    PERSISTENT, "false accepts a parameter that no file sets, if its running value is correct")),
+            List.of(
+                    new FactSchema.Option(
+                            PERSISTENT, "false accepts a parameter that no file sets, if its running value is correct"),
+                    new FactSchema.Option(
+                            INTERFACES, "true also reads and fixes the interfaces that can override a 0 in conf.all")),
             true);
 
     static final FactProbe<State> PROBE = new FactProbe<>(
@@ -104,9 +111,21 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
         if (!isKey(SysctlFiles.path(query.subject()))) {
             return Optional.of("expected a kernel parameter such as net.ipv4.ip_forward");
         }
-        return query.option(PERSISTENT)
-                .filter(value -> ValueType.BOOLEAN.parse(value).isEmpty())
-                .map(value -> "persistent must be true or false");
+        if (coversInterfaces(query)
+                && !OF_INTERFACES.matcher(SysctlFiles.path(query.subject())).matches()) {
+            return Optional.of(
+                    "interfaces applies only to accept_ra, accept_redirects, secure_redirects and send_redirects in conf.all");
+        }
+        return Stream.of(PERSISTENT, INTERFACES)
+                .filter(name -> query.option(name)
+                        .filter(value -> ValueType.BOOLEAN.parse(value).isEmpty())
+                        .isPresent())
+                .findFirst()
+                .map(name -> name + " must be true or false");
+    }
+
+    private static boolean coversInterfaces(Query query) {
+        return query.option(INTERFACES).flatMap(ValueType.BOOLEAN::parse).equals(Optional.of("true"));
     }
 
     static boolean isKey(String path) {
@@ -124,6 +143,11 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
                 !query.option(PERSISTENT).flatMap(ValueType.BOOLEAN::parse).equals(Optional.of("false"));
         return state.rows.of(SysctlFiles.path(query.subject())).then(rows -> {
             List<Observation> found = new ArrayList<>();
+            // Until conf.all is 0, that is the fault to report.
+            boolean showsInterfaces = coversInterfaces(query)
+                    && rows.stream()
+                            .anyMatch(row -> row.getFirst().equals("key")
+                                    && SysctlFiles.normal(row.get(2)).equals("0"));
             for (List<String> row : rows) {
                 String name = SysctlFiles.name(row.get(1));
                 switch (row.getFirst()) {
@@ -138,6 +162,14 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
                     case "unreadable" ->
                         found.add(Observation.of(name, Map.of())
                                 .with(VALUE, Reading.unknown("it was not read: %s", row.get(2))));
+                    case "interface" -> {
+                        if (showsInterfaces && !row.get(3).equals("overridden")) {
+                            Observation running = Observation.of(name, Map.of(VALUE, SysctlFiles.normal(row.get(2))));
+                            found.add(running);
+                            atBoot(state, row.get(1), running.in(AT_BOOT), false)
+                                    .ifPresent(found::add);
+                        }
+                    }
                     case "related" -> {}
                     default -> {
                         return Reading.unknown("unrecognized row '%s'", row.getFirst());
@@ -198,7 +230,7 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
                                 && state.rows.of(":node") instanceof Reading.Known<List<List<String>>>(var node)
                                 && state.rows.of(SysctlFiles.path(query.subject()))
                                         instanceof Reading.Known<List<List<String>>>(var rows)
-                        ? new SysctlFix(files, node, rows).remedy(deviations)
+                        ? new SysctlFix(files, node, rows, coversInterfaces(query)).remedy(deviations)
                         : Remedy.refused(
                                 "the sysctl.d files could not be read",
                                 "inspect them: systemd-analyze cat-config sysctl.d"));

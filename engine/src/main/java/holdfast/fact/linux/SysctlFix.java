@@ -6,6 +6,7 @@ import holdfast.change.Remedy;
 import holdfast.change.UndoScript;
 import holdfast.fact.Deviation;
 import holdfast.fact.Observation;
+import holdfast.text.Plural;
 import holdfast.text.Shell;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,13 +53,18 @@ final class SysctlFix {
     private final Map<String, String> node = new LinkedHashMap<>();
     private final Map<String, String> running = new LinkedHashMap<>();
     private final Map<String, String> related = new LinkedHashMap<>();
+    private final Map<String, String> interfaces = new LinkedHashMap<>();
     private final List<String> readOnly = new ArrayList<>();
 
-    SysctlFix(SysctlFiles files, List<List<String>> nodeRows, List<List<String>> rows) {
+    SysctlFix(SysctlFiles files, List<List<String>> nodeRows, List<List<String>> rows, boolean coversInterfaces) {
         this.files = files;
         nodeRows.forEach(row -> node.putIfAbsent(row.get(0), row.get(1)));
         for (List<String> row : rows) {
-            if (!row.getFirst().equals("unreadable")) {
+            if (row.getFirst().equals("interface")) {
+                if (coversInterfaces) {
+                    interfaces.put(row.get(1), SysctlFiles.normal(row.get(2)));
+                }
+            } else if (!row.getFirst().equals("unreadable")) {
                 (row.getFirst().equals("key") ? running : related).put(row.get(1), SysctlFiles.normal(row.get(2)));
                 if (row.get(3).equals("ro")) {
                     readOnly.add(row.get(1));
@@ -81,7 +87,12 @@ final class SysctlFix {
                 return Remedy.refused("the check names no value to set", "add 'equals' or 'one_of' to the check");
             }
             Observation found = deviation.found().get();
-            (found.context().isEmpty() ? now : atBoot).put(SysctlFiles.path(found.name()), wanted.get());
+            if (!interfaces.isEmpty() && !wanted.get().equals("0")) {
+                return Remedy.refused("the fix can only turn the parameter off on the interfaces", "set it manually");
+            }
+            if (!interfaces.containsKey(SysctlFiles.path(found.name()))) {
+                (found.context().isEmpty() ? now : atBoot).put(SysctlFiles.path(found.name()), wanted.get());
+            }
         }
         // With "persistent: false", a value that no file sets would be lost at the next boot.
         now.forEach((key, value) -> {
@@ -109,6 +120,41 @@ final class SysctlFix {
             }
             changes.add(apply(entry.getKey(), entry.getValue()));
         }
+        return interfaces.isEmpty() ? Remedy.steps(changes.toArray(Change[]::new)) : withInterfaces(changes);
+    }
+
+    /** Turns the parameter off on the interfaces. The file gets a glob, because their names can change. */
+    private Remedy withInterfaces(List<Change> changes) {
+        String all = running.keySet().iterator().next();
+        Optional<Remedy> refusal = refusal(all, "0")
+                .or(() -> interfaces.keySet().stream()
+                        .flatMap(key -> files.deciding(key).stream())
+                        .filter(line -> !line.value().orElse("0").equals("0") && (!line.isGlob() || isLater(line)))
+                        .findFirst()
+                        .map(SysctlFix::overriding));
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        String glob = all.replace("/all/", "/*/");
+        changes.add(new Change.EditFile(FILE, new Assign(glob, "0"), false));
+        Map<String, String> before = new LinkedHashMap<>(interfaces);
+        before.values().removeIf("0"::equals);
+        if (!before.isEmpty()) {
+            Map<String, String> after = new LinkedHashMap<>(before);
+            after.replaceAll((key, value) -> "0");
+            String names = Plural.list(
+                    before.keySet().stream().map(key -> key.split("/", -1)[3]).toList(), 5);
+            changes.add(new Change.Run(
+                            write(after),
+                            "set %s to 0 on %s".formatted(SysctlFiles.name(glob), names),
+                            new UndoScript("restore the previous values of " + SysctlFiles.name(glob), write(before))
+                                    .text(),
+                            List.of(),
+                            Duration.ofSeconds(30))
+                    .manual(before.keySet().stream()
+                            .map(key -> Shell.word(SysctlFiles.name(key) + "=0"))
+                            .collect(Collectors.joining(" ", "sysctl -w ", ""))));
+        }
         return Remedy.steps(changes.toArray(Change[]::new));
     }
 
@@ -128,12 +174,16 @@ final class SysctlFix {
     }
 
     private Optional<Remedy> overridden(String key) {
-        return files.naming(key)
-                .filter(line ->
-                        line.file().substring(line.file().lastIndexOf('/') + 1).compareTo(NAME) > 0)
-                .map(line -> Remedy.refused(
-                        "%s would override %s".formatted(line.place(), FILE),
-                        "change or remove the line in " + line.place()));
+        return files.naming(key).filter(SysctlFix::isLater).map(SysctlFix::overriding);
+    }
+
+    private static boolean isLater(SysctlFiles.Line line) {
+        return line.file().substring(line.file().lastIndexOf('/') + 1).compareTo(NAME) > 0;
+    }
+
+    private static Remedy overriding(SysctlFiles.Line line) {
+        return Remedy.refused(
+                "%s would override %s".formatted(line.place(), FILE), "change or remove the line in " + line.place());
     }
 
     private Optional<Remedy> refusal(String key, String value) {
@@ -187,6 +237,11 @@ final class SysctlFix {
             return refuse(
                     "%s = %s would remove the routes that this node has from router advertisements"
                             .formatted(name, value),
+                    "configure a static IPv6 address and gateway first; if no router should send them, find the sender, and set the value manually");
+        }
+        if (ignoresAdvertisements && !isForwarding && node.containsKey("configured")) {
+            return refuse(
+                    "%s is configured for router advertisements".formatted(node.get("configured")),
                     "configure a static IPv6 address and gateway first");
         }
         return Optional.empty();
@@ -223,10 +278,14 @@ final class SysctlFix {
             // Of a pair such as dirty_bytes and dirty_ratio, writing one sets the other to 0.
             before.values().removeIf("0"::equals);
         }
-        // Only what differs is written: a write to an interface's key detaches it from conf.default.
+        return write(before);
+    }
+
+    /** Only what differs is written: a write to an interface's key detaches it from conf.default. */
+    private static String write(Map<String, String> values) {
         return """
             for s in %s; do f=/proc/sys/${s%%%%=*}; v=${s#*=}
-            [ ! -e "$f" ] || [ "$(tr -s '\\t' ' ' <"$f")" = "$v" ] || printf '%%s\\n' "$v" >"$f" || exit; done""".formatted(before.entrySet().stream()
+            [ ! -e "$f" ] || [ "$(tr -s '\\t' ' ' <"$f")" = "$v" ] || printf '%%s\\n' "$v" >"$f" || exit; done""".formatted(values.entrySet().stream()
                 .map(entry -> Shell.quote(entry.getKey() + "=" + entry.getValue()))
                 .collect(Collectors.joining(" ")));
     }

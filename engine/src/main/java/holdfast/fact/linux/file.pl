@@ -1,4 +1,5 @@
-# Reads files. Each subject is "~" if age and size are needed, "+" (with content) or "-" (without), then an absolute path or glob.
+# Reads files. Each subject is "~" if age and size are needed, "+" (with content) or "-" (without), then an absolute path or glob,
+# or "sshd:KEYWORD". A leading "@" adds a field that says whether an ACL can grant access.
 # Row: path, type, mode, uid, gid, owner, group, age, size, link target, whether the path has a link, content or reason.
 # Given: secret_paths and secret_text.
 my (%user, %group, %linked, $visited);
@@ -54,6 +55,33 @@ sub expand {
     return map { length ? $_ : "/" } @found;
 }
 
+# The files that Include, HostKey or Banner name in a file of sshd and in those that it includes. sshd -T lists no
+# included files, and fails if the host keys are too open.
+sub sshd_paths {
+    my ($file, $paths, $in_match) = @_;
+    for my $line (split /\n/, slurp($file) // (is_missing() ? "" : die "$file: $!\n")) {
+        my ($keyword, $rest) = $line =~ /^\s*(include|hostkey|banner|match)[\s=]+(.*)/i or next;
+        $keyword = lc $keyword;
+        if ($keyword eq "match") { $in_match = $rest !~ /^all\s*\z/i; next }
+        my @names = map { s/^(["'])(.*)\1\z/$2/r } $rest =~ s/\s#.*//r =~ /("[^"]*"|'[^']*'|\S+)/g;
+        next if $keyword eq "banner" && !$in_match && $paths->{global_banner}++;
+        @names = grep { -f } map { expand(m{^/} ? $_ : "/etc/ssh/$_") } @names if $keyword eq "include";
+        for my $name (grep { m{^/} } @names) {
+            sshd_paths($name, $paths, $in_match) if !$paths->{$keyword}{$name}++ && $keyword eq "include";
+        }
+    }
+    return $paths;
+}
+
+# With an ACL, the group's bits are the most that its entries can grant. ls marks such a file with "+".
+sub has_acl {
+    my ($path, $mode) = @_;
+    return 0 if !($mode & oct 70);
+    my ($text, $status) = output("ls", "-ldLn", "--", $path);
+    die "the ACL of $path could not be read\n" if $status;
+    return $text =~ /^\S{10}\+/ ? 1 : 0;
+}
+
 sub has_link {
     my ($path) = @_;
     return 0 unless length $path;
@@ -80,7 +108,7 @@ sub content_of {
 }
 
 sub file_row {
-    my ($path, $is_measured, $with_content) = @_;
+    my ($path, $is_measured, $with_content, $with_acl) = @_;
     my @at = lstat $path or return is_missing() ? () : die "$path: $!\n";
     my $target = -l _ ? readlink $path : "";
     if (length $target) {
@@ -93,12 +121,14 @@ sub file_row {
         $path, $types{$mode >> 12}, $mode & 4095, $uid, $gid,
         $user{$uid} //= getpwuid($uid) // $uid, $group{$gid} //= getgrgid($gid) // $gid,
         $is_measured ? (time - $modified, $size) : (0, 0),
-        $target, has_link($path), $with_content ? content_of($path) : "!it was not read"
+        $target, has_link($path), $with_content ? content_of($path) : "!it was not read", $with_acl ? has_acl($path, $mode) : ()
     );
 }
 
 each_subject(sub {
-    my ($is_measured, $flag, $glob) = $_[0] =~ /^(~?)(.)(.*)/s;
+    my ($with_acl, $is_measured, $flag, $glob) = $_[0] =~ /^(\@?)(~?)(.)(.*)/s;
     $visited = 0;
-    file_row($_, $is_measured, $flag eq "+") for expand($glob);
+    my ($keyword) = $glob =~ /^sshd:(.*)/;
+    my @paths = $keyword ? sort keys %{ sshd_paths("/etc/ssh/sshd_config", {})->{ lc $keyword } // {} } : expand($glob);
+    file_row($_, $is_measured, $flag eq "+", $with_acl) for @paths;
 });

@@ -35,7 +35,8 @@ sub pam_stack {
         my ($number, $type, $control, $module) = @$rule;
         not_understood($file, $number) if !is_pam_rule($type, $control, $module);
         next if $only && $type ne $only && $type ne "\@include";
-        if ($control ne "include" && $control ne "substack") { push @stack, [$file, @$rule]; next }
+        push @stack, [$file, @$rule] if $control ne "include";
+        next if $control ne "include" && $control ne "substack";
         my $included = pam_file($module) // die "the file that $file:$number includes does not exist\n";
         die "$file:$number includes files more than 16 levels deep\n" if $depth >= 16;
         push @stack, pam_stack($included, $type eq "\@include" ? $only : $type, $depth + 1);
@@ -48,6 +49,7 @@ sub pam_modules {
     my (@entries, %before);
     for my $rule (pam_stack(pam_file($service) // return, "", 0)) {
         my ($file, $number, $type, $control, $path, @arguments) = @$rule;
+        next if $control eq "substack";
         my $module = $path =~ s{.*/}{}r;
         # The arguments of a program may be anything.
         my ($program) = grep { $arguments[$_] =~ m{^/} } 0 .. $#arguments - 1;
@@ -56,6 +58,29 @@ sub pam_modules {
         $before{$type} .= $before{$type} ? " $module" : $module;
     }
     return @entries;
+}
+
+sub module_paths {
+    my ($module) = @_;
+    return grep { -f } $module =~ m{^/} ? $module : map { ("/usr/lib/$_/$module", "/lib/$_/$module") }
+        "security", map { "$_/security" } grep { /-linux-/ } names_in("/usr/lib");
+}
+
+# The rules that run for "SERVICE/TYPE", with the arguments that change their result. "other" is used if there are none.
+sub service_rules {
+    my ($name) = @_;
+    my ($service, $wanted) = split m{/}, $name;
+    my %is_relevant = map { $_ => 1 } qw(nullok nullok_secure authfail authsucc deny trust use_authtok use_first_pass remember=0);
+    for my $file (grep { defined } map { pam_file($_) } $service, "other") {
+        my @entries;
+        for my $rule (pam_stack($file, $wanted, 0)) {
+            my ($place, $number, $type, $control, $path, @arguments) = @$rule;
+            my @known = grep { $is_relevant{$_} } @arguments;
+            push @entries, [undef, "rule", $place, $number, $type, "@known", $control, $path =~ s{.*/}{}r, module_paths($path) ? "installed" : "missing"];
+        }
+        return @entries if @entries;
+    }
+    die "PAM has no $wanted rule for $service\n";
 }
 
 # Each use of a module in any service, and its arguments.
@@ -110,7 +135,7 @@ sub faillock_settings {
 # The first line wins. The module reads the file since Linux-PAM 1.5.3, so not in Debian 12.
 sub pwhistory_settings {
     my ($file) = @_;
-    my @modules = grep { -f } map { ("/usr/lib/$_/security/pam_pwhistory.so", "/lib/$_/security/pam_pwhistory.so") } grep { /-linux-/ } names_in("/usr/lib");
+    my @modules = module_paths("pam_pwhistory.so");
     my @entries;
     if (@modules && index(slurp($modules[0]) // die("$modules[0]: $!\n"), "pwhistory.conf") >= 0) {
         @entries = ((map { [lc $_->[0], @$_[1 .. 5]] } reverse module_file($file)), [undef, "target", $file]);

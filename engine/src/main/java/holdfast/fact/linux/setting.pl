@@ -9,6 +9,7 @@ my %parsers = (
     faillock   => \&faillock_settings,
     pwhistory  => \&pwhistory_settings,
     pam        => \&pam_modules,
+    stack      => \&service_rules,
     sudoers    => \&sudoers_settings,
     colon      => \&colon_settings,
     sections   => \&section_settings,

@@ -13,6 +13,7 @@ import holdfast.testkit.ScriptNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -71,6 +72,48 @@ class SystemScriptsTest {
             return output;
         });
         assertThat(verdict).isInstanceOf(Verdict.Unknown.class);
+    }
+
+    @Test
+    void lastHardCoreLimitOfEachDomainCounts() {
+        node().file("/etc/security/limits.conf", "* hard core 100\nroot hard core unlimited\n@dev soft core 5\n")
+                .file("/etc/security/limits.d/99-cis.conf", "*\t-\tcore\t0 # none\n")
+                .file("/etc/security/limits.d/zz.conf.old", "* hard core 7\n");
+        String item = "{session: core, equals: 0}";
+        assertThat(run(new SessionFact(), item)).isInstanceOf(Verdict.Pass.class);
+        node().file("/etc/security/limits.d/10-a.conf", "ops hard core infinity\n");
+        assertThat(failure(run(new SessionFact(), item))).contains("of ops is unlimited", "10-a.conf:1");
+    }
+
+    @Test
+    void timeoutIsUnknownIfTheShellCannotBeIsolated() {
+        node().file("/etc/profile", "declare -rx TMOUT=900\n").program("unshare", "exit 1");
+        assertThat(run(new SessionFact(), "{session: timeout, at_most: 900}")).isInstanceOf(Verdict.Unknown.class);
+    }
+
+    @Test
+    void filesOfSshdAreFoundThroughIncludes() {
+        node().file("/etc/ssh/sshd_config", "Include extra/*.conf\nBanner @ROOT@/etc/issue.net\n")
+                .file("/etc/ssh/extra/a.conf", "hostkey=\"@ROOT@/etc/keys/a b\"\nBanner @ROOT@/etc/issue.nett\n")
+                .file("/etc/keys/a b", "")
+                .file("/etc/issue.net", "Notice");
+        assertThat(failure(run(new FileFact(), "{file: 'sshd:Include', exists: false}")))
+                .contains("extra/a.conf");
+        assertThat(failure(run(new FileFact(), "{file: 'sshd:HostKey', exists: false}")))
+                .contains("keys/a b");
+        assertThat(failure(run(new FileFact(), "{file: 'sshd:Banner', exists: true}")))
+                .contains("no file that sshd's Banner");
+    }
+
+    @Test
+    void aclCountsOnlyIfItsMaskGrantsAccess() throws IOException {
+        Path file = root.resolve("hashes");
+        node().file("/hashes", "").program("ls", "echo '-rw-r-----+ 1 0 42 0 Jan 1 00:00 hashes'");
+        String item = "{file: '%s', shared_by_acl: false}".formatted(file);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+        assertThat(failure(run(new FileFact(), item))).contains("is shared by acl");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        assertThat(run(new FileFact(), item)).isInstanceOf(Verdict.Pass.class);
     }
 
     @Test

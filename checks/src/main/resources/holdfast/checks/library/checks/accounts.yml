@@ -138,24 +138,17 @@
   advice: lock the password with passwd -l, unless the account is used for the web interface
 
 - id: cis.shell-timeout
-  title: Idle login shells end after at most 15 minutes
+  title: Users' idle login shells end after at most 15 minutes
   problem: Idle login shells stay open, or users can turn the timeout off
   severity: low
   tags: [accounts]
   why: An unattended shell keeps its privileges.
   require:
     - any:
-        - {file: /etc/profile, matches: &limit '^[^#\n]*\bTMOUT=[\x22\x27]?([1-9]\d?|[1-8]\d\d|900)\b'}
-        - {file: "/etc/profile.d/*.sh", where: {matches: *limit}, exists: true}
-    - any:
-        - {file: /etc/profile, matches: &readonly '^[^#\n]*\b(readonly|(declare|typeset)( +-[a-z]+)* +-[a-z]*r[a-z]*( +-[a-z]+)*) +TMOUT\b'}
-        - {file: "/etc/profile.d/*.sh", where: {matches: *readonly}, exists: true}
-    - any:
-        - {file: /etc/profile, matches: &exported '^[^#\n]*\b(export|(declare|typeset)( +-[a-z]+)* +-[a-z]*x[a-z]*( +-[a-z]+)*) +TMOUT\b'}
-        - {file: "/etc/profile.d/*.sh", where: {matches: *exported}, exists: true}
-    - file: [/etc/profile, /etc/bash.bashrc, "/etc/profile.d/*.sh"]
-      not_matches: '^[^#\n]*TMOUT=[\x22\x27]?(0|90[1-9]|9[1-9]\d|\d{4,})\b'
-      if_missing: pass
+        - {session: timeout, at_least: 1, if_missing: skip}
+        - {file: /etc/profile, matches: &timeout '^[^#\n]*\bTMOUT\b'}
+        - {file: "/etc/profile.d/*.sh", where: {matches: *timeout}, exists: true}
+    - {session: timeout, at_most: 900, readonly: true, exported: true, if_missing: pass}
   warning: shells in the web interface and in tmux also end after 15 idle minutes at the prompt, and bash scripts that they start wait no longer for input
   fix:
     # A second definition would print an error at every login, or would keep the first one from taking effect.
@@ -164,7 +157,10 @@
           /etc/profile /etc/profile.d/*.sh /etc/bash.bashrc /etc/skel) || exit
         printf '%s\n' "$found" | sed '\,^/etc/profile.d/holdfast-timeout.sh:,d'
       problem: these startup files already set or unset TMOUT
-      advice: "keep one definition in /etc/profile.d, or remove them all and run the fix again; the definition is: typeset -xr TMOUT=900"
+      advice: "keep one definition in a file of /etc/profile.d that all users can read, or remove them all and run the fix again; the definition is: typeset -xr TMOUT=900"
+    - unless_used: find /etc/profile.d -maxdepth 1 \( -name profile.d -o -name holdfast-timeout.sh \) ! -perm -004
+      problem: users cannot read
+      advice: make it readable with chmod a+rX
     - write: /etc/profile.d/holdfast-timeout.sh
       template: |
         # Written by holdfast for the check cis.shell-timeout.
@@ -221,7 +217,7 @@
   tags: [permissions]
   why: *files-why
   require:
-    - {file: /etc/shadow, owner: root, group: {one_of: [shadow, root]}, max_mode: "0640"}
+    - {file: /etc/shadow, owner: root, group: {one_of: [shadow, root]}, max_mode: "0640", shared_by_acl: false}
   fix: auto
 
 - id: cis.shadow-backup-permissions
@@ -231,7 +227,7 @@
   tags: [permissions]
   why: *files-why
   require:
-    - {file: /etc/shadow-, owner: root, group: {one_of: [shadow, root]}, max_mode: "0640", if_missing: pass}
+    - {file: /etc/shadow-, owner: root, group: {one_of: [shadow, root]}, max_mode: "0640", shared_by_acl: false, if_missing: pass}
   fix: auto
 
 - id: cis.gshadow-permissions
@@ -241,7 +237,7 @@
   tags: [permissions]
   why: *files-why
   require:
-    - {file: /etc/gshadow, owner: root, group: {one_of: [shadow, root]}, max_mode: "0640"}
+    - {file: /etc/gshadow, owner: root, group: {one_of: [shadow, root]}, max_mode: "0640", shared_by_acl: false}
   fix: auto
 
 - id: cis.gshadow-backup-permissions
@@ -251,7 +247,7 @@
   tags: [permissions]
   why: *files-why
   require:
-    - {file: /etc/gshadow-, owner: root, group: {one_of: [shadow, root]}, max_mode: "0640", if_missing: pass}
+    - {file: /etc/gshadow-, owner: root, group: {one_of: [shadow, root]}, max_mode: "0640", shared_by_acl: false, if_missing: pass}
   fix: auto
 
 - id: cis.shells-permissions

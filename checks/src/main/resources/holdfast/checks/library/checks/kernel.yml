@@ -281,7 +281,7 @@
   tags: [ip]
   why: &redirects-why A forged ICMP redirect changes a host's routes and can divert its traffic.
   require:
-    - {sysctl: net.ipv4.conf.all.send_redirects, equals: 0}
+    - {sysctl: net.ipv4.conf.all.send_redirects, interfaces: true, equals: 0}
   fix: auto
 
 - id: cis.ipv4-send-redirects-default
@@ -301,7 +301,7 @@
   tags: [ip]
   why: *redirects-why
   require:
-    - {sysctl: net.ipv4.conf.all.accept_redirects, equals: 0}
+    - {sysctl: net.ipv4.conf.all.accept_redirects, interfaces: true, equals: 0}
   fix: auto
 
 - id: cis.ipv4-accept-redirects-default
@@ -321,7 +321,7 @@
   tags: [ip]
   why: *redirects-why
   require:
-    - {sysctl: net.ipv4.conf.all.secure_redirects, equals: 0}
+    - {sysctl: net.ipv4.conf.all.secure_redirects, interfaces: true, equals: 0}
   fix: auto
 
 - id: cis.ipv4-gateway-redirects-default
@@ -381,7 +381,7 @@
   tags: [ip]
   why: *redirects-why
   require:
-    - {sysctl: net.ipv6.conf.all.accept_redirects, equals: 0, if_missing: skip}
+    - {sysctl: net.ipv6.conf.all.accept_redirects, interfaces: true, equals: 0, if_missing: skip}
   fix: auto
 
 - id: cis.ipv6-accept-redirects-default
@@ -421,13 +421,11 @@
   tags: [ip]
   why: &advertisements-why Any host on the link, including a guest, can advertise itself as the node's router.
   require:
-    - {sysctl: net.ipv6.conf.all.accept_ra, equals: 0, if_missing: skip}
+    - {sysctl: net.ipv6.conf.all.accept_ra, interfaces: true, equals: 0, if_missing: skip}
   deviation:
-    reason: the node gets IPv6 routes from router advertisements
+    reason: an interface is configured for router advertisements
     when:
-      - any:
-          - {routing: ipv6, autoconfigured: true}
-          - {file: /etc/network/interfaces, matches: '^\s*iface\s+\S+\s+inet6\s+(auto|dhcp)'}
+      - {routing: ipv6, advertisements: configured}
   fix: auto
 
 - id: cis.ipv6-router-advertisements-default
@@ -439,11 +437,9 @@
   require:
     - {sysctl: net.ipv6.conf.default.accept_ra, equals: 0, if_missing: skip}
   deviation:
-    reason: the node gets IPv6 routes from router advertisements
+    reason: an interface is configured for router advertisements
     when:
-      - any:
-          - {routing: ipv6, autoconfigured: true}
-          - {file: /etc/network/interfaces, matches: '^\s*iface\s+\S+\s+inet6\s+(auto|dhcp)'}
+      - {routing: ipv6, advertisements: configured}
   fix: auto
 
 - id: cis.ipv4-invalid-icmp

@@ -8,6 +8,7 @@
   why: &ssh-files-why These files decide who can log in, and identify the node.
   require:
     - {file: [/etc/ssh/sshd_config, "/etc/ssh/sshd_config.d/*.conf"], owner: root, group: root, max_mode: "0600", if_missing: pass}
+    - {file: "sshd:Include", where: {path: {not_matches: '^/etc/ssh/sshd_config\.d/[^/]*\.conf$'}}, owner: root, group: root, max_mode: "0600", if_missing: pass}
   fix: auto
 
 - id: cis.ssh-host-keys
@@ -18,6 +19,7 @@
   why: *ssh-files-why
   require:
     - {file: "/etc/ssh/ssh_host_*_key", owner: root, group: root, max_mode: "0600", if_missing: skip}
+    - {file: "sshd:HostKey", where: {path: {not_matches: '^/etc/ssh/ssh_host_[^/]*_key$|\.pub$'}}, owner: root, group: root, max_mode: "0600", if_missing: skip}
   fix: auto
 
 - id: cis.ssh-public-host-keys
@@ -38,10 +40,10 @@
   why: Without a list, every account with a key or password can log in.
   require:
     - any:
-        - {sshd: AllowUsers, exists: true}
-        - {sshd: AllowGroups, exists: true}
-        - {sshd: DenyUsers, exists: true}
-        - {sshd: DenyGroups, exists: true}
+        - {sshd: AllowUsers, not_matches: &everyone '^$|(^|\s)\??\*+(@(\*+|0\.0\.0\.0/0|::/0))?(\s|$)'}
+        - {sshd: AllowGroups, not_matches: *everyone}
+        - {sshd: DenyUsers, not_equals: ""}
+        - {sshd: DenyGroups, not_equals: ""}
   advice: set AllowUsers or AllowGroups; include root from the cluster members, the break-glass users and the account that holdfast uses
 
 - id: cis.sshd-banner
@@ -52,12 +54,18 @@
   why: A banner states the conditions of use.
   require:
     - any: [{sshd: Banner, equals: /etc/issue.net}, {sshd: Banner, matches: ^/}]
+    - any: [{file: "sshd:Banner", matches: '\S'}, {sshd: Banner, not_matches: ^/}]
   deviation:
     reason: before Proxmox VE 8.2, a banner breaks the insecure migration and replication of local disks
     when:
       - {package: libpve-storage-perl, max_version: 8.1.5}
   warning: the banner also appears in the task logs of migrations and replications
-  fix: auto
+  advice: set Banner in sshd_config to a file that exists and contains the notice, such as /etc/issue.net
+  fix:
+    - only_if: grep -q '[^[:space:]]' /etc/issue.net
+      problem: /etc/issue.net is missing or empty
+      advice: fix cis.banner-network first
+    - auto
 
 - id: cis.sshd-post-quantum
   title: SSH offers a post-quantum key exchange

@@ -6,12 +6,20 @@
   severity: low
   tags: [pam]
   why: su needs a shared password and does not log commands.
+  # A stack that cannot be followed makes the check unknown, because its fix could not be verified.
+  applies_to:
+    when:
+      - {pam: su, where: {enforced: true}, enforced: true, if_missing: pass}
   require:
-    - {setting: pam_wheel.so, in: pam/su, type: auth, control: {one_of: [required, requisite]}, arguments: {contains: use_uid, not_contains: [deny, trust]}}
+    - {setting: pam_wheel.so, in: pam/su, type: auth, arguments: {contains: use_uid, not_contains: [deny, trust]}}
+    - {pam: su, enforced: true, if_missing: pass}
   fix:
     - unless_used: mentions '^\s*-?auth\s.*pam_wheel\.so' /etc/pam.d/su
       problem: su already has a pam_wheel rule, which the fix does not change
       advice: "make it the only such rule, with the group that may use su: auth required pam_wheel.so use_uid group=GROUP"
+    - unless_used: mentions '^\s*-?auth\s+(sufficient|\[)(?!.*pam_rootok)' /etc/pam.d/su /etc/pam.d/su-l
+      problem: these rules can let a user past pam_wheel
+      advice: remove them, then run the fix again
     # Those who have used su, and every account if su is the only route to root.
     - unless_used: |
         all=$(people) && log=$(journalctl -q -o cat -t su) || exit
@@ -55,7 +63,8 @@
       - {package: libpam-pwquality, installed: true}
   require:
     - {setting: pam_pwquality.so, in: pam/common-password, type: password}
-  advice: pam-auth-update --enable pwquality
+    - {pam: quality, enforced: true, if_missing: pass}
+  advice: "put pam_pwquality before pam_unix, with the control requisite: pam-auth-update --enable pwquality"
 
 - id: cis.pam-pwquality-installed
   title: The password quality module is available
@@ -89,12 +98,16 @@
   severity: medium
   tags: [pam]
   why: &lockout-why A temporary lockout slows down password guessing. It does not affect root or SSH keys.
+  applies_to:
+    when:
+      - {pam: lockout, where: {enforced: true}, enforced: true, if_missing: pass}
   require:
     - {setting: pam_faillock.so, in: pam/common-auth, where: {arguments: {contains: preauth}}, exists: true}
     - {setting: pam_faillock.so, in: pam/common-auth, where: {arguments: {contains: authfail}}, exists: true}
     - {setting: pam_faillock.so, in: pam/common-account, exists: true}
     # Without a condition, every cron job of a user lifts that user's lock.
     - {file: /usr/share/pam-configs/holdfast-faillock-check, contains: pam_succeed_if.so, if_missing: pass}
+    - {pam: lockout, enforced: true, if_missing: pass}
   warning: >-
     unless faillock.conf sets otherwise, three wrong passwords, also at the web interface, lock any account but root,
     including a break-glass user. The account can then use its password neither for logins nor for sudo.
@@ -113,6 +126,11 @@
         done
       problem: these profiles were turned off with pam-auth-update
       advice: "enable them again, or waive the check: pam-auth-update --enable PROFILE"
+    - unless_used: |
+        mentions '^\s*-?auth\s.*pam_(unix|permit)\.so' /etc/pam.d/login /etc/pam.d/sshd /etc/pam.d/proxmox-ve-auth || exit
+        [ -e /usr/share/pam-configs/holdfast-faillock-check ] || mentions '^\s*-?auth\s.*pam_faillock\.so' /etc/pam.d/common-auth
+      problem: these rules would bypass or repeat the lockout that the fix adds
+      advice: remove them and run the fix again, or put pam_faillock.so preauth before pam_unix.so, and authfail directly after it
     - write: /usr/share/pam-configs/holdfast-faillock-check
       template: |
         Name: Deny locked accounts (holdfast)
@@ -145,93 +163,102 @@
     - &update {reload: umask 022; DEBIAN_FRONTEND=noninteractive pam-auth-update --package}
 
 - id: cis.lockout-attempts
-  title: An account is locked after at most five wrong passwords
+  title: The lockout is set to at most five wrong passwords
   problem: The lockout is not active, or allows more than five attempts
   severity: low
   tags: [pam]
   why: *lockout-why
   require:
     - {setting: deny, in: faillock, at_most: 5}
+    - {pam: lockout, enforced: true, if_missing: pass}
   fix: auto
 
 - id: cis.lockout-time
-  title: A lockout lasts at least 15 minutes
+  title: The lockout is set to last at least 15 minutes
   problem: The lockout is not active, or lasts less than 15 minutes
   severity: low
   tags: [pam]
   why: *lockout-why
   require:
     - {setting: unlock_time, in: faillock, at_least: 900}
+    - {pam: lockout, enforced: true, if_missing: pass}
   fix: auto
 
 - id: cis.password-difference
-  title: A new password differs in at least two characters
+  title: The quality rules require two changed characters
   problem: A new password can be almost the old one
   severity: low
   tags: [pam]
   why: *quality-why
   require:
     - {setting: difok, in: pwquality, at_least: 2}
+    - {pam: quality, enforced: true, if_missing: pass}
   fix: auto
 
 - id: cis.password-length
-  title: Passwords have at least 14 characters
+  title: The quality rules require at least 14 characters
   problem: Passwords can be shorter than 14 characters
   severity: low
   tags: [pam]
   why: *quality-why
   require:
     - {setting: minlen, in: pwquality, at_least: 14}
+    - {pam: quality, enforced: true, if_missing: pass}
   fix: auto
 
 - id: cis.password-repeats
-  title: Passwords repeat a character at most three times
+  title: The quality rules allow at most three repeated characters
   problem: Passwords can consist of repeated characters
   severity: low
   tags: [pam]
   why: *quality-why
   require:
     - {setting: maxrepeat, in: pwquality, at_most: 3}
+    - {pam: quality, enforced: true, if_missing: pass}
   fix: auto
 
 - id: cis.password-sequences
-  title: Passwords contain no long sequences such as 1234
+  title: The quality rules forbid long sequences such as 1234
   problem: Passwords can contain long sequences
   severity: low
   tags: [pam]
   why: *quality-why
   require:
     - {setting: maxsequence, in: pwquality, at_most: 3}
+    - {pam: quality, enforced: true, if_missing: pass}
   fix: auto
 
 - id: cis.password-dictionary
-  title: Passwords are compared with a dictionary
+  title: The quality rules include a dictionary check
   problem: Passwords are not compared with a dictionary
   severity: low
   tags: [pam]
   why: *quality-why
   require:
     - {setting: dictcheck, in: pwquality, at_least: 1}
+    - {pam: quality, enforced: true, if_missing: pass}
   fix: auto
 
 - id: cis.password-enforced
-  title: Weak passwords are rejected
+  title: The quality rules are set to reject weak passwords
   problem: Weak passwords only cause a warning
   severity: low
   tags: [pam]
   why: *quality-why
   require:
     - {setting: enforcing, in: pwquality, at_least: 1}
+    - {pam: quality, enforced: true, if_missing: pass}
   fix: auto
 
 - id: cis.password-root
-  title: The password rules also apply to root
+  title: The quality rules are set to apply to root
   problem: Root can set weak passwords
   severity: low
   tags: [pam]
   why: *quality-why
   require:
     - {setting: enforce_for_root, in: pwquality, equals: "yes"}
+    - {pam: quality, enforced: true, if_missing: pass}
   fix: auto
 
 - id: cis.pam-pwhistory
@@ -240,14 +267,21 @@
   severity: low
   tags: [pam]
   why: &history-why An old password may have been disclosed.
+  applies_to:
+    when:
+      - {pam: history, where: {enforced: true}, enforced: true, if_missing: pass}
   require:
     - {setting: pam_pwhistory.so, in: pam/common-password, type: password}
+    - {pam: history, enforced: true, if_missing: pass}
   warning: passwd and chpasswd reject an account's current and earlier passwords, also for root, so a script that sets the same password again fails
   fix:
     - *managed
     - only_if: "! grep -qsx holdfast-pwhistory /var/lib/pam/seen"
       problem: the profile holdfast-pwhistory was turned off with pam-auth-update
       advice: "enable it again, or waive the check: pam-auth-update --enable holdfast-pwhistory"
+    - unless_used: mentions '^\s*-?password\s.*pam_pwhistory\.so' /etc/pam.d/common-password && mentions '^\s*-?password\s.*pam_unix\.so' /etc/pam.d/passwd /etc/pam.d/chpasswd
+      problem: these rules would bypass or repeat the history check that the fix adds
+      advice: remove them and run the fix again, or put pam_pwhistory.so before pam_unix.so, with the control requisite
     - write: /usr/share/pam-configs/holdfast-pwhistory
       template: |
         Name: Reject old passwords (holdfast)
@@ -276,6 +310,7 @@
       - {setting: pam_pwhistory.so, in: pam/common-password, exists: true}
   require:
     - {setting: remember, in: pwhistory, at_least: 24}
+    - {pam: history, enforced: true, if_missing: pass}
   advice: add remember=24 to the arguments of pam_pwhistory
 
 - id: cis.history-root
@@ -289,6 +324,7 @@
       - {setting: pam_pwhistory.so, in: pam/common-password, exists: true}
   require:
     - {setting: enforce_for_root, in: pwhistory, equals: "yes"}
+    - {pam: history, enforced: true, if_missing: pass}
   advice: add enforce_for_root to the arguments of pam_pwhistory
 
 - id: cis.history-token
@@ -317,14 +353,24 @@
   severity: medium
   tags: [pam]
   why: An account whose password is removed would be open at the console and in the web interface.
+  applies_to:
+    when:
+      - {pam: empty-passwords, where: {enforced: true}, enforced: true, if_missing: pass}
   require:
-    - {setting: pam_unix.so, in: pam/common-auth, arguments: {not_contains: nullok}, if_missing: skip}
+    - {setting: pam_unix.so, in: pam/common-auth, arguments: {not_contains: [nullok, nullok_secure]}, if_missing: skip}
+    - {pam: empty-passwords, where: {accepted_in: {not_equals: /etc/pam.d/common-auth}}, enforced: true, if_missing: pass}
   fix:
-    - only_if: grep -qE '^\s*auth.*pam_unix\.so.*\snullok\b' /etc/pam.d/common-auth
-      problem: nullok is set in an included file or on a continued line
+    - only_if: grep -qE '^\s*auth.*pam_unix\.so.*\snullok(_secure)?\b' /etc/pam.d/common-auth
+      problem: the rule that accepts empty passwords is in another file or on a continued line
       advice: remove nullok from the pam_unix rule that the finding names
+    - unless_used: mentions '^\s*-?auth\s.*pam_(unix\.so.*\snullok|permit\.so)' /etc/pam.d/login /etc/pam.d/sshd /etc/pam.d/proxmox-ve-auth /etc/pam.d/su /etc/pam.d/su-l /etc/pam.d/sudo
+      problem: these rules also accept empty passwords
+      advice: remove nullok or the rule, then run the fix again
     - ends: logins with an empty password
       for: awk -F':' '$2 == "" { print $1 }' /etc/passwd /etc/shadow
+    - only_if: "! grep -qE '^\\s*auth.*pam_unix\\.so.*\\snullok_secure' /etc/pam.d/common-auth"
+      problem: pam_unix has the former argument nullok_secure, which the fix does not change
+      advice: remove nullok_secure from the pam_unix rule in /etc/pam.d/common-auth
     - name: remove nullok from pam_unix in /etc/pam.d/common-auth
       run: sed -i -E '/^\s*auth.*pam_unix\.so/s/\snullok\b//g' /etc/pam.d/common-auth
       undo: sed -i -E '/^\s*auth.*pam_unix\.so/{/nullok/!s/pam_unix\.so/& nullok/}' /etc/pam.d/common-auth
@@ -359,3 +405,13 @@
     - {setting: ENCRYPT_METHOD, in: login.defs, one_of: [YESCRYPT, SHA512]}
   warning: an upgrade may prompt whether to keep the edited configuration files of Debian packages, such as /etc/login.defs and /etc/issue.net; keep them, or run the fix again afterwards
   fix: auto
+
+- id: cis.stored-hashes
+  title: Stored passwords are hashed with yescrypt or SHA-512
+  problem: A stored password has a weaker hash
+  severity: low
+  tags: [pam]
+  why: *hash-why
+  require:
+    - {accounts: users, where: {password: set}, password_algorithm: {one_of: [yescrypt, gost-yescrypt, scrypt, bcrypt, sha512]}, if_missing: pass}
+  advice: set the password again with passwd, because the web interface and pveum passwd store a SHA-256 hash

@@ -222,7 +222,9 @@
   require:
     - {unit: rsync.service, active: false}
     - any: [{unit: rsync.service, enabled: false}, {file: /etc/rsyncd.conf, exists: false}]
-  advice: systemctl disable --now rsync
+    - {listening: tcp/873, exists: false}
+    - {listening: "*", where: {program: rsync, port: {not_equals: 873}}, exists: false}
+  advice: "stop the unit or inetd entry that starts it, usually with: systemctl disable --now rsync"
 
 - id: cis.mail-local
   title: The mail server accepts local connections only

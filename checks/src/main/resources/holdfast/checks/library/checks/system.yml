@@ -358,7 +358,7 @@
   fix: auto
 
 - id: cis.core-limit
-  title: Login sessions write no core dumps
+  title: Users' login sessions write no core dumps
   problem: Login sessions can write core dumps
   severity: low
   why: &core-why A core dump can contain passwords, keys and the memory of guests.
@@ -367,15 +367,25 @@
         - {file: /etc/security/limits.conf, matches: &core '^\s*\*\s+(hard|-)\s+core\s+0\s*(#.*)?$'}
         - {file: "/etc/security/limits.d/*.conf", where: {matches: *core}, exists: true}
     - any:
+        - {session: core, where: {domain: "*", equals: 0}, equals: 0, if_missing: skip}
         - {file: [/etc/security/limits.conf, "/etc/security/limits.d/*.conf"], not_matches: &dumps '^\s*\*\s+(hard|-)\s+core\s+[^0\s]', if_missing: pass}
         # The last file wins. Debian 13 allows core dumps in 10-coredump-debian.conf.
         - all:
             - {file: "/etc/security/limits.d/[a-z]*.conf", where: {matches: *core}, exists: true}
             - {file: "/etc/security/limits.d/[a-z]*.conf", not_matches: *dumps}
+    - {session: core, where: {domain: {not_equals: "*"}}, equals: 0, if_missing: pass}
+    - {setting: pam_limits.so, in: pam/sshd, exists: true}
+    - {setting: pam_limits.so, in: pam/login, exists: true}
   fix:
     - unless_used: mentions '^\s*\*\s+(hard|-)\s+core\s+[^0\s]' /etc/security/limits.d/[a-z]*.conf
       problem: these lines allow core dumps for all users
       advice: remove them and run the fix again, or waive the check for this node
+    - unless_used: mentions '^\s*(?!root\s)[^*\s]\S*\s+(-\s*$|(hard|-)\s+core\s+[^0\s])' /etc/security/limits.conf /etc/security/limits.d/*.conf
+      problem: these lines allow core dumps for a user or group
+      advice: remove them and run the fix again, or waive the check for this node
+    - only_if: grep -qE '^\s*session\s.*pam_limits\.so' /etc/pam.d/common-session || ! grep -LE '^\s*session\s.*pam_limits\.so' /etc/pam.d/sshd /etc/pam.d/login | grep -q .
+      problem: the PAM service sshd or login does not apply limits
+      advice: "add this rule to its file in /etc/pam.d: session required pam_limits.so"
     - write: /etc/security/limits.d/holdfast-core.conf
       template: |
         # Written by holdfast for the check cis.core-limit.
@@ -414,11 +424,31 @@
   vars: {cis_banner: Authorized use only. Activity may be logged and reported.}
   require:
     - file: /etc/motd
-      not_matches: '(?i)debian|\\[mrsv]'
+      not_matches: &details '(?i)debian|proxmox|pve-manager|-pve\b|\bPVE +v?\d|GNU/Linux|\b(linux|kernel)\b.*\d\.\d|\b(bookworm|trixie)\b|\\[mrsv]'
       if_missing: pass
       template: "${cis_banner}"
+    - {file: ["/etc/motd.d/*", "/run/motd.d/*", "/usr/lib/motd.d/*"], where: {type: file}, not_matches: *details, if_missing: pass}
+    # pam_motd runs these scripts at every login, and shows their output from /run/motd.dynamic.
+    - file: "/etc/update-motd.d/*"
+      where: &script {type: file, path: {matches: '/[\w-]+$'}, min_mode: "0100", matches: '^[^#\n]*\b(uname +-\w*[arsv]|pveversion|lsb_release|os-release|(neo|fast|screen)fetch)'}
+      max_mode: "0666"
+      if_missing: pass
+    - any:
+        - {file: /run/motd.dynamic, not_matches: *details, if_missing: pass}
+        - {file: "/etc/update-motd.d/*", where: *script, min_mode: "0100", if_missing: skip}
   warning: &replaced a banner fix replaces the entire text of its file with vars.cis_banner; --diff shows what it removes
-  fix: auto
+  advice: remove the details from the file; /run/motd.dynamic is the output of the scripts in /etc/update-motd.d
+  fix:
+    - unless_used: |
+        for script in /etc/update-motd.d/*; do
+          case ${script##*/} in *.*) continue ;; esac
+          [ ! -x "$script" ] || grep -qE '^[^#]*\b(uname +-\w*[arsv]|pveversion|lsb_release|os-release|(neo|fast|screen)fetch)' "$script" ||
+            ! grep -qiE '^[^#]*(debian|proxmox|/proc/version|osrelease|hostnamectl)' "$script" || echo "$script"
+        done
+      problem: these scripts may also print system details
+      advice: change them or turn them off with chmod -x, then run the fix again
+    - auto
+    - reload: rm -f /run/motd.dynamic
 
 - id: cis.banner-motd-permissions
   title: Permissions of /etc/motd are at most 0644
@@ -439,9 +469,10 @@
   vars: {cis_banner: Authorized use only. Activity may be logged and reported.}
   require:
     - file: /etc/issue
-      not_matches: '(?i)debian|\\[mrsv]'
+      not_matches: *details
       matches: '\S'
       template: "${cis_banner}"
+    - {file: "/etc/issue.d/*.issue", not_matches: *details, if_missing: pass}
   deviation:
     reason: pvebanner rewrites /etc/issue at every boot with the address of the web interface
     when:
@@ -468,7 +499,7 @@
   vars: {cis_banner: Authorized use only. Activity may be logged and reported.}
   require:
     - file: /etc/issue.net
-      not_matches: '(?i)debian|\\[mrsv]'
+      not_matches: *details
       matches: '\S'
       template: "${cis_banner}"
   warning:

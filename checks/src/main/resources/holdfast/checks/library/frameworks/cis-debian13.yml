@@ -339,7 +339,7 @@ controls:
     reason: Root is exempt, because an expired password would block the logins between members.
     checks: [cis.password-age-default, cis.password-age]
   "5.4.1.3": [cis.password-warning]
-  "5.4.1.4": [cis.password-hash]
+  "5.4.1.4": [cis.password-hash, cis.stored-hashes]
   "5.4.1.5":
     status: deviation
     title: Inactivity lock for all accounts
