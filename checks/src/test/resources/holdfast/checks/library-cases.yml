@@ -38,6 +38,7 @@ cis.banner-motd:
   - {then: fail, given: [*no-motd, *no-parts, *no-script, {file: /run/motd.dynamic, content: "Linux pve1 6.8.12-9"}]}
 
 cis.banner-network:
+  - {then: fail, given: [{file: /etc/issue.net, content: "Proxmox VE 9.1, Linux 6.17"}]}
   - {then: pass, given: [{file: /etc/issue.net, content: 'Authorized use of \n only'}]}
   - {then: pass, given: [{file: /etc/issue.net, content: 'pve.example.com: authorized use only, see policy 4.2'}]}
   - {then: fail, given: [{file: /etc/issue.net, content: 'Welcome to Proxmox VE 8.4.21'}]}
@@ -52,6 +53,7 @@ cis.banner-console:
   - {then: fail, given: [*issue, {unit: pvebanner.service, enabled: false}]}
 
 cis.rsyslog-file-mode:
+  - {then: pass, given: [{unit: rsyslog.service, active: true, enabled: true}, {file: /etc/rsyslog.conf, content: "module(load=\"builtin:omfile\" fileCreateMode=\"0640\")"}, {file: "/etc/rsyslog.d/*.conf", exists: false}]}
   - {then: pass, given: [&on {unit: rsyslog.service, active: true}, &mode {file: /etc/rsyslog.conf, content: "$FileCreateMode 0640"}, &no-rules {file: "/etc/rsyslog.d/*.conf", exists: false}]}
   - {then: pass, given: [*on, {file: /etc/rsyslog.conf, content: "# $FileCreateMode 0644"}, {file: "/etc/rsyslog.d/*.conf", content: "$filecreatemode 0600"}]}
   - {then: fail, given: [*on, {file: /etc/rsyslog.conf, content: "$FileCreateMode 0644"}, *no-rules]}

@@ -26,6 +26,7 @@ final class ProbeSubjects {
             Map.entry("fact.mount", "mounts"),
             Map.entry("fact.package", "installed packages"),
             Map.entry("fact.search", "the permissions of all local files"),
+            Map.entry("fact.session", "the limits of a login session"),
             Map.entry("fact.sysctl", "kernel parameters"),
             Map.entry("fact.unit", "systemd units"),
             Map.entry("firewall", "the firewall"),

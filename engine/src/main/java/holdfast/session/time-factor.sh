@@ -1,4 +1,4 @@
-# timeout [OPTION VALUE]... SECONDS COMMAND...: multiplies whole seconds by $HOLDFAST_TIME_FACTOR.
+# timeout [OPTION VALUE]... SECONDS COMMAND...: multiplies SECONDS, if it is an integer, by $HOLDFAST_TIME_FACTOR.
 # shellcheck shell=sh
 timeout() {
     case $1 in

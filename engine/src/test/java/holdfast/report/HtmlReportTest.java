@@ -139,7 +139,7 @@ class HtmlReportTest {
         Document page = page(ReportSamples.reported());
         assertThat(page.select("h1").text())
                 .isEqualTo(
-                        "7 failures on 3 of 4 nodes and 1 cluster (highest severity: critical); 1 of 4 nodes could not be checked");
+                        "7 failures on 3 of 4 nodes and 1 cluster (highest severity: critical); 11 unknown results; 1 of 4 nodes could not be checked");
         assertThat(page.select(".alarm").text()).contains("1 failure has an expired waiver");
         assertThat(page.select("header").text())
                 .contains(

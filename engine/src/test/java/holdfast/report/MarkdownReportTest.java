@@ -35,7 +35,7 @@ final class MarkdownReportTest {
     @Test
     void failuresAreListedMostSevereFirst() {
         String text = MarkdownReport.render(ReportSamples.reported());
-        assertThat(text).startsWith("## holdfast: 7 checks failed\n");
+        assertThat(text).startsWith("## holdfast: 7 checks failed, 11 unknown\n");
         assertThat(text)
                 .containsSubsequence(
                         "### Changes (12)",

@@ -1,6 +1,7 @@
 # The value of "tests:" for the checks in library/checks/accounts.yml.
 
 cis.password-age-default:
+  - {then: fail, given: [{setting: PASS_MAX_DAYS, in: login.defs, value: 0}]}
   - {then: pass, given: [{setting: PASS_MAX_DAYS, in: login.defs, value: 365}]}
   - {then: pass, given: [{setting: PASS_MAX_DAYS, in: login.defs, value: 90}]}
   - {then: fail, given: [{setting: PASS_MAX_DAYS, in: login.defs, value: 99999}]}

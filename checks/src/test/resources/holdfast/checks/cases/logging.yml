@@ -27,6 +27,8 @@ cis.rsyslog-service:
   - {then: skip, given: [{unit: rsyslog.service, active: false, enabled: false}]}
 
 cis.log-permissions:
+  - {then: fail, given: [{file: ["/var/log/*", "/var/log/*/*"], path: /var/log/btmp, type: file, mode: "0666"}]}
+  - {then: fail, given: [{file: ["/var/log/*", "/var/log/*/*"], path: /var/log/apt/history.log, type: file, mode: "0666"}]}
   - {then: pass, given: [{file: ["/var/log/*", "/var/log/*/*"], path: /var/log/auth.log, type: file, mode: "0640"}]}
   - {then: pass, given: [{file: ["/var/log/*", "/var/log/*/*"], path: /var/log/wtmp, type: file, mode: "0664"}]}
   - {then: pass, given: [{file: ["/var/log/*", "/var/log/*/*"], path: /var/log/pve, type: directory, mode: "0755"}]}

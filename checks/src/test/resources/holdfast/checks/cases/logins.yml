@@ -68,6 +68,7 @@ cis.sudo-terminal:
   - {then: fail, given: [{package: sudo, installed: true}, {setting: use_pty, in: sudoers, value: "no"}]}
 
 cis.sudo-log:
+  - {then: fail, given: [{package: sudo, installed: true}, {setting: logfile, in: sudoers, value: /dev/null}]}
   - {then: pass, given: [{package: sudo, installed: true}, {setting: logfile, in: sudoers, value: /var/log/sudo/commands.log}]}
   - {then: fail, given: [{package: sudo, installed: true}, {setting: logfile, in: sudoers, exists: false}]}
 

@@ -34,6 +34,7 @@ cis.unix-history:
   - {then: fail, given: [{setting: pam_unix.so, in: pam/common-password, arguments: [obscure, yescrypt, "remember=5"]}]}
 
 cis.unix-hash:
+  - {then: fail, given: [{setting: pam_unix.so, in: pam/common-password, arguments: [obscure, yescrypt, md5]}]}
   - {then: pass, given: [{setting: pam_unix.so, in: pam/common-password, arguments: [obscure, yescrypt]}]}
   - {then: pass, given: [{setting: pam_unix.so, in: pam/common-password, arguments: [sha512, "rounds=65536"]}]}
   - {then: fail, given: [{setting: pam_unix.so, in: pam/common-password, arguments: [obscure, md5]}]}

@@ -78,7 +78,10 @@ public final class FileFact implements Fact<Rows> {
 
     @Override
     public String shownBy(Query query) {
-        return (query.attributes().contains("content") ? "cat " : "stat -L ") + query.subject();
+        return (query.attributes().contains("content")
+                        ? "cat "
+                        : query.attributes().contains("shared_by_acl") ? "getfacl " : "stat -L ")
+                + query.subject().replaceFirst("^sshd:(.*)", "the files of $1 in sshd_config");
     }
 
     @Override

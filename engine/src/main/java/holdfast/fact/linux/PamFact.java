@@ -162,7 +162,7 @@ public final class PamFact implements Fact<Rows> {
         };
     }
 
-    /** The files that show the stacks on a node. */
+    @Override
     public String shownBy(Query query) {
         return "grep %s /etc/pam.d/*".formatted(protection(query).type());
     }

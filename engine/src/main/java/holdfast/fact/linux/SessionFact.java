@@ -78,7 +78,7 @@ public final class SessionFact implements Fact<Rows> {
                 .from("set in " + row.get(2));
     }
 
-    /** The command that shows the value on a node. */
+    @Override
     public String shownBy(Query query) {
         return query.subject().equals(TIMEOUT)
                 ? "bash -lic 'declare -p TMOUT', as a user other than root"

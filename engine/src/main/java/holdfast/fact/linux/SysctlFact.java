@@ -103,7 +103,8 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
 
     @Override
     public String shownBy(Query query) {
-        return "sysctl " + query.subject();
+        return "sysctl " + query.subject()
+                + (query.option("interfaces").isPresent() ? ", and the same key of each interface" : "");
     }
 
     @Override

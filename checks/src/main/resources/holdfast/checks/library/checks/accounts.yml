@@ -7,7 +7,7 @@
   tags: [accounts]
   why: &expiry-why A password that never expires stays valid after it is stolen.
   require:
-    - {setting: PASS_MAX_DAYS, in: login.defs, at_most: 365}
+    - {setting: PASS_MAX_DAYS, in: login.defs, at_most: 365, not_equals: 0}
   warning: &conffiles an upgrade may prompt whether to keep the edited configuration files of Debian packages, such as /etc/login.defs and /etc/issue.net; keep them, or run the fix again afterwards
   fix: auto
 
@@ -114,7 +114,7 @@
   why: A user who can place a program in the path can run code as root.
   require:
     - {file: [/usr/local/sbin, /usr/local/bin, /usr/sbin, /usr/bin], type: directory, owner: root, max_mode: "2755"}
-    - {setting: ENV_SUPATH, in: login.defs, not_matches: '[=:]($|[^/])|^[^/=]+(:|/|$)|^:', if_missing: pass}
+    - {setting: ENV_SUPATH, in: login.defs, not_matches: {pattern: '[=:]($|[^/])|^[^/=]+(:|/|$)|^:', meaning: 'an empty or relative directory'}, if_missing: pass}
   advice: make root the owner, remove write access for others, and keep only absolute paths in ENV_SUPATH
 
 - id: cis.system-shells
@@ -146,7 +146,7 @@
   require:
     - any:
         - {session: timeout, at_least: 1, if_missing: skip}
-        - {file: /etc/profile, matches: &timeout '^[^#\n]*\bTMOUT\b'}
+        - {file: /etc/profile, matches: &timeout {pattern: '^[^#\n]*\bTMOUT\b', meaning: 'a line about TMOUT'}}
         - {file: "/etc/profile.d/*.sh", where: {matches: *timeout}, exists: true}
     - {session: timeout, at_most: 900, readonly: true, exported: true, if_missing: pass}
   warning: shells in the web interface and in tmux also end after 15 idle minutes at the prompt, and bash scripts that they start wait no longer for input

@@ -133,7 +133,7 @@
   deviation:
     reason: corosync uses SCTP as its transport
     when:
-      - {file: /etc/corosync/corosync.conf, matches: '^\s*knet_transport:\s*sctp'}
+      - {file: /etc/corosync/corosync.conf, matches: {pattern: '^\s*knet_transport:\s*sctp', meaning: 'a link that uses SCTP'}}
   fix: auto
 
 - id: cis.module-tipc

@@ -193,10 +193,10 @@
       - {unit: rsyslog.service, active: true}
   require:
     - any:
-        - {file: /etc/rsyslog.conf, matches: &private '(?i)^\s*\$FileCreateMode\s+0[0246][04]0\b'}
+        - {file: /etc/rsyslog.conf, matches: &private {pattern: '(?i)^[^#\n]*FileCreateMode[\s="]+0[0246][04]0\b', meaning: 'a FileCreateMode of at most 0640'}}
         - {file: "/etc/rsyslog.d/*.conf", where: {matches: *private}, exists: true}
     - file: [/etc/rsyslog.conf, "/etc/rsyslog.d/*.conf"]
-      not_matches: '(?i)^[^#\n]*FileCreateMode[\s="]+0(\d\d[1-7]|\d[123567]\d)'
+      not_matches: {pattern: '(?i)^[^#\n]*FileCreateMode[\s="]+0(\d\d[1-7]|\d[123567]\d)', meaning: 'a FileCreateMode that gives others access'}
       if_missing: pass
   advice: set $FileCreateMode 0640 in /etc/rsyslog.conf
 
@@ -211,7 +211,7 @@
       - {unit: rsyslog.service, active: true}
   require:
     - {listening: "*", where: {program: rsyslogd, loopback: false, port: {at_most: 32767}}, exists: false}
-    - {file: [/etc/rsyslog.conf, "/etc/rsyslog.d/*.conf"], not_matches: '(?i)^[^#\n]*(load|type)[\s="]+im(p?tcp|udp|relp)\b', if_missing: pass}
+    - {file: [/etc/rsyslog.conf, "/etc/rsyslog.d/*.conf"], not_matches: {pattern: '(?i)^[^#\n]*(load|type)[\s="]+im(p?tcp|udp|relp)\b', meaning: 'an input from the network'}, if_missing: pass}
   advice: remove the imudp and imtcp inputs from the rsyslog configuration
 
 - id: cis.log-permissions
@@ -222,9 +222,10 @@
   why: *private-why
   require:
     - file: ["/var/log/*", "/var/log/*/*"]
-      where: {type: file, path: {not_matches: '^/var/log/(apt/|wtmp|btmp|lastlog|README)'}}
+      where: {type: file, path: {not_matches: &public {pattern: '^/var/log/(apt/|wtmp|btmp|lastlog|README)', meaning: 'the name of a log that Debian keeps public'}}}
       max_mode: "0640"
       if_missing: pass
+    - {file: ["/var/log/*", "/var/log/*/*"], where: {type: file, path: {matches: *public}}, max_mode: "0664", if_missing: pass}
   advice: unless a log collector reads them as another user, run chmod o-rwx on the files, and set create 0640 for them in /etc/logrotate.d so that the mode is kept
 
 - id: cis.aide

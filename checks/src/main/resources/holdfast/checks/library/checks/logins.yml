@@ -8,7 +8,7 @@
   why: &ssh-files-why These files decide who can log in, and identify the node.
   require:
     - {file: [/etc/ssh/sshd_config, "/etc/ssh/sshd_config.d/*.conf"], owner: root, group: root, max_mode: "0600", if_missing: pass}
-    - {file: "sshd:Include", where: {path: {not_matches: '^/etc/ssh/sshd_config\.d/[^/]*\.conf$'}}, owner: root, group: root, max_mode: "0600", if_missing: pass}
+    - {file: "sshd:Include", where: {path: {not_matches: {pattern: '^/etc/ssh/sshd_config\.d/[^/]*\.conf$', meaning: 'a name in sshd_config.d'}}}, owner: root, group: root, max_mode: "0600", if_missing: pass}
   fix: auto
 
 - id: cis.ssh-host-keys
@@ -19,7 +19,7 @@
   why: *ssh-files-why
   require:
     - {file: "/etc/ssh/ssh_host_*_key", owner: root, group: root, max_mode: "0600", if_missing: skip}
-    - {file: "sshd:HostKey", where: {path: {not_matches: '^/etc/ssh/ssh_host_[^/]*_key$|\.pub$'}}, owner: root, group: root, max_mode: "0600", if_missing: skip}
+    - {file: "sshd:HostKey", where: {path: {not_matches: {pattern: '^/etc/ssh/ssh_host_[^/]*_key$|\.pub$', meaning: 'the name of a default or public host key'}}}, owner: root, group: root, max_mode: "0600", if_missing: skip}
   fix: auto
 
 - id: cis.ssh-public-host-keys
@@ -40,7 +40,7 @@
   why: Without a list, every account with a key or password can log in.
   require:
     - any:
-        - {sshd: AllowUsers, not_matches: &everyone '^$|(^|\s)\??\*+(@(\*+|0\.0\.0\.0/0|::/0))?(\s|$)'}
+        - {sshd: AllowUsers, not_matches: &everyone {pattern: '^$|(^|\s)\??\*+(@(\*+|0\.0\.0\.0/0|::/0))?(\s|$)', meaning: 'an entry for everyone'}}
         - {sshd: AllowGroups, not_matches: *everyone}
         - {sshd: DenyUsers, not_equals: ""}
         - {sshd: DenyGroups, not_equals: ""}
@@ -53,8 +53,8 @@
   tags: [sshd]
   why: A banner states the conditions of use.
   require:
-    - any: [{sshd: Banner, equals: /etc/issue.net}, {sshd: Banner, matches: ^/}]
-    - any: [{file: "sshd:Banner", matches: '\S'}, {sshd: Banner, not_matches: ^/}]
+    - any: [{sshd: Banner, equals: /etc/issue.net}, {sshd: Banner, matches: {pattern: '^/', meaning: 'an absolute path'}}]
+    - any: [{file: "sshd:Banner", matches: {pattern: '\S', meaning: 'any text'}}, {sshd: Banner, not_matches: {pattern: '^/', meaning: 'an absolute path'}}]
   deviation:
     reason: before Proxmox VE 8.2, a banner breaks the insecure migration and replication of local disks
     when:
@@ -74,7 +74,7 @@
   tags: [sshd]
   why: Recorded sessions could be decrypted by a future quantum computer.
   require:
-    - {sshd: KexAlgorithms, matches: 'mlkem768x25519|sntrup761x25519'}
+    - {sshd: KexAlgorithms, matches: {pattern: 'mlkem768x25519|sntrup761x25519', meaning: 'a post-quantum key exchange'}}
   advice: add mlkem768x25519-sha256 and sntrup761x25519-sha512 to KexAlgorithms
 
 - id: cis.sshd-keepalive
@@ -163,7 +163,7 @@
   require:
     - any:
         - {sshd: MaxStartups, equals: "10:30:60"}
-        - {sshd: MaxStartups, matches: '^([1-9]|10):([3-9]\d|100):([1-5]?\d|60)$'}
+        - {sshd: MaxStartups, matches: {pattern: '^([1-9]|10):([3-9]\d|100):([1-5]?\d|60)$', meaning: 'limits of at most 10:30:60'}}
   fix: auto
 
 - id: cis.sshd-empty-passwords
@@ -238,7 +238,7 @@
     when:
       - {package: sudo, installed: true}
   require:
-    - any: [{setting: logfile, in: sudoers, equals: /var/log/sudo.log}, {setting: logfile, in: sudoers, matches: ^/}]
+    - any: [{setting: logfile, in: sudoers, equals: /var/log/sudo.log}, {setting: logfile, in: sudoers, matches: {pattern: '^/', meaning: 'an absolute path'}, not_equals: /dev/null}]
   fix:
     - auto
     - write: /etc/logrotate.d/holdfast-sudo

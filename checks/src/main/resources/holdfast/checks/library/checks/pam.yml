@@ -344,7 +344,7 @@
   tags: [pam]
   why: *token-why
   require:
-    - {setting: pam_unix.so, in: pam/common-password, where: {earlier_modules: {matches: 'pam_pw(quality|history)'}}, arguments: {contains: use_authtok}, if_missing: skip}
+    - {setting: pam_unix.so, in: pam/common-password, where: {earlier_modules: {matches: {pattern: 'pam_pw(quality|history)', meaning: 'pam_pwquality or pam_pwhistory'}}}, arguments: {contains: use_authtok}, if_missing: skip}
   advice: add use_authtok to the arguments of pam_unix in common-password
 
 - id: cis.pam-nullok
@@ -382,7 +382,7 @@
   tags: [pam]
   why: pam_unix stores old passwords with a weak hash. pam_pwhistory does not.
   require:
-    - {setting: pam_unix.so, in: pam/common-password, arguments: {not_matches: 'remember='}, if_missing: skip}
+    - {setting: pam_unix.so, in: pam/common-password, arguments: {not_matches: {pattern: 'remember=', meaning: 'the option remember'}}, if_missing: skip}
   advice: remove remember= from the arguments of pam_unix
 
 - id: cis.unix-hash
@@ -392,7 +392,7 @@
   tags: [pam]
   why: &hash-why A slow hash makes stolen password files harder to crack.
   require:
-    - {setting: pam_unix.so, in: pam/common-password, arguments: {matches: '\b(yescrypt|sha512)\b'}, if_missing: skip}
+    - {setting: pam_unix.so, in: pam/common-password, arguments: {matches: {pattern: '\b(yescrypt|sha512)\b', meaning: 'yescrypt or sha512'}, not_contains: [md5, bigcrypt, sha256, blowfish]}, if_missing: skip}
   advice: add yescrypt to the arguments of pam_unix in common-password
 
 - id: cis.password-hash

@@ -311,7 +311,7 @@
     when:
       - {package: systemd-timesyncd, installed: true}
   require:
-    - {setting: NTP, in: timesyncd, matches: '\S'}
+    - {setting: NTP, in: timesyncd, matches: {pattern: '\S', meaning: 'any text'}}
   advice: set NTP in /etc/systemd/timesyncd.conf, or install chrony as Proxmox VE recommends
 
 - id: cis.timesyncd-service
@@ -449,7 +449,7 @@
     - {file: /etc/cron.allow, owner: root, group: {one_of: [crontab, root]}, max_mode: "0640", template: "root"}
     - {file: /etc/cron.deny, owner: root, group: {one_of: [crontab, root]}, max_mode: "0640", if_missing: pass}
     # crontab reads the list with this group, and refuses every user but root if it cannot.
-    - {file: /etc/cron.allow, where: {matches: &others '^\s*([^#r\s]|r[^o]|ro[^o]|roo[^t]|root\S)'}, group: crontab, min_mode: "0040", if_missing: pass}
+    - {file: /etc/cron.allow, where: {matches: &others {pattern: '^\s*([^#r\s]|r[^o]|ro[^o]|roo[^t]|root\S)', meaning: 'a user other than root'}}, group: crontab, min_mode: "0040", if_missing: pass}
   fix:
     - unless_used: |
         [ -e /etc/cron.allow ] || for file in /var/spool/cron/crontabs/*; do

@@ -364,11 +364,11 @@
   why: &core-why A core dump can contain passwords, keys and the memory of guests.
   require:
     - any:
-        - {file: /etc/security/limits.conf, matches: &core '^\s*\*\s+(hard|-)\s+core\s+0\s*(#.*)?$'}
+        - {file: /etc/security/limits.conf, matches: &core {pattern: '^\s*\*\s+(hard|-)\s+core\s+0\s*(#.*)?$', meaning: 'a hard core limit of 0 for all users'}}
         - {file: "/etc/security/limits.d/*.conf", where: {matches: *core}, exists: true}
     - any:
         - {session: core, where: {domain: "*", equals: 0}, equals: 0, if_missing: skip}
-        - {file: [/etc/security/limits.conf, "/etc/security/limits.d/*.conf"], not_matches: &dumps '^\s*\*\s+(hard|-)\s+core\s+[^0\s]', if_missing: pass}
+        - {file: [/etc/security/limits.conf, "/etc/security/limits.d/*.conf"], not_matches: &dumps {pattern: '^\s*\*\s+(hard|-)\s+core\s+[^0\s]', meaning: 'a hard core limit above 0 for all users'}, if_missing: pass}
         # The last file wins. Debian 13 allows core dumps in 10-coredump-debian.conf.
         - all:
             - {file: "/etc/security/limits.d/[a-z]*.conf", where: {matches: *core}, exists: true}
@@ -424,13 +424,13 @@
   vars: {cis_banner: Authorized use only. Activity may be logged and reported.}
   require:
     - file: /etc/motd
-      not_matches: &details '(?i)debian|proxmox|pve-manager|-pve\b|\bPVE +v?\d|GNU/Linux|\b(linux|kernel)\b.*\d\.\d|\b(bookworm|trixie)\b|\\[mrsv]'
+      not_matches: &details {pattern: '(?i)debian|proxmox|pve-manager|-pve\b|\bPVE +v?\d|GNU/Linux|\b(linux|kernel)\b.*\d\.\d|\b(bookworm|trixie)\b|\\[mrsv]', meaning: 'a name or version of the system'}
       if_missing: pass
       template: "${cis_banner}"
     - {file: ["/etc/motd.d/*", "/run/motd.d/*", "/usr/lib/motd.d/*"], where: {type: file}, not_matches: *details, if_missing: pass}
     # pam_motd runs these scripts at every login, and shows their output from /run/motd.dynamic.
     - file: "/etc/update-motd.d/*"
-      where: &script {type: file, path: {matches: '/[\w-]+$'}, min_mode: "0100", matches: '^[^#\n]*\b(uname +-\w*[arsv]|pveversion|lsb_release|os-release|(neo|fast|screen)fetch)'}
+      where: &script {type: file, path: {matches: {pattern: '/[\w-]+$', meaning: 'a name that run-parts runs'}}, min_mode: "0100", matches: {pattern: '^[^#\n]*\b(uname +-\w*[arsv]|pveversion|lsb_release|os-release|(neo|fast|screen)fetch)', meaning: 'a command that prints system details'}}
       max_mode: "0666"
       if_missing: pass
     - any:
@@ -470,7 +470,7 @@
   require:
     - file: /etc/issue
       not_matches: *details
-      matches: '\S'
+      matches: {pattern: '\S', meaning: 'any text'}
       template: "${cis_banner}"
     - {file: "/etc/issue.d/*.issue", not_matches: *details, if_missing: pass}
   deviation:
@@ -500,7 +500,7 @@
   require:
     - file: /etc/issue.net
       not_matches: *details
-      matches: '\S'
+      matches: {pattern: '\S', meaning: 'any text'}
       template: "${cis_banner}"
   warning:
     - *replaced
