@@ -164,4 +164,15 @@ class InitTest extends OwnState {
             assertThat(cluster.node(1).commands()).isEmpty();
         }
     }
+
+    @Test
+    void baselineWithTimeoutIsNotApproved() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
+            cluster.node(1).hangClusterFiles();
+            Invocation made = init(cluster, "--yes");
+            assertThat(made.out() + made.err())
+                    .contains("baseline not approved: ", " timed out, and would appear as drift", "--time-factor");
+            assertThat(made.code()).isEqualTo(3);
+        }
+    }
 }

@@ -55,7 +55,7 @@ sub own_login {
     }
     return "untested" if !@sshd || (split " ", needed("/proc/uptime"))[0] - $started > 600;
     for my $pause (0, 1, 2) {
-        sleep $pause;
+        sleep $pause * ($ENV{HOLDFAST_TIME_FACTOR} // 1);
         my ($text, $status) = output("journalctl", "-q", "--no-pager", "-o", "cat", "-r", "-n", "1000", "PRIORITY=6", @sshd);
         return "recorded" if $text =~ /^Accepted /m;
         give_up("journalctl ended with status $status") if $status;

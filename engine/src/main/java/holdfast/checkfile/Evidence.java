@@ -50,17 +50,18 @@ final class Evidence {
                     .distinct()
                     .toList();
             shown = shown.evidence(
-                    line(requirement, names, same.getKey()),
+                    line(requirement, names, same.getKey(), byValues.size() == 1),
                     origins.isEmpty() ? source : source + "; " + Plural.list(origins, 2));
         }
         return byValues.size() > LINES ? shown.evidence("further items with other values", source) : shown;
     }
 
-    /** The values come last, so fewer names are shown if the line would be cut. */
-    private static String line(Requirement<?> requirement, List<String> names, String values) {
-        if (requirement.fact().takesShell()
-                && requirement.query().option("json").isEmpty()) {
-            return "the command: " + values;
+    /** The values come last, so the names are left out if the line would be cut. */
+    private static String line(Requirement<?> requirement, List<String> names, String values, boolean areAll) {
+        if (requirement.fact().takesShell()) {
+            // The names of its items are keys from the output.
+            String path = requirement.query().option("json").map(" at "::concat).orElse("");
+            return "the command%s: %s".formatted(path, values);
         }
         String subject = requirement.query().subject();
         if (names.size() == 1
@@ -69,11 +70,14 @@ final class Evidence {
                 && isSetting(requirement)) {
             return subject + " " + values;
         }
-        int count = NAMES;
-        while (count > 1 && Plural.list(names, count).length() + values.length() > LENGTH) {
-            count--;
+        // The number and the names of many items, such as log files, change between scans.
+        String listed = String.join(", ", names);
+        boolean fits = names.size() == 1 || (names.size() <= NAMES && listed.length() + values.length() <= LENGTH);
+        if (fits) {
+            return listed + ": " + values;
         }
-        return Plural.list(names, count) + ": " + values;
+        return (areAll ? "every item of " : "some items of ") + requirement.subject() + requirement.filterText(false)
+                + ": " + values;
     }
 
     private static boolean isSetting(Requirement<?> requirement) {

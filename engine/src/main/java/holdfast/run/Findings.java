@@ -36,7 +36,8 @@ final class Findings {
 
     private static final DateTimeFormatter AS_OF = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm");
 
-    private static final Pattern TIMEOUT = Pattern.compile("timed out|exit status 124");
+    private static final Pattern TIMEOUT = Pattern.compile(
+            "timed out|exit (status|code) 124|storage .*did not respond|no response within|took too long");
 
     private static final int EVIDENCE = 40;
     private static final int CACHE_SIZE = 2000;

@@ -91,4 +91,25 @@ class EvidenceTest {
                 .hasSizeLessThan(215)
                 .endsWith("(source)");
     }
+
+    @Test
+    void keysOfJsonOutputAreNotShown() throws IOException {
+        Files.writeString(root.resolve("keys"), "{\"hunter2\": {\"enabled\": true}}");
+        assertThat(run("{command: cat @/keys, json: '*.enabled', equals: true}"))
+                .isInstanceOfSatisfying(
+                        Verdict.Pass.class,
+                        pass -> assertThat(pass.evidence().toString() + pass.because())
+                                .contains("the command at *.enabled: ")
+                                .doesNotContain("hunter2"));
+    }
+
+    @Test
+    void numberOfMatchingFilesIsNotShown() throws IOException {
+        for (int i = 0; i < 7; i++) {
+            Files.copy(root.resolve("a"), root.resolve("log." + i));
+        }
+        Verdict before = run("{file: '@/log.*', max_mode: '0640'}");
+        Files.copy(root.resolve("a"), root.resolve("log.7"));
+        assertThat(before).isInstanceOf(Verdict.Pass.class).isEqualTo(run("{file: '@/log.*', max_mode: '0640'}"));
+    }
 }

@@ -6,7 +6,7 @@ import json, sys
 sys.path.append("/usr/lib/python3/dist-packages")
 import rados
 try:
-    ceph = rados.Rados(conffile="/etc/pve/ceph.conf", conf={"client_mount_timeout": "4", "rados_mon_op_timeout": "4"})
+    ceph = rados.Rados(conffile="/etc/pve/ceph.conf", conf={"client_mount_timeout": sys.argv[1], "rados_mon_op_timeout": sys.argv[1]})
     ceph.connect()
     def query(**command):
         status, result, error = ceph.mon_command(json.dumps(dict(command, format="json")), b"")
@@ -32,7 +32,7 @@ if (defined $hosts) {
     my @own = glob "/var/lib/ceph/mon/ceph-*/keyring";
     my $listens = join("", map { slurp("/proc/net/$_") // "" } "tcp", "tcp6") =~ /^\s*\d+: \w+:(?:0CE4|1A85) \S+ 0A /m;
     section("monitors", (@sections || @addresses) . " " . (!@own ? "none" : $listens ? "running" : "stopped"));
-    my ($text, $status) = output("python3", "-I", "-S", "-c", $query);
+    my ($text, $status) = output("python3", "-I", "-S", "-c", $query, 4 * ($ENV{HOLDFAST_TIME_FACTOR} // 1));
     my ($health, $pools) = $text =~ /^=(.*)/mg;
     if (defined $pools) {
         section("health", $health);

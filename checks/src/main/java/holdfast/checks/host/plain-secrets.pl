@@ -1,7 +1,7 @@
 # Searches scripts, snippets, cron jobs, shell histories and logs for the secrets of live API tokens. Only a token's id and
 # a file's name are printed. Given: sections.pl, etc-pve.pl.
 # The search has a long time limit, which a hung /etc/pve must not use up.
-alarm 8;
+alarm 8 * ($ENV{HOLDFAST_TIME_FACTOR} // 1);
 mounted();
 inputs("/etc/pve/priv/token.cfg", "/etc/pve/user.cfg");
 my $users = needed("/etc/pve/user.cfg");

@@ -661,4 +661,14 @@ final class FixTest extends OwnState {
             assertThat(Program.of(cluster).run("history", run.id()).code()).isEqualTo(2);
         }
     }
+
+    @Test
+    void timeFactorScalesOnlyDefaultRollbackTimer() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(1).withDemoFaults()) {
+            Map.of("3", 180, "10", 300, "10 --confirm-timeout 20", 20).forEach((options, seconds) -> {
+                Invocation plan = dry(cluster, ("--checks sshd.root-login --time-factor " + options).split(" ", -1));
+                assertThat(plan.out().replaceAll("\\s+", " ")).contains("rolls back after %d s".formatted(seconds));
+            });
+        }
+    }
 }

@@ -218,4 +218,11 @@ final class ScheduleTest {
                 .startsWith("0 * * * * ")
                 .contains("flock -n \"$HOME/.holdfast-scan.lock\" timeout 7200 /bin/true scan -i " + inventory);
     }
+
+    @Test
+    void timeFactorScalesOnlyDefaultTimeLimit() {
+        String[] scan = {"-i", inventory.toString(), "--time-factor", "3"};
+        assertThat(print("", scan).out()).contains("TimeoutStartSec=21600\n", "--time-factor 3");
+        assertThat(print("--time-limit 1h", scan).out()).contains("TimeoutStartSec=3600\n");
+    }
 }

@@ -170,6 +170,7 @@ final class SettingsReaderTest {
                 "forks: many | :1:8: forks expects 1 to 1000, not \"many\"",
                 "forks: 0 | :1:8: forks expects 1 to 1000, not \"0\"",
                 "forks: '2000' | :1:8: forks expects 1 to 1000, not \"2000\"",
+                "time_factor: 11 | :1:14: time_factor expects 1 to 10, not \"11\"",
                 "inventory: | :1:1",
                 "inventory: {a: b} | not a map",
                 "[a, b] | expected one setting per line, such as \"inventory: fleet.yml\", but found a list",

@@ -80,7 +80,7 @@ public final class FileFact implements Fact<Rows> {
     public String shownBy(Query query) {
         return (query.attributes().contains("content")
                         ? "cat "
-                        : query.attributes().contains("shared_by_acl") ? "getfacl " : "stat -L ")
+                        : query.attributes().contains("shared_by_acl") ? "ls -ldL " : "stat -L ")
                 + query.subject().replaceFirst("^sshd:(.*)", "the files of $1 in sshd_config");
     }
 

@@ -1,6 +1,7 @@
 # Runs commands, a few at a time. Each subject is a time limit in seconds, a space, and shell text.
 # Row: exit status, standard output, standard error.
-my ($parallel, $last_start, $most) = (8, time + 30, 65_536);
+my $factor = $ENV{HOLDFAST_TIME_FACTOR} // 1;
+my ($parallel, $last_start, $most) = (8, time + 30 * $factor, 65_536);
 my @waiting = @ARGV;
 my %running;
 
@@ -19,6 +20,7 @@ sub print_results {
 sub start_command {
     my ($subject) = @_;
     my ($limit, $command) = split / /, $subject, 2;
+    $limit *= $factor;
     pipe(my $out, my $child_out) or give_up("cannot create a pipe: $!");
     pipe(my $err, my $child_err) or give_up("cannot create a pipe: $!");
     my $pid = fork() // give_up("cannot fork: $!");

@@ -14,7 +14,7 @@ sub text_of {
 # Only bash can evaluate its startup files. They may log or announce a login, so it runs unprivileged, without a network,
 # without the sockets in /run, and without any directory that it could leave a file in.
 my $sandbox = <<'END';
-for d in /run /tmp /var/tmp /var/spool /dev/shm; do [ ! -d $d ] || mount -n -t tmpfs -o size=1m none $d || exit; done
+for d in /run /tmp /var/log /var/tmp /var/spool /dev/shm; do [ ! -d $d ] || mount -n -t tmpfs -o size=1m none $d || exit; done
 cd / && setpriv --reuid=65534 --regid=65534 --clear-groups --no-new-privs --reset-env \
     env SHELL=/bin/bash TERM=dumb SSH_TTY=/dev/null \
     bash -lic 'set +u; builtin printf "\ntimeout:%s:%s\n" "${TMOUT@a}" "$TMOUT"' </dev/null 2>/dev/null
