@@ -166,9 +166,12 @@ class InitTest extends OwnState {
     }
 
     @Test
-    void baselineWithTimeoutIsNotApproved() throws IOException {
+    void baselineWithTimeoutIsNotApproved() throws IOException, InterruptedException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
-            cluster.node(1).hangClusterFiles();
+            // The stand-in for chronyc waits for a writer.
+            String pipe = directory.resolve("pipe").toString();
+            assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+            cluster.node(1).without("/state/chrony-sources").link("/state/chrony-sources", pipe);
             Invocation made = init(cluster, "--yes");
             assertThat(made.out() + made.err())
                     .contains("baseline not approved: ", " timed out, and would appear as drift", "--time-factor");
