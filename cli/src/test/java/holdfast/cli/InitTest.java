@@ -169,9 +169,10 @@ class InitTest extends OwnState {
     void baselineWithTimeoutIsNotApproved() throws IOException, InterruptedException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             // The stand-in for chronyc waits for a writer.
-            String pipe = directory.resolve("pipe").toString();
-            assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
-            cluster.node(1).without("/state/chrony-sources").link("/state/chrony-sources", pipe);
+            Path pipe = cluster.directory().resolve("pve1/state/chrony-sources");
+            Files.delete(pipe);
+            assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                    .isZero();
             Invocation made = init(cluster, "--yes");
             assertThat(made.out() + made.err())
                     .contains("baseline not approved: ", " timed out, and would appear as drift", "--time-factor");

@@ -41,6 +41,13 @@ public record Sections(Map<String, Section> all) {
         public boolean ok() {
             return exit == 0;
         }
+
+        /** Returns why the command failed: a timeout, or the first line of its output. */
+        public String error() {
+            return exit == 124
+                    ? "timed out"
+                    : text.lines().filter(line -> !line.isBlank()).findFirst().orElse("no output");
+        }
     }
 
     public Sections {
@@ -121,12 +128,7 @@ public record Sections(Map<String, Section> all) {
             return Reading.unknown("%s does not exist", name);
         }
         if (!section.ok()) {
-            String first = section.text()
-                    .lines()
-                    .filter(line -> !line.isBlank())
-                    .findFirst()
-                    .orElse("no output");
-            return Reading.unknown("%s: %s (exit status %d)", name, first, section.exit());
+            return Reading.unknown("%s: %s (exit status %d)", name, section.error(), section.exit());
         }
         return Reading.known(section.text());
     }

@@ -54,8 +54,7 @@ public record NodeFacts(String hostname, String os, String kernel, Map<String, S
         // dpkg-query exits with 1 when one of several packages is unknown; the others are listed all the same. With
         // any other status it could not read its database, which does not mean that nothing is installed.
         if (listed.exit() > 1) {
-            throw new IllegalArgumentException(
-                    "dpkg-query: " + listed.text().lines().findFirst().orElse("no output"));
+            throw new IllegalArgumentException("dpkg-query: " + listed.error());
         }
         for (String line : listed.text().lines().toList()) {
             Matcher present = PRESENT.matcher(line);

@@ -76,14 +76,16 @@ public record Assessment(String family, List<Compliance> versions, Map<String, S
         Score score = score();
         int nodes =
                 versions.stream().mapToInt(version -> version.nodes().size()).sum();
-        return "%s on %s (%d of %d control results passed)"
+        long unknown = score.count(ControlStatus.UNKNOWN);
+        return "%s on %s (%d of %d control results passed%s)"
                 .formatted(
                         score.text(isPartial()),
                         unassessed.isEmpty()
                                 ? Plural.count(nodes, "node")
                                 : nodes + " of " + Plural.count(nodes + unassessed.size(), "node"),
                         score.count(ControlStatus.PASS),
-                        score.scored());
+                        score.scored(),
+                        unknown == 0 ? "" : ", %d unknown".formatted(unknown));
     }
 
     /** Returns the score of a part of the fleet, which the nodes without a result do not affect. */

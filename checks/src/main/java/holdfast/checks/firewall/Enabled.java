@@ -223,9 +223,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
                         ? rules.nftablesChains()
                         : section.text().contains("No such file or directory")
                                 ? Reading.known(ProxmoxChains.NONE)
-                                : Reading.<ProxmoxChains>unknown(
-                                        "nft: %s",
-                                        section.text().lines().findFirst().orElse("no output")))
+                                : Reading.<ProxmoxChains>unknown("nft: %s", section.error()))
                 .orElse(Reading.unknown("nft is not installed"));
     }
 

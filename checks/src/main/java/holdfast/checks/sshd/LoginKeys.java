@@ -141,8 +141,7 @@ record LoginKeys(
                 logins,
                 Optional.of(required(sections, "fingerprints"))
                         .filter(section -> !section.ok() || !section.text().isEmpty())
-                        .map(section -> "ssh-keygen failed: "
-                                + section.text().lines().findFirst().orElse("no output")),
+                        .map(section -> "ssh-keygen failed: " + section.error()),
                 accounts.ok()
                         && files.containsKey(AUTHORITIES)
                         && Stream.of(accounts.text().split(" ")).allMatch(files::containsKey));

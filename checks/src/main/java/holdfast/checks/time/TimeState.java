@@ -340,12 +340,7 @@ record TimeState(
     }
 
     private static Reading<DaemonStatus> noResponse(String tool, Sections.Section section) {
-        String firstLine = section.text()
-                .lines()
-                .filter(line -> !line.isBlank())
-                .findFirst()
-                .orElse("no output");
-        return Reading.unknown("%s: %s", tool, firstLine);
+        return Reading.unknown("%s: %s", tool, section.error());
     }
 
     private static Optional<String> value(String text, String key) {

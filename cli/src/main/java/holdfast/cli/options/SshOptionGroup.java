@@ -106,7 +106,8 @@ public final class SshOptionGroup {
             names = "--time-factor",
             paramLabel = "N",
             description = "Multiply the time limits for reading and verifying a slow node by N, 1 to 10 (default: 1)")
-    int timeFactor = 1;
+    @Nullable
+    Integer timeFactor;
 
     private final Environment environment;
 
@@ -244,7 +245,7 @@ public final class SshOptionGroup {
         askBecomePassword |= other.askBecomePassword;
         askPassword |= other.askPassword;
         timeout = timeout == TIMEOUT ? other.timeout : timeout;
-        timeFactor = timeFactor == 1 ? other.timeFactor : timeFactor;
+        timeFactor = timeFactor == null ? other.timeFactor : timeFactor;
     }
 
     /** Resolves relative paths against this directory. */
@@ -338,13 +339,19 @@ public final class SshOptionGroup {
         if (timeout != TIMEOUT) {
             arguments.addAll(List.of("--timeout", Integer.toString(timeout)));
         }
-        if (timeFactor != 1) {
+        if (timeFactor != null) {
             arguments.addAll(List.of("--time-factor", Integer.toString(timeFactor)));
         }
         return arguments;
     }
 
     public TimeFactor timeFactor() {
+        if (timeFactor == null) {
+            return Settings.ofProcess()
+                    .get(SettingKey.TIME_FACTOR)
+                    .map(setting -> new TimeFactor(Integer.parseInt(setting.value())))
+                    .orElse(TimeFactor.NONE);
+        }
         if (timeFactor < 1 || timeFactor > TimeFactor.MAX) {
             throw new UsageError("--time-factor must be 1 to %d, not %d".formatted(TimeFactor.MAX, timeFactor));
         }

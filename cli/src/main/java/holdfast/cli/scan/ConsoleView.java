@@ -513,6 +513,12 @@ public final class ConsoleView {
                         Plural.count(run.nodes().size(), "node"),
                         String.join(", ", parts),
                         String.format(Locale.ROOT, "%.1f", seconds)));
+        long results = run.findings()
+                .filter(finding -> finding.status() == Finding.Status.UNKNOWN)
+                .count();
+        if (results > 0 && failing + clusters > 0) {
+            out.println("  %s, so there may be further failures".formatted(Plural.count(results, "unknown result")));
+        }
     }
 
     /**

@@ -8,6 +8,7 @@ import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,13 @@ final class SettingsTest {
             assertThat(scan.code()).as(scan.output()).isZero();
             assertThat(scan.output()).contains("1 node: 1 clean");
             assertThat(start("config").output()).contains(cluster.inventory() + "", "config.yml:1");
+
+            cluster.withDemoFaults();
+            Files.writeString(config.resolve("config.yml"), "time_factor: 4\n", StandardOpenOption.APPEND);
+            assertThat(start("fix", "--check", "-u", "ops", "-b", "--checks", "sshd.root-login")
+                            .output()
+                            .replaceAll("\\s+", " "))
+                    .contains("rolls back after 240 s");
         }
     }
 
