@@ -151,7 +151,11 @@ public record LogPath(Map<String, List<String>> rows, String login, boolean disc
 
     /** sshd, sudo and PAM log at the levels info and notice. */
     private Optional<Gap> levelGap(String key, String receiver) {
-        return gap(key, "[0-5]|emerg|alert|crit|err|warning|notice", "keeps logins from " + receiver, "info");
+        return gap(
+                key,
+                "[0-5]|emerg|alert|crit|err|warning|notice",
+                "discards logins before they reach " + receiver,
+                "info");
     }
 
     private Optional<Gap> gap(String key, String faulty, String effect, String wanted) {

@@ -223,9 +223,10 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                 .actual(texts.getFirst())
                 .evidence(texts)
                 .advice(lost.stream()
-                        .map(route -> route.bypassesMatchers()
-                                ? "set notification-mode to notification-system in the backup job, or in /etc/vzdump.conf"
-                                : "in Datacenter > Notifications, add a matcher whose only rule is the severity error")
+                        .map(
+                                route -> route.bypassesMatchers()
+                                        ? "set notification-mode to notification-system in the backup job, or in /etc/vzdump.conf"
+                                        : "in Datacenter > Notifications, add a matcher for the severity error, with an enabled target and no other rule")
                         .distinct()
                         .toArray(String[]::new));
     }

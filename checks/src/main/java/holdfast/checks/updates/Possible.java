@@ -245,7 +245,7 @@ public final class Possible implements Check.OfNode<Possible.Facts> {
                                                                                 : ""))
                                                         .orElse("the 100 of installed packages")),
                                 Severity.HIGH,
-                                "remove the default release or the pin, or make it cover this repository too: grep -riE 'Default-Release|^Pin' /etc/apt"))
+                                "remove or correct the default release or the pin; to find it: grep -riE 'Default-Release|^Pin' /etc/apt"))
                 .toList();
     }
 
