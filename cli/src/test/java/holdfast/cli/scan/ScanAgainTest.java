@@ -41,7 +41,7 @@ final class ScanAgainTest extends OwnState {
             SimulatedNode node = cluster.node(1).record();
             JsonNode first = finding(cluster);
             assertThat(first.get("status").asString()).isEqualTo("pass");
-            assertThat(first.get("evidence")).isEmpty();
+            assertThat(first.get("evidence").toString()).contains("PasswordAuthentication no", "sshd -T");
             assertThat(last(node).line()).contains("gzip");
             assertThat(last(node).printed()).contains(SSHD_LINE);
 
