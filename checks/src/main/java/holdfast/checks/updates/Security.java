@@ -13,6 +13,7 @@ import holdfast.checks.updates.Apt.Update;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.text.Plural;
+import holdfast.text.Shell;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -30,6 +31,9 @@ import java.util.stream.Stream;
         since = 2,
         references = {"Proxmox VE Administration Guide, System Software Updates", "apt-cache(8) policy"})
 public final class Security implements Check.OfNode<Security.Facts> {
+
+    private static final String UPGRADE =
+            "an upgrade restarts cluster services, so upgrade one node at a time: holdfast maintain --upgrade --reboot if-needed";
 
     record Facts(Apt apt, Instant now) {
         Duration age(Update update) {
@@ -50,6 +54,9 @@ public final class Security implements Check.OfNode<Security.Facts> {
                 .filter(update -> days == 0 || facts.age(update).compareTo(Duration.ofDays(days)) > 0)
                 .sorted(Comparator.comparing(facts::age).reversed())
                 .toList();
+        if (!apt.withheld().isEmpty()) {
+            return withheld(apt.withheld(), overdue);
+        }
         if (!overdue.isEmpty()) {
             return failure(facts, overdue, days);
         }
@@ -71,7 +78,7 @@ public final class Security implements Check.OfNode<Security.Facts> {
                     Plural.count(apt.unconfigured(), "package"));
         }
         if (apt.pending().isEmpty()) {
-            return observed(pass("no update from a security or Proxmox repository is pending"), apt, "none");
+            return observed(pass("no update from a security or Proxmox repository is pending"), "none");
         }
         String pending = Plural.count(apt.pendingCount(), "update is", "updates are") + " pending";
         String names = Plural.list(apt.pending().stream().map(Update::name).toList(), 10);
@@ -80,17 +87,37 @@ public final class Security implements Check.OfNode<Security.Facts> {
             return notApplicable(
                     "%s: %s, and the history does not show since when: %s", Verdict.COLLECTING, pending, names);
         }
-        return observed(pass("%s, none for more than %s: %s", pending, Plural.count(days, "day"), names), apt, names);
+        return observed(pass("%s, none for more than %s: %s", pending, Plural.count(days, "day"), names), names);
     }
 
-    private static Verdict observed(Verdict.Pass passed, Apt apt, String pending) {
-        Verdict.Pass shown =
-                passed.evidence("pending security and Proxmox updates: " + pending, "apt list --upgradable");
-        String withheld = Plural.list(apt.withheld(), 10);
-        return apt.withheld().isEmpty()
-                ? shown
-                : shown.evidence("pinned: " + withheld, "apt-cache policy")
-                        .and("; pins withhold updates of " + withheld);
+    private static Verdict observed(Verdict.Pass passed, String pending) {
+        return passed.evidence("pending security and Proxmox updates: " + pending, "apt list --upgradable");
+    }
+
+    /** No upgrade installs these updates, so there is no grace period. */
+    private static Verdict withheld(List<String> packages, List<Update> overdue) {
+        Verdict.Fail failure = fail(
+                        "apt's pins withhold the updates of %s: %s%s",
+                        Plural.count(packages.size(), "package"),
+                        Plural.list(packages, 5),
+                        overdue.isEmpty()
+                                ? ""
+                                : "; " + Plural.count(overdue.size(), "update is", "updates are") + " overdue")
+                .comparedOn("withheld", packages)
+                .expected("no pin excludes a security or Proxmox update")
+                .actual(Plural.count(packages.size(), "pinned package"))
+                .evidence(Stream.concat(
+                                packages.stream().map(name -> name + " has a newer version that a pin excludes"),
+                                overdue.stream().map(Security::text))
+                        .toList())
+                .advice(
+                        "show the versions and their priorities: apt-cache policy " + Shell.quote(packages.getFirst()),
+                        "remove or correct the pin; to find it: grep -rE '^(Package|Pin)' /etc/apt/preferences*",
+                        UPGRADE);
+        return overdue.isEmpty()
+                ? failure
+                : failure.comparedOn(
+                        "overdue", overdue.stream().map(Update::name).toList());
     }
 
     private static Optional<String> stale(Apt apt, String name, Predicate<Repository> kind) {
@@ -118,9 +145,7 @@ public final class Security implements Check.OfNode<Security.Facts> {
                                                 text(update),
                                                 Plural.count(facts.age(update).toDays(), "day")))
                         .toList())
-                .advice(
-                        "an upgrade restarts cluster services, so upgrade one node at a time: holdfast maintain --upgrade --reboot if-needed",
-                        "if packages are kept back, list those on hold: apt-mark showhold");
+                .advice(UPGRADE, "if packages are kept back, list those on hold: apt-mark showhold");
     }
 
     private static String text(Update update) {

@@ -46,6 +46,7 @@ final class AptTest {
                 .extracting(Apt.Update::name)
                 .containsExactly("openssl", "pve-manager");
         assertThat(Apt.parse(output.stdout()).withheld()).containsExactly("pinned");
+        bench(new Security(), AptNode.pve(9, output.stdout())).fails("withhold the updates of 1 package: pinned");
         bench(new Possible(), AptNode.pve(9, output.stdout())).passes();
         assertThat(apt.sh(state)).isEqualTo(before);
         apt.node.variable("before", "inputs=" + Sections.parse(output.stdout()).required("inputs"));

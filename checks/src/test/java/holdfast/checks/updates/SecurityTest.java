@@ -56,4 +56,12 @@ final class SecurityTest {
         check(seen(PENDING.replaceAll("\\d+ indexed", "400000 indexed"), 90, 40, 40))
                 .fails("2 updates");
     }
+
+    @Test
+    void pinThatWithholdsUpdateFailsAtOnce() {
+        String pins = "#: withheld\nlibssl3t64\nopenssl\n#= 0\n";
+
+        check(pins + CURRENT).fails("apt's pins withhold the updates of 2 packages: libssl3t64, openssl");
+        check(seen(pins + PENDING, 90, 1, 31)).fails("1 update is overdue").showing("pve-manager");
+    }
 }
