@@ -4,7 +4,7 @@ my ($bytes, $period, $cursor, $reads, $by, $from, $pattern) = @ARGV;
 my ($since, $resumed, $offset, $former_name) = $cursor ? split / /, $cursor : time - $period;
 my $folder = "/var/log/pveproxy";
 my %decompressor = (gz => "gzip", xz => "xz", zst => "zstd", bz2 => "bzip2");
-my $deadline = time + 60;
+my $deadline = time + 60 * ($ENV{HOLDFAST_TIME_FACTOR} // 1);
 my $stamp_format = qr{\d\d/\d\d/\d{4}:\d\d:\d\d:\d\d [-+]\d{4}};
 my ($unparsed, $last_stamp, $last_time) = (0, "", 0);
 

@@ -94,7 +94,7 @@ sub missing_users {
     delete $names{root};
     delete $names{$_} for (slurp("/etc/passwd") // "") =~ /^([^:\n]*):/mg;
     local $time_limit = 3;
-    my $until = time + $time_limit;
+    my $until = time + $time_limit * ($ENV{HOLDFAST_TIME_FACTOR} // 1);
     my ($known) = %names ? output("getent", "passwd", "--", sort keys %names) : "";
     delete $names{$_} for $known =~ /^([^:\n]*):/mg;
     # A directory may spell a name differently, so check the exit status: 2 means that the user does not exist.

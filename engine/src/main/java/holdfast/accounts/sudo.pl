@@ -8,7 +8,7 @@ inputs(sort(keys %sudoers), installed_sudo(), "/var/lib/dpkg/status", map { "/et
 
 # A directory service that is down does not respond.
 $time_limit = 4;
-my $deadline = time + 45;
+my $deadline = time + 45 * ($ENV{HOLDFAST_TIME_FACTOR} // 1);
 my %accounts = map { /^([^:\s]+):/ ? ($1 => [split /:/]) : () } reverse split /\n/, (rows_of("passwd"))[0];
 my %groups = map { /^([^:\s]+):/ ? ($1 => [split /:/]) : () } split /\n/, (rows_of("group"))[0];
 my @harmless = map { [split / /, $_, 2] } grep { /^[^#]/ } split /\n/, $harmless;

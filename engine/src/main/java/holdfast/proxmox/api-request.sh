@@ -29,7 +29,7 @@ young() {
 }
 uptime() { read -r now _ </proc/uptime && now=${now%.*}; }
 uptime
-until=$((now + 8))
+until=$((now + 8 * ${HOLDFAST_TIME_FACTOR:-1}))
 response=$(tls 9)
 other=$?
 uptime

@@ -33,7 +33,7 @@ for my $in (@running) {
 # A change on this node breaks logins to it, which the others have cached, or which a member outside the inventory never tries.
 # One at a time, to stay below MaxStartups.
 for my $peer ($own ? @reached : ()) {
-    login("return", @$peer, "$function\npeer_ssh $me $own true -oLogLevel=VERBOSE") if time - $begun < 8;
+    login("return", @$peer, "$function\npeer_ssh $me $own true -oLogLevel=VERBOSE") if time - $begun < 8 * ($ENV{HOLDFAST_TIME_FACTOR} // 1);
 }
 # Retry a connection that is dropped before sshd's banner while time remains; newer clients report this only in verbose
 # mode. Retry nothing else: failed logins count against this member.
@@ -43,7 +43,7 @@ sub login {
         my ($printed, $status) = output("sh", "-c", "$function\npeer_ssh \"\$1\" \"\$2\" \"\$3\" -oLogLevel=VERBOSE", "sh", $name, $address, $command);
         return section("$kind $name") if !$status;
         $printed =~ s/^(?:OpenSSH_|Authenticated to |Transferred: |Bytes per second: |Killed by signal ).*\n//mg;
-        return section("$kind $name", $printed, $status) if $printed !~ /^kex_exchange_identification: /m || time - $begun > 6;
+        return section("$kind $name", $printed, $status) if $printed !~ /^kex_exchange_identification: /m || time - $begun > 6 * ($ENV{HOLDFAST_TIME_FACTOR} // 1);
         select undef, undef, undef, 0.3 + rand 1;
     }
 }

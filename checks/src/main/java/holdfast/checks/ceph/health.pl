@@ -38,7 +38,7 @@ if (defined $hosts) {
         section("health", $health);
         section("pools", $pools);
     } else {
-        section("health", $status == 124 ? "no response within $time_limit seconds" : ($text =~ /(.*\S)\s*\z/)[0], $status || 1);
+        section("health", $status == 124 ? "no response within the time limit" : ($text =~ /(.*\S)\s*\z/)[0], $status || 1);
     }
 } else {
     absent("monitors");

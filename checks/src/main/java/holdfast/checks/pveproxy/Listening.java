@@ -249,7 +249,7 @@ public final class Listening implements Check.OfNode<Listening.Facts> {
     }
 
     private static String errorOrTimeout(ApiEndpoint endpoint) {
-        return endpoint.error().isEmpty() ? "no response within 9 s" : endpoint.error();
+        return endpoint.error().isEmpty() ? "no response within the time limit" : endpoint.error();
     }
 
     private static List<String> evidence(Facts facts, int port) {

@@ -162,7 +162,7 @@ sub patiently {
         exit 0;
     }
     close($out);
-    my ($all, $until) = ("", time + 4);
+    my ($all, $until) = ("", time + 4 * ($ENV{HOLDFAST_TIME_FACTOR} // 1));
     while (time <= $until) {
         vec(my $ready = "", fileno($in), 1) = 1;
         select($ready, undef, undef, 1) or next;

@@ -211,7 +211,8 @@ final class ListeningTest {
     @Test
     void incompleteHandshakeFails() {
         on(new ApiEndpointOutput().tls("CONNECTED(00000003)"))
-                .fails("port 8006 accepts connections, but the TLS handshake does not complete: no response within 9 s")
+                .fails(
+                        "port 8006 accepts connections, but the TLS handshake does not complete: no response within the time limit")
                 .advising("openssl x509 -in /etc/pve/local/pveproxy-ssl.pem");
     }
 
