@@ -287,7 +287,7 @@ controls:
     title: No ufw next to iptables
     checks: [cis.firewall-ufw]
   "4.4.2.1":
-    title: IPv4 input is denied by default
+    title: Input is denied by default (one Proxmox VE policy for IPv4 and IPv6)
     checks: [firewall.enabled]
   "4.4.2.2":
     status: deviation
@@ -298,12 +298,12 @@ controls:
     title: Rules for outgoing connections
     reason: Compare the output policy and rules with your requirements.
   "4.4.2.4":
-    title: IPv4 rules for the open ports
+    title: Rules for the open ports (one Proxmox VE rule set for IPv4 and IPv6)
     status: partly-covered
     reason: The check reports ports that untrusted networks can reach, not whether each port has a rule.
     checks: [firewall.exposure]
   "4.4.3.1":
-    title: IPv6 input is denied by default
+    title: Input is denied by default (one Proxmox VE policy for IPv4 and IPv6)
     checks: [firewall.enabled]
   "4.4.3.2":
     status: deviation
@@ -314,7 +314,7 @@ controls:
     title: Rules for outgoing connections
     reason: Compare the output policy and rules with your requirements.
   "4.4.3.4":
-    title: IPv6 rules for the open ports
+    title: Rules for the open ports (one Proxmox VE rule set for IPv4 and IPv6)
     status: partly-covered
     reason: The check reports ports that untrusted networks can reach, not whether each port has a rule.
     checks: [firewall.exposure]
@@ -438,7 +438,10 @@ controls:
   "6.1.2.2": [cis.journal-no-forwarding]
   "6.1.2.3": [cis.journal-compressed]
   "6.1.2.4": [cis.journal-persistent]
-  "6.1.3.1": [cis.rsyslog-service]
+  "6.1.3.1":
+    status: manual
+    title: rsyslog as the logging system
+    reason: Install rsyslog only if you have chosen it in place of the journal.
   "6.1.3.2": [cis.rsyslog-service]
   "6.1.3.3": [cis.rsyslog-input]
   "6.1.3.4": [cis.rsyslog-file-mode]

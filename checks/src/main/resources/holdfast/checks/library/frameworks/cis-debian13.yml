@@ -384,7 +384,10 @@ controls:
     reason: Confirm the collector and the certificates in journal-upload.conf.
   "6.1.1.2.3": [cis.journal-upload]
   "6.1.1.2.4": [cis.journal-receiver]
-  "6.1.2.1": [cis.rsyslog-service]
+  "6.1.2.1":
+    status: manual
+    title: rsyslog as the logging system
+    reason: Install rsyslog only if you have chosen it in place of the journal.
   "6.1.2.2": [cis.rsyslog-service]
   "6.1.2.3": [cis.rsyslog-input]
   "6.1.2.4": [cis.rsyslog-file-mode]
