@@ -57,6 +57,8 @@ final class ChangeOperation implements AutoCloseable {
     private @Nullable Journal journal;
     private TimeFactor factor = TimeFactor.NONE;
 
+    private long unknown;
+
     /** The run that this one undoes; empty for a fix. */
     private String undoes = "";
 
@@ -129,6 +131,11 @@ final class ChangeOperation implements AutoCloseable {
         }
     }
 
+    /** Sets the number of unknown results, which the plan's summary shows. */
+    void unknownResults(long count) {
+        unknown = count;
+    }
+
     /** Shows the plan, prompts for confirmation if required, and applies it. */
     Result execute(Plan plan, Sessions sessions, InventoryLogins inventory, Scope scope) throws InterruptedException {
         factor = sessions.factor();
@@ -171,7 +178,7 @@ final class ChangeOperation implements AutoCloseable {
 
     private void plan(Plan plan, PrintStream out, List<String> unreachable) {
         new PlanView(screen, out, fixing.diff, options.verbose(), fixing.confirm(factor), options.typed(spec))
-                .show(plan, unreachable);
+                .show(plan, unreachable, unknown);
     }
 
     private boolean confirm(Plan plan) {

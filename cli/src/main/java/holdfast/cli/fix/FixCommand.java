@@ -27,6 +27,7 @@ import holdfast.inventory.Inventory;
 import holdfast.journal.Entry.State;
 import holdfast.journal.JournalException;
 import holdfast.journal.RecordedRun;
+import holdfast.result.Finding;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.run.Scan;
@@ -165,6 +166,13 @@ public final class FixCommand implements Callable<Integer> {
             Plan plan = operation.withProgress(
                     assignments.size(),
                     () -> new Planner(sessions, checks, templates, options.forks.changes()).plan(before, editor));
+            operation.unknownResults(Stream.concat(
+                            before.nodes().stream()
+                                    .filter(node -> node.state() == NodeResult.State.OK)
+                                    .flatMap(node -> node.findings().stream()),
+                            before.clusters().stream().flatMap(cluster -> cluster.findings().stream()))
+                    .filter(finding -> finding.status() == Finding.Status.UNKNOWN)
+                    .count());
             ChangeOperation.Result done = operation.execute(
                     plan,
                     sessions,

@@ -69,8 +69,9 @@ final class PlanView {
      * Prints the plan.
      *
      * @param unreachable the selected nodes that could not be read
+     * @param unknown the number of unknown results, for which no fix can be planned
      */
-    void show(Plan plan, List<String> unreachable) {
+    void show(Plan plan, List<String> unreachable, long unknown) {
         if (!plan.targets().isEmpty() && !plan.aliases().isEmpty()) {
             plan.aliases().forEach(this::alias);
             out.println();
@@ -90,7 +91,7 @@ final class PlanView {
                 .toList();
         refusals(refusals);
         if (!plan.changing().isEmpty()) {
-            summary(plan.changing(), refusals, unreachable);
+            summary(plan.changing(), refusals, unreachable, unknown);
         }
     }
 
@@ -219,7 +220,7 @@ final class PlanView {
     }
 
     /** The summary's length does not grow with the number of nodes. */
-    private void summary(List<TargetPlan> targets, List<Refusal> refusals, List<String> unreachable) {
+    private void summary(List<TargetPlan> targets, List<Refusal> refusals, List<String> unreachable, long unknown) {
         long checks = targets.stream()
                 .flatMap(target -> PlanSteps.checks(target).stream())
                 .distinct()
@@ -248,6 +249,9 @@ final class PlanView {
         }
         names("skipped", refusals.stream().map(Refusal::check).distinct().toList());
         names("not read", unreachable);
+        if (unknown > 0) {
+            line("unknown", Plural.count(unknown, "result") + ", so there may be further failures");
+        }
         if (!diffs) {
             line(
                     "details",

@@ -89,6 +89,17 @@ final class ShortPlanTest {
     }
 
     @Test
+    void summaryCountsUnknownResults() throws IOException {
+        try (SimulatedCluster cluster = fresh()) {
+            cluster.nodes().getFirst().without("/etc/passwd");
+            String out = run(cluster, 100, "fix", "--check", "--checks", "firewall.enabled,host.privileged-users")
+                    .out();
+
+            assertThat(out.substring(out.indexOf("Summary: "))).contains("unknown  1 result, so there may be further");
+        }
+    }
+
+    @Test
     @Tag("exhaustive")
     void resultAndUndoPlanAreShort() throws IOException {
         try (SimulatedCluster cluster = fresh()) {
