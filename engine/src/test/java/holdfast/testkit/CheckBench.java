@@ -105,7 +105,7 @@ public final class CheckBench {
                 .as("evidence of the pass")
                 .isNotEmpty()
                 .allMatch(line -> line.matches(".+ \\(.+\\)"))
-                .noneMatch(line -> line.matches(".*(?:\\d\\d:\\d\\d:\\d\\d[Z. ]|\\bago\\b|\\bdays? left\\b).*"));
+                .noneMatch(line -> line.matches(".*(?:(?<!:)\\d\\d:\\d\\d:\\d\\d[Z. ]|\\bago\\b|\\bdays? left\\b).*"));
     }
 
     /** Asserts that the evidence of a pass has this line. */

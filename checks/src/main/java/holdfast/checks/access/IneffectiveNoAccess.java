@@ -90,7 +90,9 @@ public final class IneffectiveNoAccess implements AccessCheck {
             }
         }
         if (overridden.isEmpty()) {
-            return pass("%s", count(entries, "NoAccess entry is effective", "NoAccess entries are effective"));
+            return entries == 0
+                    ? pass("there are no NoAccess entries")
+                    : pass("%s", count(entries, "NoAccess entry is effective", "NoAccess entries are effective"));
         }
         return failFor("NoAccess is overridden by an ACL entry on a subpath or for a specific user", overridden)
                 .expected("no permissions for the subject on or below a NoAccess path");

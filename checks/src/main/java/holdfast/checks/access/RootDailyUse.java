@@ -84,7 +84,10 @@ public final class RootDailyUse implements AccessCheck {
                                 "the access log shows root@pam in use on %s",
                                 "%d of %d days"
                                         .formatted(days.size(), log.days().size()))
-                        .evidence("root@pam on at most " + count(allowed, "day", "days"), LogPath.ACCESS_LOG + "*");
+                        .evidence(
+                                "addresses that used root@pam",
+                                List.copyOf(addresses),
+                                "zgrep root@pam " + LogPath.ACCESS_LOG + "*");
         };
     }
 }

@@ -15,6 +15,7 @@ import holdfast.probe.Reading;
 import holdfast.proxmox.ApiEndpoint;
 import holdfast.proxmox.Certificates;
 import holdfast.proxmox.Certificates.Certificate;
+import java.util.HexFormat;
 import java.util.List;
 
 /** Checks that port 8006 serves the certificate on disk, and that its CA is of the kind that the policy requires. */
@@ -98,10 +99,18 @@ public final class Served implements Check.OfNode<Served.Facts> {
             case Reading.Known<Certificate>(var disk) ->
                 pass("port %d serves %s, issued by %s", port, file, disk.issuer())
                         .evidence(
-                                "served fingerprint " + served.fingerprint(),
-                                "openssl s_client -connect localhost:" + port)
-                        .evidence("%s has the fingerprint %s".formatted(file, disk.fingerprint()), "pvenode cert info");
+                                "served fingerprint " + displayed(served),
+                                "openssl s_client -connect localhost:%d </dev/null | openssl x509 -noout -fingerprint -sha256"
+                                        .formatted(port))
+                        .evidence("%s has the fingerprint %s".formatted(file, displayed(disk)), "pvenode cert info");
         };
+    }
+
+    /** The fingerprint as OpenSSL and Proxmox VE print it. */
+    private static String displayed(Certificate certificate) {
+        return HexFormat.ofDelimiter(":")
+                .withUpperCase()
+                .formatHex(HexFormat.of().parseHex(certificate.fingerprint()));
     }
 
     /** Whether the certificate is self-signed or issued by the cluster CA. */

@@ -75,11 +75,13 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
         if (endpoint.chain().isEmpty()) {
             return unknown("port %d does not complete a TLS handshake: see pveproxy.listening", port);
         }
+        String client = "OPENSSL_CONF=/dev/null openssl s_client -connect localhost:%d ".formatted(port);
         return unread.isEmpty()
                 ? pass("port %d rejects TLS 1.1 and older, and cipher suites without forward secrecy", port)
                         .evidence(
-                                "handshakes with TLS 1.1 and older, and with static key exchange, are refused",
-                                "openssl s_client -connect localhost:" + port)
+                                "TLS 1.1 and older are refused",
+                                client + "-max_protocol TLSv1.1 -cipher ALL:@SECLEVEL=0")
+                        .evidence("static key exchange is refused", client + "-tls1_2 -cipher kRSA:@SECLEVEL=0")
                 : unknown(
                         "cannot determine whether port %d accepts outdated TLS versions or cipher suites: %s",
                         port, unread.get(0));

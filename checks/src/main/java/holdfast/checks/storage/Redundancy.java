@@ -71,7 +71,11 @@ public final class Redundancy implements Check.OfNode<Redundancy.Facts> {
                         ? pass(
                                         "%s; local file systems are less than %d%% full (Ceph is not checked)",
                                         summary(state, disks), Health.FULL)
-                                .evidence(summary(state, disks), "cat /proc/mdstat; zpool status; smartctl -H DISK")
+                                .evidence(
+                                        summary(state, disks),
+                                        state.isContainer()
+                                                ? "systemd-detect-virt --container"
+                                                : "cat /proc/mdstat; zpool status; smartctl -H DISK")
                                 .evidence("no local file system is %d%% full".formatted(Health.FULL), "df")
                         : unknown("zpool list and the kernel report different ZFS pools");
         };
