@@ -108,6 +108,18 @@ final class HelpTest {
                 .anyMatch(line -> line.startsWith(example));
     }
 
+    /** Options and exit codes are promises, so each change to them must show in a diff. */
+    @Test
+    void helpOfEveryCommandIsAsRecorded() {
+        StringBuilder all = new StringBuilder();
+        verbs().forEach(verb -> all.append(Invocation.of((verb + " --help")
+                                .substring("holdfast ".length())
+                                .split(" "))
+                        .out())
+                .append("\n\n"));
+        GoldenTest.compare("help", 0, all.toString());
+    }
+
     @Test
     void helpCommandMatchesHelpOption() {
         assertThat(Invocation.of("help", "scan").out())

@@ -27,11 +27,7 @@ final class LaunchedTest extends OwnState {
 
     /** Copies a simulated cluster's client files to the test's directory, so that relative paths can be used. */
     private void copyClientFiles(SimulatedCluster cluster) throws IOException {
-        OrdinaryUser.give(cluster.directory());
-        // The nodes' files are below this directory. In another account's directory they are read with dd, which a
-        // simulated node does not have.
-        Files.setOwner(cluster.directory(), Files.getOwner(directory));
-        Files.setPosixFilePermissions(cluster.directory(), PosixFilePermissions.fromString("rwxr-xr-x"));
+        OrdinaryUser.giveClientFiles(cluster);
         Files.copy(cluster.inventory(), directory.resolve("fleet.yml"));
         Files.writeString(
                 directory.resolve("ssh_config"),

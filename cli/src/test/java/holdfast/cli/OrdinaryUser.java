@@ -1,11 +1,14 @@
 package holdfast.cli;
 
+import holdfast.lab.embedded.SimulatedCluster;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -75,6 +78,17 @@ public final class OrdinaryUser {
         try (Stream<Path> all = Files.walk(directory, 1)) {
             own(all.filter(path -> path.equals(directory) || Files.isRegularFile(path)), NOBODY);
         }
+    }
+
+    /**
+     * Like {@link #give}, but the directory keeps its owner. The nodes' files are below it, and in another account's
+     * directory they are read with dd, which a simulated node does not have.
+     */
+    static void giveClientFiles(SimulatedCluster cluster) throws IOException {
+        UserPrincipal owner = Files.getOwner(cluster.directory());
+        give(cluster.directory());
+        Files.setOwner(cluster.directory(), owner);
+        Files.setPosixFilePermissions(cluster.directory(), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     /** Makes the user, or root again, the owner of the entire temporary directory that contains a path. */

@@ -83,7 +83,7 @@ final class AccessChangeOptions {
         fixing.yes = yes;
         fixing.maxFail = maxFail;
         fixing.restartsNothing = true;
-        fixing.validate();
+        fixing.validate(environment.terminal());
         RunOptions options = new RunOptions();
         options.forks = access.forks;
         options.screen = access.screen;

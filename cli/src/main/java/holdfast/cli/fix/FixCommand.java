@@ -127,7 +127,7 @@ public final class FixCommand implements Callable<Integer> {
         Terminal screen = options.screen.on(terminal);
         Severity threshold = options.failOn;
         options.validate();
-        fixing.validate();
+        fixing.validate(terminal);
         List<RunOptions.ReportFile> files = options.files();
         RecordedOptions recordedOptions = resume == null ? RecordedOptions.NONE : resume(resume);
         ssh.validate();

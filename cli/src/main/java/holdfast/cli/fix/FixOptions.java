@@ -68,13 +68,13 @@ final class FixOptions {
     boolean restartsNothing;
 
     /** Validates the options before any node is contacted. */
-    void validate() {
+    void validate(Terminal terminal) {
         if (confirmTimeout != null && (confirmTimeout < 15 || confirmTimeout > 3600)) {
             throw new UsageError("--confirm-timeout must be 15 to 3600 seconds, not " + confirmTimeout);
         }
         batches();
         allowed();
-        if (!check && !yes && !Boolean.getBoolean("holdfast.stdin.terminal")) {
+        if (!check && !yes && !terminal.canPrompt()) {
             throw new UsageError(
                     "cannot prompt for confirmation: standard input is not a terminal; use --check to preview or --yes to apply the changes");
         }

@@ -105,7 +105,7 @@ public final class UndoCommand implements Callable<Integer> {
         Terminal screen = options.screen.on(terminal);
         Severity threshold = options.failOn;
         options.validate();
-        fixing.validate();
+        fixing.validate(terminal);
         List<RunOptions.ReportFile> files = options.files();
         RecordedRun recorded = recorded();
         fixing.restartsNothing = recorded.started().command().startsWith("access ");

@@ -1,0 +1,192 @@
+package holdfast.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.console.Operator;
+import holdfast.cli.token.TokenNodes;
+import holdfast.lab.embedded.Fault;
+import holdfast.lab.embedded.SimulatedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The output, exit code and journal of each changing command: as a dry run, declined, applied and interrupted. */
+@Tag("integration")
+final class OperationRecordsTest {
+
+    private static final String FIX = "fix --checks sshd.root-login";
+    private static final String GRANT = "access grant olga.operator@pve PVEVMAdmin /vms --for 2h --why INC-1";
+    private static final String TOKEN = "deploy@pve!ci";
+    private static final String CREATE = "token create " + TOKEN
+            + " --with-user --role PVEVMUser --path /vms --owner ops --purpose ci --expires 30d";
+
+    @TempDir
+    private Path directory;
+
+    private SimulatedCluster cluster;
+    private final Set<Path> journals = new HashSet<>();
+    private final StringBuilder record = new StringBuilder();
+
+    @BeforeEach
+    void start() throws IOException {
+        TokenNodes.assumePerl();
+        cluster = TokenNodes.start(1);
+        cluster.node(1).without("/etc/ssh/sshd_config.d/00-root.conf").file("/etc/ssh/sshd_config", """
+                Include sshd_config.d/*.conf
+                PermitRootLogin yes
+                KbdInteractiveAuthentication no
+                UsePAM yes
+                """);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void fixAndUndo() throws IOException {
+        threeWays(FIX);
+        threeWays("undo last");
+        compare("fix");
+    }
+
+    @Test
+    void accessGrant() throws IOException {
+        threeWays(GRANT);
+        compare("grant");
+    }
+
+    @Test
+    void tokenCreateAndRevoke() throws IOException {
+        threeWays(CREATE + " --secret-file " + directory.resolve("secret"));
+        threeWays("token revoke " + TOKEN + " --watch 0");
+        compare("token");
+    }
+
+    @Test
+    void maintain() throws IOException {
+        threeWays("maintain --wait 1m --run true");
+        compare("maintain");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void interrupts() throws IOException, InterruptedException {
+        interrupt(FIX, "\"lock\"");
+        assertThat(run(FIX + " --yes", List.of()).code()).isZero();
+        interrupt("undo last", "\"lock\"");
+        interrupt(GRANT, "\"lock\"");
+        interrupt(CREATE + " --secret-file " + directory.resolve("first"), "\"planned\"");
+        assertThat(run(CREATE + " --yes --secret-file " + directory.resolve("second"), List.of())
+                        .code())
+                .isZero();
+        interrupt("token revoke " + TOKEN + " --watch 10m", "\"finished\"");
+        Path slow = Files.writeString(directory.resolve("slow"), "sleep 2\n");
+        interrupt("maintain --wait 1m --run .\t" + slow, "\"checkpoint\"");
+        compare("interrupts");
+    }
+
+    private void threeWays(String command) throws IOException {
+        for (List<String> way : List.of(List.of(" --check"), List.of("", "no"), List.of("", "yes"))) {
+            Invocation run = run(command + way.getFirst(), way.subList(1, way.size()));
+            record.append("$ %s%s\n%s--- standard error\n%s--- exit code %d\n"
+                    .formatted(command, way.getFirst(), run.out(), run.err(), run.code()));
+            for (JsonNode entry : newEntries()) {
+                record.append(entry.path("type").asString().equals("started") ? entry.toString() : outline(entry))
+                        .append('\n');
+            }
+            record.append('\n');
+        }
+        record.append(Program.in(directory.resolve("state"))
+                .runWithColumns(400, "history")
+                .out()
+                .replaceAll(" +", " "));
+    }
+
+    private Invocation run(String command, List<String> answers) {
+        return Program.in(directory.resolve("state")).answering(answers, words(command));
+    }
+
+    /** Signals a separate process once its journal has the text. The step that it has reached by then varies. */
+    private void interrupt(String command, String text) throws IOException, InterruptedException {
+        newEntries();
+        cluster.node(1).fault(new Fault.Slow(Duration.ofMillis(500)));
+        OrdinaryUser.giveClientFiles(cluster);
+        String signal = """
+                : >before
+                (while kill -0 $$; do
+                    find state/runs -name journal.jsonl -newer before | xargs -r grep -l '%s' | grep -q . && kill $$ && break
+                    sleep 0.02
+                done) >/dev/null 2>&1 &
+                """.formatted(text);
+        Launched run = Launched.in(directory, signal, words(command + " --yes"));
+        cluster.node(1).withoutFaults();
+        record.append("$ %s\n".formatted(command));
+        run.output().lines().filter(line -> line.contains("interrupted;")).forEach(line -> record.append(line + "\n"));
+        assertThat(run.code()).as(run.output()).isEqualTo(143);
+        newEntries().stream()
+                .filter(entry -> entry.path("type").asString().matches("started|finished|ended"))
+                .forEach(entry -> record.append(
+                        outline(entry).replaceFirst(" (refused|rolled-back)$|(?<=ended) [14]$", "") + "\n"));
+        record.append('\n');
+    }
+
+    private String[] words(String command) {
+        List<String> words = new ArrayList<>(List.of(command.split(" ")));
+        words.addAll(TokenNodes.with(cluster));
+        return words.toArray(String[]::new);
+    }
+
+    private List<JsonNode> newEntries() throws IOException {
+        List<JsonNode> entries = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(path -> path.endsWith("journal.jsonl") && journals.add(path))
+                    .toList()) {
+                Files.readAllLines(file)
+                        .forEach(line -> entries.add(JsonMapper.shared().readTree(line)));
+            }
+        }
+        return entries;
+    }
+
+    private static String outline(JsonNode entry) {
+        return Stream.of("type", "command", "target", "node", "step", "state", "exitCode")
+                .filter(entry::has)
+                .map(field -> entry.get(field).asString())
+                .collect(Collectors.joining(" "));
+    }
+
+    private void compare(String name) {
+        GoldenTest.compare(
+                "operation-" + name,
+                0,
+                record.toString()
+                        .replace(cluster.directory().toString(), "/practice")
+                        .replace(directory.toString(), "/work")
+                        .replaceAll("\\d{8}T\\d{6}Z-[0-9a-f]{6}", "<run>")
+                        .replaceAll("[0-9a-f]{64}|SHA256:\\S{43}", "<sha-256>")
+                        .replaceAll("(holdfast-grant|holdfast-until-\\S+)-[0-9a-f]{8}", "<grant>")
+                        .replaceAll("\"(operator|controller|version|directory)\":\"[^\"]+\"", "<$1>")
+                        .replaceAll(
+                                "(by |(?:run|touched|applied) )" + Pattern.quote(Operator.name()) + "\\b",
+                                "$1<operator>")
+                        .replaceAll("20\\d\\d-\\d\\d-\\d\\d(?:[T ]\\d[\\d:.Z]*)?", "<time>")
+                        .replaceAll("\\d\\d:\\d\\d:\\d\\d|\\d+(?:\\.\\d)? s\\b", "<time>"));
+    }
+}
