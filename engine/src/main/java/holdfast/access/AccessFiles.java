@@ -103,12 +103,12 @@ public record AccessFiles(
                 .then(version -> sections.file("users")
                         .then(users -> sections.file("realms")
                                 .then(realms -> sections.text("digests")
-                                        .then(digests -> Reading.known(of(
+                                        .map(digests -> of(
                                                 sections,
                                                 release(version),
                                                 users.orElse(""),
                                                 Realm.parse(realms.orElse("")),
-                                                digests(digests)))))));
+                                                digests(digests))))));
     }
 
     private static AccessFiles of(
@@ -129,9 +129,9 @@ public record AccessFiles(
                 names(sections, "strangers", name -> name + "@pam"),
                 sections.text("guests").then(text -> tryParse(() -> Guest.list(text))),
                 names(sections, "storages", name -> name).then(AccessFiles::withLocal),
-                sections.file("backups").then(text -> Reading.known(types(text.orElse("local\tdir\n")))),
+                sections.file("backups").map(text -> types(text.orElse("local\tdir\n"))),
                 names(sections, "resources", path -> path),
-                sections.file("webauthn").then(text -> Reading.known(properties(text.orElse("")))),
+                sections.file("webauthn").map(text -> properties(text.orElse(""))),
                 sections.file("token-policy").then(text -> TokenPolicy.of(properties(text.orElse("")))),
                 digests);
     }
@@ -221,7 +221,7 @@ public record AccessFiles(
 
     /** The token policy; none if it could not be read, which leaves the decision to Proxmox VE. */
     public TokenPolicy knownTokenPolicy() {
-        return tokenPolicy instanceof Reading.Known<TokenPolicy>(var known) ? known : TokenPolicy.NONE;
+        return tokenPolicy.orElse(TokenPolicy.NONE);
     }
 
     /** Looks up a realm by name. */

@@ -6,7 +6,6 @@ import holdfast.access.UserConfig.Grant;
 import holdfast.access.UserConfig.Role;
 import holdfast.access.UserConfig.Token;
 import holdfast.access.UserConfig.User;
-import holdfast.probe.Reading;
 import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -147,12 +146,8 @@ public record AccessMatrix(List<Row> rows, boolean truncated) {
     public static List<String> objects(AccessFiles files) {
         SortedSet<Integer> guests = new TreeSet<>();
         SortedSet<String> storages = new TreeSet<>();
-        if (files.guests() instanceof Reading.Known<List<holdfast.proxmox.Guest>>(var known)) {
-            known.forEach(guest -> guests.add(guest.id()));
-        }
-        if (files.storages() instanceof Reading.Known<SortedSet<String>>(var known)) {
-            storages.addAll(known);
-        }
+        files.guests().ifKnown(known -> known.forEach(guest -> guests.add(guest.id())));
+        files.storages().ifKnown(storages::addAll);
         List<String> paths = new ArrayList<>();
         guests.forEach(guest -> paths.add("/vms/" + guest));
         storages.forEach(storage -> paths.add("/storage/" + storage));

@@ -55,9 +55,7 @@ public record ClusterAccess(
     private static List<String> names(Membership membership, Reading<Certificates> certificates) {
         List<String> names = new ArrayList<>();
         names.add(membership.clusterName().orElse(membership.nodeName()));
-        if (certificates.then(Certificates::authority) instanceof Reading.Known<Certificates.Certificate>(var known)) {
-            names.add(known.fingerprint());
-        }
+        certificates.then(Certificates::authority).ifKnown(known -> names.add(known.fingerprint()));
         return names;
     }
 

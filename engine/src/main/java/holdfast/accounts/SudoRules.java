@@ -83,9 +83,9 @@ public record SudoRules(Set<String> listed, List<Rule> rules) {
     private static Reading<SudoRules> parse(Sections sections) {
         return sections.text("answered")
                 .then(listed -> sections.text("rules")
-                        .then(rules -> Reading.known(new SudoRules(
+                        .map(rules -> new SudoRules(
                                 Set.copyOf(Accounts.words(listed)),
-                                rules.lines().map(SudoRules::rule).toList()))));
+                                rules.lines().map(SudoRules::rule).toList())));
     }
 
     private static Rule rule(String line) {

@@ -6,7 +6,6 @@ import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Evaluates checks against probe output, for scans and to verify fixes. Anything that cannot be read or evaluated is
@@ -72,10 +71,9 @@ public final class Evaluator {
         return guarded(() -> applyUnrecognized(
                 check.evaluate(members(probes, nodes), policy),
                 nodes.stream()
-                        .flatMap(node -> node.source() instanceof Reading.Known<Source>(var source)
-                                ? probes.apply(node.policy()).unrecognized(source).stream()
-                                        .map(line -> node.name() + ": " + line)
-                                : Stream.empty())
+                        .flatMap(node -> node.source().stream()
+                                .flatMap(source -> probes.apply(node.policy()).unrecognized(source).stream()
+                                        .map(line -> node.name() + ": " + line)))
                         .toList()));
     }
 

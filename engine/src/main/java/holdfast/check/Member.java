@@ -20,9 +20,7 @@ public record Member<F>(String node, Reading<F> reading) {
     public static <F> SequencedMap<String, F> known(List<Member<F>> members) {
         SequencedMap<String, F> known = new LinkedHashMap<>();
         for (Member<F> member : members) {
-            if (member.reading() instanceof Reading.Known<F>(var facts)) {
-                known.put(member.node(), facts);
-            }
+            member.reading().ifKnown(facts -> known.put(member.node(), facts));
         }
         return known;
     }

@@ -74,8 +74,6 @@ final class NodeView implements Observer {
     @SuppressWarnings("unchecked") // each reader is keyed by its own requirement
     public <S> Optional<S> state(Requirement<S> requirement) {
         Reader<S> reader = (Reader<S>) Objects.requireNonNull(readers.get(requirement));
-        return reader.probe().read(source) instanceof Reading.Known<S>(var state)
-                ? Optional.of(state)
-                : Optional.empty();
+        return reader.probe().read(source).toOptional();
     }
 }

@@ -141,9 +141,7 @@ final class Requirement<S> implements Rule {
 
     Reading<String> value(Observation item, Attribute attribute) {
         Reading<String> value = item.value(attribute.name());
-        return value instanceof Reading.Known<String>(var found)
-                ? Reading.known(fact.canonical(query, attribute.name(), found))
-                : value;
+        return value.map(found -> fact.canonical(query, attribute.name(), found));
     }
 
     @Override

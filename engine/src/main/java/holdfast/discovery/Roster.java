@@ -104,7 +104,7 @@ public record Roster(
                     "/etc/pve/.members and corosync.conf list different members: a membership change is in progress or has failed");
         }
         // Parse once for all members: the file may be large.
-        Reading<KnownKeys> merged = keys.then(ClusterKeys::merged).then(text -> Reading.known(KnownKeys.of(text)));
+        Reading<KnownKeys> merged = keys.then(ClusterKeys::merged).map(text -> KnownKeys.of(text));
         List<Entry> entries = names.stream()
                 .map(name -> entry(
                         name,
@@ -117,9 +117,7 @@ public record Roster(
         return Reading.known(new Roster(
                 self,
                 membership.clustered() ? Optional.of(membership.clusterName().orElse("")) : Optional.empty(),
-                authority instanceof Reading.Known<Certificates.Certificate>(var certificate)
-                        ? Optional.of(certificate.fingerprint())
-                        : Optional.empty(),
+                authority.toOptional().map(Certificates.Certificate::fingerprint),
                 entries,
                 warnings));
     }
@@ -144,8 +142,7 @@ public record Roster(
                 Reading<String> pinned = known.pinned().get(name);
                 String file =
                         pinned == null ? "/etc/pve/priv/known_hosts" : "/etc/pve/nodes/" + name + "/ssh_known_hosts";
-                Reading<KnownKeys> lines =
-                        pinned == null ? merged : pinned.then(text -> Reading.known(KnownKeys.of(text)));
+                Reading<KnownKeys> lines = pinned == null ? merged : pinned.map(text -> KnownKeys.of(text));
                 yield switch (lines) {
                     case Reading.Known<KnownKeys>(var readable) -> {
                         List<HostKey> found = readable.keysOf(name);

@@ -219,9 +219,7 @@ public final class Planner {
                         : Optional.empty(),
                 draft.executor().assignment(),
                 draft.verifiedOn().stream().map(Scan.Seen::assignment).toList(),
-                draft.executor().membership() instanceof Reading.Known<Membership>(var membership)
-                        ? Peers.of(membership)
-                        : Peers.NONE,
+                draft.executor().membership().map(Peers::of).orElse(Peers.NONE),
                 proposals.stream().anyMatch(proposal -> proposal.steps().risk() == FixRisk.GUARDED),
                 proposals.stream()
                         .filter(proposal -> !proposal.partial())

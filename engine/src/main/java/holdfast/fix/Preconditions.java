@@ -196,9 +196,7 @@ final class Preconditions {
     }
 
     static LoginUsed login(Scan.Seen seen) {
-        return seen.source() instanceof Reading.Known<Source>(var source)
-                ? source.login()
-                : new LoginUsed("root", false);
+        return seen.source().map(Source::login).orElse(new LoginUsed("root", false));
     }
 
     /** A cluster-wide change is verified on every member; one that is not queried could be locked out unnoticed. */
@@ -207,7 +205,7 @@ final class Preconditions {
         Set<String> wanted = new LinkedHashSet<>();
         for (Scan.Seen seen : draft.verifiedOn()) {
             if (seen.membership() instanceof Reading.Known<Membership>(var membership)
-                    && seen.source() instanceof Reading.Known<Source>) {
+                    && seen.source().isKnown()) {
                 read.add(membership.nodeName());
                 wanted.addAll(membership.memberNames());
             }

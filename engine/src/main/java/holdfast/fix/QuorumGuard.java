@@ -41,18 +41,17 @@ final class QuorumGuard {
 
     /** A member that root cannot log in to counts as corosync reports it: that login may be what the fix repairs. */
     private static Map<String, SystemState> peers(Source source) {
-        return SystemState.OF_PEERS.read(source) instanceof Reading.Known<Map<String, SystemState>>(var states)
-                ? states
-                : Map.of();
+        return SystemState.OF_PEERS.read(source).orElse(Map.of());
     }
 
     /** Returns the name of the node's cluster; empty if the node is standalone or the name is unknown. */
     static Optional<String> cluster(Source source) {
-        return MemberState.PROBE.read(source) instanceof Reading.Known<MemberState>(var state)
-                ? state.membership()
+        return MemberState.PROBE
+                .read(source)
+                .toOptional()
+                .flatMap(state -> state.membership()
                         .clusterName()
-                        .filter(name -> state.membership().clustered())
-                : Optional.empty();
+                        .filter(name -> state.membership().clustered()));
     }
 
     /**

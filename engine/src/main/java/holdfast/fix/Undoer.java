@@ -199,7 +199,7 @@ public final class Undoer {
                     cluster,
                     executor,
                     verified,
-                    membership instanceof Reading.Known<Membership>(var known) ? Peers.of(known) : Peers.NONE,
+                    membership.map(Peers::of).orElse(Peers.NONE),
                     entry.guarded(),
                     List.of(),
                     files,

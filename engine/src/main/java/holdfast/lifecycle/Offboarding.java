@@ -11,7 +11,6 @@ import holdfast.fix.DirectPlans;
 import holdfast.fix.PlannedCommand;
 import holdfast.lifecycle.WritableCluster.Member;
 import holdfast.poll.AccessPoll;
-import holdfast.probe.LoginUsed;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.quorum.MemberState;
@@ -197,9 +196,9 @@ public record Offboarding(Principal user, LinuxRemoval linux, NextCommands next,
         return new RemainingKeys.OfNode(
                 member.name(),
                 found,
-                member.read(new Probe.Login()) instanceof Reading.Known<LoginUsed>(var login)
-                        ? login.key().stream().toList()
-                        : List.of());
+                member.read(new Probe.Login())
+                        .map(login -> login.key().stream().toList())
+                        .orElse(List.of()));
     }
 
     /** The Linux account that has the user's name and was not named, if it can log in or has processes. */

@@ -8,7 +8,6 @@ import holdfast.access.UserConfig;
 import holdfast.poll.AccessPoll;
 import holdfast.poll.ActivityPoll;
 import holdfast.probe.Probe;
-import holdfast.probe.Reading;
 import holdfast.session.Sessions;
 import holdfast.text.Plural;
 import holdfast.text.Shell;
@@ -98,10 +97,9 @@ final class PastChanges implements Consumer<Activity> {
                         .forEach(gap -> all.add(FollowUp.unknown("the list of changes may be incomplete: " + gap)));
         List<String> starts = new ArrayList<>();
         polled.sources().forEach((node, source) -> {
-            if (source.then(probe(user)::read) instanceof Reading.Known<CallPage>(var page)) {
-                starts.add(
-                        "%s on %s".formatted(page.begins().map(Object::toString).orElse("now (empty log)"), node));
-            }
+            source.then(probe(user)::read)
+                    .ifKnown(page -> starts.add("%s on %s"
+                            .formatted(page.begins().map(Object::toString).orElse("now (empty log)"), node)));
         });
         if (!starts.isEmpty()) {
             all.add(FollowUp.notExamined(

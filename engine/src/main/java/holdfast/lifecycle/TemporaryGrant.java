@@ -132,8 +132,10 @@ public record TemporaryGrant(Principal user, String role, String path, Duration 
     }
 
     private static boolean isOffline(Membership membership, String node) {
-        return membership.members() instanceof Reading.Known<Membership.Members>(var members)
-                && Stream.ofNullable(members.nodes().get(node)).noneMatch(Membership.MemberNode::online);
+        return membership
+                .members()
+                .matches(members ->
+                        Stream.ofNullable(members.nodes().get(node)).noneMatch(Membership.MemberNode::online));
     }
 
     private void plan(WritableCluster cluster, Instant now, AccessPlan plan) {

@@ -10,12 +10,10 @@ import holdfast.access.UserConfig.Grant;
 import holdfast.access.UserConfig.Group;
 import holdfast.access.UserConfig.User;
 import holdfast.fix.PlannedCommand;
-import holdfast.probe.Reading;
 import holdfast.text.Shell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.stream.Collectors;
 
 /** Takes a user's access out of one {@code user.cfg}. The user stays, disabled, so that its name is not reused. */
@@ -110,11 +108,8 @@ record UserRemoval(UserConfig config, Principal user) {
 
     private static boolean hasCredentials(User other, AccessFiles files) {
         return switch (other.realm()) {
-            case "pve" ->
-                files.passwords() instanceof Reading.Known<SortedSet<String>>(var ids) && ids.contains(other.id());
-            case "pam" ->
-                files.withoutLinuxAccount() instanceof Reading.Known<SortedSet<String>>(var ids)
-                        && !ids.contains(other.id());
+            case "pve" -> files.passwords().matches(ids -> ids.contains(other.id()));
+            case "pam" -> files.withoutLinuxAccount().matches(ids -> !ids.contains(other.id()));
             default -> files.realm(other.realm()).isPresent();
         };
     }

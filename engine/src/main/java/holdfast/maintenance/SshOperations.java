@@ -6,7 +6,6 @@ import holdfast.node.NodeException;
 import holdfast.node.Phase;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
-import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
 import holdfast.proxmox.HighAvailability;
@@ -142,9 +141,7 @@ public final class SshOperations implements Operations {
     /** A boot configuration that cannot be read is the concern of {@code host.boots}, which can be waived. */
     @Override
     public Kernels kernels(String node) throws NodeException {
-        return clusters.read(node, Probe.attempt(settings.kernels())) instanceof Reading.Known<Kernels>(var known)
-                ? known
-                : new Kernels("", Optional.empty());
+        return clusters.read(node, Probe.attempt(settings.kernels())).orElse(new Kernels("", Optional.empty()));
     }
 
     @Override

@@ -71,12 +71,12 @@ public final class KernelRules {
         String tool = ipv6 ? "ip6tables" : "iptables";
         return filterTable(tool)
                 .then(table -> table.isEmpty() ? filterTable(tool + "-nft") : Reading.known(table))
-                .then(table -> Reading.known(ProxmoxChains.ofIptables(table, ipv6, new RuleSections(sections).sets())));
+                .map(table -> ProxmoxChains.ofIptables(table, ipv6, new RuleSections(sections).sets()));
     }
 
     /** The chains of proxmox-firewall. */
     public Reading<ProxmoxChains> nftablesChains() {
-        return sections.text("nft").then(json -> Reading.known(ProxmoxChains.ofNftables(json)));
+        return sections.text("nft").map(json -> ProxmoxChains.ofNftables(json));
     }
 
     private Reading<String> filterTable(String section) {
@@ -96,7 +96,7 @@ public final class KernelRules {
             made = new RuleSections(sections).filter();
             filter = new WeakReference<>(made);
         }
-        return made.then(known -> Reading.known(known.withNewBudget()));
+        return made.map(known -> known.withNewBudget());
     }
 
     /** Returns how the node's guests are connected. */
@@ -106,6 +106,6 @@ public final class KernelRules {
 
     /** Returns the listening sockets, including loopback-only ones. */
     public Reading<List<ListeningSocket>> sockets() {
-        return sections.text("sockets").then(text -> Reading.known(ListeningSocket.parse(text)));
+        return sections.text("sockets").map(text -> ListeningSocket.parse(text));
     }
 }

@@ -25,14 +25,14 @@ public record MemberAccess(PacketFilter filter, List<InetAddress> members) {
     public static Reading<MemberAccess> of(PacketFilter filter, Membership membership) {
         return membership
                 .members()
-                .then(known -> Reading.known(new MemberAccess(
+                .map(known -> new MemberAccess(
                         filter,
                         membership.memberAddresses().values().stream()
                                 .flatMap(List::stream)
                                 .sorted()
                                 .flatMap(address -> Cidr.address(address).stream())
                                 .distinct()
-                                .toList())));
+                                .toList()));
     }
 
     /** The services of the other members; empty if this node has no source NAT. */

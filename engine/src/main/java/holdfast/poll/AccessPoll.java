@@ -114,12 +114,11 @@ public final class AccessPoll {
          * there, so no result is definite while any exist.
          */
         public List<String> divergentMembers() {
-            return access instanceof Reading.Known<ClusterAccess>(var known)
-                    ? known.others().entrySet().stream()
+            return access.map(known -> known.others().entrySet().stream()
                             .filter(other -> other.getValue().contains("user.cfg"))
                             .map(Map.Entry::getKey)
-                            .toList()
-                    : List.of();
+                            .toList())
+                    .orElse(List.of());
         }
 
         /**
@@ -127,7 +126,7 @@ public final class AccessPoll {
          * can call any member.
          */
         public Reading<AccessLog> log() {
-            return logs(AccessLog.PROBE).then(logs -> Reading.known(AccessLog.merge(logs)));
+            return logs(AccessLog.PROBE).map(logs -> AccessLog.merge(logs));
         }
 
         /** Returns the logs of all members; unknown if any is missing. */
@@ -167,9 +166,11 @@ public final class AccessPoll {
             for (Reading<Source> source : sources.values()) {
                 if (source.then(Membership.PROBE::read) instanceof Reading.Known<Membership>(var membership)) {
                     membership.peerAddresses().values().forEach(own::addAll);
-                    if (membership.members() instanceof Reading.Known<Membership.Members>(var members)) {
-                        members.nodes().values().forEach(node -> node.ip().ifPresent(own::add));
-                    }
+                    membership
+                            .members()
+                            .ifKnown(members -> members.nodes()
+                                    .values()
+                                    .forEach(node -> node.ip().ifPresent(own::add)));
                 }
             }
             assignments.forEach(assignment -> own.add(assignment.target().host()));
@@ -210,7 +211,7 @@ public final class AccessPoll {
         }
 
         boolean placed() {
-            return membership instanceof Reading.Known<Membership>;
+            return membership.isKnown();
         }
 
         boolean clustered() {
@@ -284,7 +285,7 @@ public final class AccessPoll {
         Map<String, Reading<Source>> sources = new LinkedHashMap<>();
         for (QueriedNode node : all) {
             reported.put(node.name(), node.access);
-            sources.put(node.name(), node.output.then(done -> Reading.<Source>known(done.readings())));
+            sources.put(node.name(), node.output.map(done -> done.readings()));
             if (node.access instanceof Reading.Unknown<ClusterAccess.OfMember>(var why)) {
                 unreachable.put(node.name(), why);
             }

@@ -119,7 +119,7 @@ public record AccessRun(Instant queriedAt, long millis, AccessPoll.Result polled
 
         /** Whether the cluster was evaluated and the policy has no list for it. */
         public boolean unlisted() {
-            return list.isEmpty() && cluster.access() instanceof Reading.Known<ClusterAccess>;
+            return list.isEmpty() && cluster.access().isKnown();
         }
     }
 
@@ -130,7 +130,7 @@ public record AccessRun(Instant queriedAt, long millis, AccessPoll.Result polled
     public boolean complete() {
         return polled.unplaced().isEmpty()
                 && polled.clusters().stream()
-                        .allMatch(cluster -> cluster.access() instanceof Reading.Known<ClusterAccess>
+                        .allMatch(cluster -> cluster.access().isKnown()
                                 && cluster.divergentMembers().isEmpty());
     }
 
@@ -272,7 +272,7 @@ public record AccessRun(Instant queriedAt, long millis, AccessPoll.Result polled
                         cluster,
                         cluster.access()
                                 .then(known -> cluster.divergentMembers().isEmpty()
-                                        ? label(cluster).then(label -> Reading.known(list(cluster, known, label)))
+                                        ? label(cluster).map(label -> list(cluster, known, label))
                                         : Reading.<AccessList>unknown(
                                                 "the cluster members disagree: %s",
                                                 String.join("; ", notes(cluster))))))
@@ -281,7 +281,7 @@ public record AccessRun(Instant queriedAt, long millis, AccessPoll.Result polled
 
     private static AccessList list(AccessPoll.OfCluster cluster, ClusterAccess known, String label) {
         UserConfig config = known.files().config();
-        List<Guest> guests = known.files().guests() instanceof Reading.Known<List<Guest>>(var all) ? all : List.of();
+        List<Guest> guests = known.files().guests().orElse(List.of());
         return cluster.policy()
                 .access()
                 .list(known.names())
@@ -345,7 +345,7 @@ public record AccessRun(Instant queriedAt, long millis, AccessPoll.Result polled
                         ? Optional.empty()
                         : Optional.of("no such guest: " + name);
             case "storage" ->
-                files.storages() instanceof Reading.Known<SortedSet<String>>(var known) && !known.contains(name)
+                files.storages().matches(known -> !known.contains(name))
                         ? Optional.of("no such storage: " + name)
                         : Optional.empty();
             case "pool" -> config.pools().containsKey(name) ? Optional.empty() : Optional.of("no such pool: " + name);

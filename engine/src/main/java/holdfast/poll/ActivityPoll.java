@@ -161,11 +161,11 @@ public final class ActivityPoll {
                 addresses.addAll(page.addresses());
             });
             addresses.removeAll(List.of("127.0.0.1", "::1"));
-            if (membership.members() instanceof Reading.Known<Membership.Members>(var all)) {
-                Optional.ofNullable(all.nodes().get(node))
-                        .flatMap(own -> own.ip())
-                        .ifPresent(addresses::add);
-            }
+            membership
+                    .members()
+                    .ifKnown(all -> Optional.ofNullable(all.nodes().get(node))
+                            .flatMap(own -> own.ip())
+                            .ifPresent(addresses::add));
             return addresses;
         }
 

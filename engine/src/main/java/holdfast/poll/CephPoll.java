@@ -81,9 +81,7 @@ public final class CephPoll {
     }
 
     private static Optional<MemberLoad> load(QuorumRun.ClusterQuorum result, int id) {
-        return result.cluster().loads().get(id) instanceof Reading.Known<MemberLoad>(var load)
-                ? Optional.of(load)
-                : Optional.empty();
+        return result.cluster().loads().get(id).toOptional();
     }
 
     /**

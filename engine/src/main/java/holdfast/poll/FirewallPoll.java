@@ -80,8 +80,7 @@ public final class FirewallPoll {
         for (int i = 0; i < nodes.size(); i++) {
             results.add(result(nodes.get(i), filters.get(i), query));
             if (results.getLast().decision() == Decision.CANNOT_TELL
-                    && filters.get(i) instanceof Reading.Known<PacketFilter>(var filter)
-                    && filter.largeSetShare(query.isIpv6()) > 0) {
+                    && filters.get(i).matches(filter -> filter.largeSetShare(query.isIpv6()) > 0)) {
                 again.add(i);
             }
         }

@@ -166,7 +166,7 @@ public final class QuorumPoll {
         }
 
         boolean standalone() {
-            return state instanceof Reading.Known<MemberState>(var known) && !known.clustered();
+            return state.matches(known -> !known.clustered());
         }
 
         /** Returns the membership from the node's file, or from its running corosync if there is no file. */
@@ -203,7 +203,7 @@ public final class QuorumPoll {
         static Placing of(List<QueriedNode> queried) {
             List<Clusters.Group<QueriedNode>> groups = Clusters.group(
                     queried.stream()
-                            .filter(node -> node.state() instanceof Reading.Known<MemberState> && !node.standalone())
+                            .filter(node -> node.state().isKnown() && !node.standalone())
                             .toList(),
                     QueriedNode::membership,
                     QueriedNode::authority);
@@ -232,7 +232,7 @@ public final class QuorumPoll {
         Map<String, List<String>> aliases = new HashMap<>();
         Set<String> repeated = new HashSet<>();
         Alias.among(all.stream()
-                        .filter(node -> node.state() instanceof Reading.Known<MemberState>)
+                        .filter(node -> node.state().isKnown())
                         .flatMap(node -> node.machine().stream())
                         .toList())
                 .forEach(alias -> {

@@ -266,8 +266,8 @@ public record QuorumRun(
     /** An order based on votes does not account for Ceph's recovery after each member returns. */
     private static List<String> beforeEach(QuorumPoll.Polled cluster) {
         return cluster.loads().values().stream()
-                        .anyMatch(load -> load instanceof Reading.Known<MemberLoad>(var known)
-                                && !known.cephDaemons().isEmpty())
+                        .anyMatch(load ->
+                                load.matches(known -> !known.cephDaemons().isEmpty()))
                 ? List.of(
                         "members run Ceph, which must recover before the next member is taken down: check each member with --without")
                 : List.of();

@@ -108,7 +108,7 @@ public sealed interface Probe<T> {
         @Override
         public Reading<T> read(Source source) {
             Reading<T> whole = all.read(source);
-            return whole instanceof Reading.Known<T>(var value) ? Reading.known(subset.apply(value, subjects)) : whole;
+            return whole.map(value -> subset.apply(value, subjects));
         }
 
         @Override
@@ -146,7 +146,7 @@ public sealed interface Probe<T> {
     record Excerpt<W, T>(Probe<W> probe, Function<W, T> part) implements Probe<T> {
         @Override
         public Reading<T> read(Source source) {
-            return source.once(this, () -> probe.read(source).then(value -> Reading.known(part.apply(value))));
+            return source.once(this, () -> probe.read(source).map(value -> part.apply(value)));
         }
 
         @Override
@@ -254,7 +254,7 @@ public sealed interface Probe<T> {
         /** None where the facts are unknown or incomplete; the check reports that. */
         public List<LoginTest> tests(Source source) {
             try {
-                return facts.read(source) instanceof Reading.Known<F>(var known) ? plan.apply(known) : List.of();
+                return facts.read(source).map(plan::apply).orElse(List.of());
             } catch (RuntimeException | StackOverflowError e) {
                 return List.of();
             }
@@ -270,7 +270,7 @@ public sealed interface Probe<T> {
             implements Probe<Reading<Integer>> {
         @Override
         public Reading<Reading<Integer>> read(Source source) {
-            return Reading.known(source.output(command).then(output -> Reading.known(output.exit())));
+            return Reading.known(source.output(command).map(output -> output.exit()));
         }
 
         @Override
@@ -284,7 +284,7 @@ public sealed interface Probe<T> {
         }
 
         public Optional<Map<String, String>> variables(Source source) {
-            return facts.read(source) instanceof Reading.Known<F>(var known) ? plan.apply(known) : Optional.empty();
+            return facts.read(source).toOptional().flatMap(plan::apply);
         }
     }
 

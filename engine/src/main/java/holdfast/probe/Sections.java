@@ -160,6 +160,6 @@ public record Sections(Map<String, Section> all) {
         if (section != null && section.exit() == ABSENT) {
             return Reading.known(Optional.empty());
         }
-        return text(name).then(text -> Reading.known(Optional.of(text)));
+        return text(name).map(text -> Optional.of(text));
     }
 }

@@ -74,7 +74,7 @@ public record Certificates(
                 .map(section -> OWN_FOLDER.matcher(section.text().strip()))
                 .filter(Matcher::matches)
                 .map(match -> match.group(1));
-        boolean absent = custom instanceof Reading.Known<Optional<String>>(var text) && text.isEmpty();
+        boolean absent = custom.matches(Optional::isEmpty);
         return new Certificates(
                 sections.text("pve-ssl.pem").then(text -> first("pve-ssl.pem", text)),
                 absent

@@ -47,7 +47,7 @@ public record ClusterFiles(
                                 .then(agents -> parsed(() -> HighAvailability.of(manager, agents)))),
                 sections.text("authority")
                         .then(text -> Certificates.first("pve-root-ca.pem", text))
-                        .then(certificate -> Reading.known(certificate.fingerprint())),
+                        .map(certificate -> certificate.fingerprint()),
                 sections.text("now").then(text -> parsed(() -> Long.valueOf(text))));
     }
 

@@ -110,7 +110,7 @@ public record MemberLoad(
                         lines(sections, "watchdog").contains("open"),
                         lines(sections, "watchdog").contains("armed")),
                 complete
-                        ? sections.file("synced").then(synced -> Reading.known(guests(sections, synced.orElse(""))))
+                        ? sections.file("synced").map(synced -> guests(sections, synced.orElse("")))
                         : Reading.unknown("/etc/pve: %s", output.errorMessage()),
                 complete ? Reading.known(placement(sections)) : Reading.unknown("/etc/pve: %s", output.errorMessage()),
                 sections.section("ceph-configured").isPresent(),

@@ -90,25 +90,21 @@ public record Membership(
     /** Whether the node is a member of a cluster. */
     public boolean clustered() {
         return corosync.isPresent()
-                || (members instanceof Reading.Known<Members>(var known)
-                        && known.clusterName().isPresent());
+                || members.matches(known -> known.clusterName().isPresent());
     }
 
     /** The cluster's name, where there is a cluster. */
     public Optional<String> clusterName() {
         return corosync.flatMap(
                         conf -> conf.clusterName().isEmpty() ? Optional.empty() : Optional.of(conf.clusterName()))
-                .or(() ->
-                        members instanceof Reading.Known<Members>(var known) ? known.clusterName() : Optional.empty());
+                .or(() -> members.toOptional().flatMap(Members::clusterName));
     }
 
     /** The names of all configured members, this node's among them, in their order; empty when standalone. */
     public List<String> memberNames() {
         Set<String> names = new LinkedHashSet<>();
         corosync.ifPresent(conf -> conf.nodes().forEach(node -> names.add(node.name())));
-        if (members instanceof Reading.Known<Members>(var known)) {
-            names.addAll(known.nodes().keySet());
-        }
+        members.ifKnown(known -> names.addAll(known.nodes().keySet()));
         return List.copyOf(names);
     }
 

@@ -43,8 +43,7 @@ public record NodeNames(String name, Optional<String> qualified, Optional<String
                 .then(NodeNames::members)
                 .then(members -> sections.file("hosts")
                         .then(hosts -> sections.file("resolv.conf")
-                                .then(resolver ->
-                                        Reading.known(of(name, members, hosts.orElse(""), resolver.orElse(""))))));
+                                .map(resolver -> of(name, members, hosts.orElse(""), resolver.orElse("")))));
     }
 
     private static Reading<Membership.Members> members(String text) {

@@ -49,7 +49,7 @@ record Absence(String name, Kind kind) {
             case Reading.Unknown<MemberState> unknown ->
                 view.failure() == ClusterState.QueryFailure.UNREACHABLE ? Kind.UNREACHABLE : Kind.LOGIN_FAILED;
             case Reading.Known<MemberState>(var state) ->
-                state.count() instanceof Reading.Known<Quorum>
+                state.count().isKnown()
                         ? Kind.ISOLATED
                         : Quorum.stopped(state.count()) ? Kind.STOPPED : Kind.COROSYNC_UNRESPONSIVE;
         };

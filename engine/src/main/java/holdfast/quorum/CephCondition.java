@@ -36,9 +36,7 @@ public record CephCondition(String queriedOn, Reading<CephStatus> status, Collec
     private QuorumDecision noResponse(QuorumDecision decision, String why) {
         List<MemberLoad> known = loads.stream()
                 .<MemberLoad>mapMulti((load, sink) -> {
-                    if (load instanceof Reading.Known<MemberLoad>(var value)) {
-                        sink.accept(value);
-                    }
+                    load.ifKnown(sink::accept);
                 })
                 .toList();
         List<String> stopped = monitors(known.stream().flatMap(load -> load.cephStopped().stream()));

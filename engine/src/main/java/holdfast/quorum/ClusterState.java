@@ -57,14 +57,7 @@ public final class ClusterState {
 
         /** Creates a view of a member that is identified by its response. */
         public MemberView(String node, Reading<MemberState> state) {
-            this(
-                    node,
-                    state instanceof Reading.Known<MemberState>(var known)
-                            ? Optional.of(known.name())
-                            : Optional.empty(),
-                    state,
-                    QueryFailure.UNREACHABLE,
-                    List.of());
+            this(node, state.toOptional().map(MemberState::name), state, QueryFailure.UNREACHABLE, List.of());
         }
 
         /** Returns a copy with these aliases. */
@@ -284,7 +277,7 @@ public final class ClusterState {
         Comparator<RespondingMember> weight = Comparator.comparingInt(
                         (RespondingMember responder) -> responder.count().quorate() ? 1 : 0)
                 .thenComparingInt(responder -> responder.count().total())
-                .thenComparingInt(responder -> responder.state().settings() instanceof Reading.Known<?> ? 1 : 0);
+                .thenComparingInt(responder -> responder.state().settings().isKnown() ? 1 : 0);
         // On a tie, use the first.
         return responding.stream().reduce((best, next) -> weight.compare(next, best) > 0 ? next : best);
     }
@@ -309,10 +302,7 @@ public final class ClusterState {
                             counts.stream().mapToInt(Quorum::expected).max().orElse(0);
                     boolean agreed =
                             counts.stream().allMatch(count -> count.needed() == needed && count.expected() == expected);
-                    return responder
-                            .state()
-                            .votes()
-                            .then(votes -> Reading.known(agreed ? votes : votes.disputed(expected, needed)));
+                    return responder.state().votes().map(votes -> agreed ? votes : votes.disputed(expected, needed));
                 });
     }
 
@@ -362,9 +352,9 @@ public final class ClusterState {
     private static Map<Integer, String> names(List<MemberState> states) {
         Map<Integer, String> names = new LinkedHashMap<>();
         states.forEach(state -> {
-            if (state.settings() instanceof Reading.Known<RunningCorosync.Settings>(var settings)) {
-                settings.conf().nodes().forEach(node -> names.putIfAbsent(node.id(), node.name()));
-            }
+            state.settings()
+                    .ifKnown(settings ->
+                            settings.conf().nodes().forEach(node -> names.putIfAbsent(node.id(), node.name())));
             state.membership()
                     .corosync()
                     .ifPresent(conf -> conf.nodes().forEach(node -> names.putIfAbsent(node.id(), node.name())));
@@ -446,7 +436,7 @@ public final class ClusterState {
             if (view.state() instanceof Reading.Known<MemberState>(var state)) {
                 views.add(new ConfigView(
                         view.node(),
-                        state.settings().then(settings -> Reading.known(settings.conf())),
+                        state.settings().map(settings -> settings.conf()),
                         Reading.known(state.membership()
                                 .corosync()
                                 .flatMap(conf ->
@@ -478,10 +468,9 @@ public final class ClusterState {
         List<String> sentences = new ArrayList<>();
         Map<Long, List<String>> running = new TreeMap<>();
         views.forEach(view -> {
-            if (view.running() instanceof Reading.Known<CorosyncConf>(var conf)) {
-                running.computeIfAbsent(conf.configVersion(), version -> new ArrayList<>())
-                        .add(view.node());
-            }
+            view.running()
+                    .ifKnown(conf -> running.computeIfAbsent(conf.configVersion(), version -> new ArrayList<>())
+                            .add(view.node()));
         });
         if (running.size() > 1) {
             sentences.add("members are running different corosync configuration versions: "
@@ -492,10 +481,10 @@ public final class ClusterState {
         views.forEach(view -> divergence(view).ifPresent(why -> sentences.add(view.node() + ": " + why)));
         Map<String, List<String>> texts = new LinkedHashMap<>();
         views.forEach(view -> {
-            if (view.local() instanceof Reading.Known<Optional<Copy>>(var local)) {
-                local.ifPresent(copy -> texts.computeIfAbsent(copy.text().strip(), text -> new ArrayList<>())
-                        .add(view.node()));
-            }
+            view.local()
+                    .ifKnown(local -> local.ifPresent(
+                            copy -> texts.computeIfAbsent(copy.text().strip(), text -> new ArrayList<>())
+                                    .add(view.node())));
         });
         // Report this only if no earlier message explains it.
         if (sentences.isEmpty() && texts.size() > 1) {
@@ -545,7 +534,7 @@ public final class ClusterState {
     }
 
     private static <T> Optional<T> value(Reading<T> reading) {
-        return reading instanceof Reading.Known<T>(var known) ? Optional.of(known) : Optional.empty();
+        return reading.toOptional();
     }
 
     /**
@@ -609,9 +598,11 @@ public final class ClusterState {
     /** Returns the members whose links reach none of the other members. */
     public List<RespondingMember> isolated() {
         return responding.stream()
-                .filter(responder -> responder.state().corosync().then(RunningCorosync::links)
-                                instanceof Reading.Known<Links>(var links)
-                        && links.isolated())
+                .filter(responder -> responder
+                        .state()
+                        .corosync()
+                        .then(RunningCorosync::links)
+                        .matches(Links::isolated))
                 .toList();
     }
 
@@ -657,7 +648,7 @@ public final class ClusterState {
         states().forEach(order::add);
         for (MemberState state : order) {
             last = state.files().then(part);
-            if (last instanceof Reading.Known<T>) {
+            if (last.isKnown()) {
                 return last;
             }
         }
@@ -665,9 +656,6 @@ public final class ClusterState {
     }
 
     private java.util.stream.Stream<MemberState> states() {
-        return queried.stream()
-                .flatMap(view -> view.state() instanceof Reading.Known<MemberState>(var state)
-                        ? java.util.stream.Stream.of(state)
-                        : java.util.stream.Stream.empty());
+        return queried.stream().flatMap(view -> view.state().stream());
     }
 }

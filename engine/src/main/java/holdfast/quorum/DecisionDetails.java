@@ -50,10 +50,7 @@ record DecisionDetails(ClusterState cluster, Set<Integer> without) {
                 }
             }
             RunningCorosync.Settings settings = cluster.referenceMember()
-                    .flatMap(responder ->
-                            responder.state().settings() instanceof Reading.Known<RunningCorosync.Settings>(var s)
-                                    ? Optional.of(s)
-                                    : Optional.empty())
+                    .flatMap(responder -> responder.state().settings().toOptional())
                     .orElseThrow();
             return new QuorumDecision.DeviceView(
                     device.votes(),
@@ -67,9 +64,8 @@ record DecisionDetails(ClusterState cluster, Set<Integer> without) {
     /** The state of a member's QDevice client. */
     private Optional<String> client(int id) {
         return cluster.queried(id)
-                .flatMap(view -> view.state() instanceof Reading.Known<MemberState>(var state)
-                        ? Optional.of(state.corosync().then(RunningCorosync::device))
-                        : Optional.empty())
+                .flatMap(view ->
+                        view.state().toOptional().map(state -> state.corosync().then(RunningCorosync::device)))
                 .map(reading -> switch (reading) {
                     case Reading.Known<QuorumDevice>(var known) -> known.state();
                     case Reading.Unknown<QuorumDevice>(var why) -> why;
@@ -111,9 +107,9 @@ record DecisionDetails(ClusterState cluster, Set<Integer> without) {
                                 count.expected(),
                                 count.ringId(),
                                 reaching(state, count),
-                                state.settings() instanceof Reading.Known<RunningCorosync.Settings>(var settings)
-                                        ? Optional.of(settings.conf().configVersion())
-                                        : Optional.empty(),
+                                state.settings()
+                                        .toOptional()
+                                        .map(settings -> settings.conf().configVersion()),
                                 state.filesProblem());
                 };
         };
@@ -149,10 +145,10 @@ record DecisionDetails(ClusterState cluster, Set<Integer> without) {
                 name,
                 present,
                 cluster.guests()
-                        .then(guests -> Reading.known(guests.stream()
+                        .map(guests -> guests.stream()
                                 .filter(guest -> guest.node().equals(name))
-                                .toList())),
-                ha.then(known -> Reading.known(known.on(name))),
-                ha.then(known -> Reading.known(present && known.fences(name))));
+                                .toList()),
+                ha.map(known -> known.on(name)),
+                ha.map(known -> present && known.fences(name)));
     }
 }

@@ -37,9 +37,7 @@ final class FormerMembers {
                 former.add(new Former(view.node(), state.name(), valid.get().configVersion()));
             }
         }
-        long responded = queried.stream()
-                .filter(view -> view.state() instanceof Reading.Known<MemberState>)
-                .count();
+        long responded = queried.stream().filter(view -> view.state().isKnown()).count();
         // At least one node must be a member: a node that is queried alone is trusted.
         return former.size() == responded ? List.of() : former;
     }
@@ -48,9 +46,9 @@ final class FormerMembers {
     private static Optional<CorosyncConf> shared(List<MemberView> queried) {
         Map<CorosyncConf, Integer> holders = new HashMap<>();
         for (MemberView view : queried) {
-            if (view.state() instanceof Reading.Known<MemberState>(var state)) {
-                state.membership().corosync().ifPresent(conf -> holders.merge(conf, 1, Integer::sum));
-            }
+            view.state()
+                    .ifKnown(state ->
+                            state.membership().corosync().ifPresent(conf -> holders.merge(conf, 1, Integer::sum)));
         }
         return holders.isEmpty()
                 ? Optional.empty()
@@ -71,12 +69,12 @@ final class FormerMembers {
     }
 
     private static boolean listed(CorosyncConf conf, MemberState state) {
-        OptionalInt id = state.count() instanceof Reading.Known<holdfast.proxmox.Quorum>(var count)
-                ? count.members().stream()
+        OptionalInt id = state.count()
+                .map(count -> count.members().stream()
                         .filter(holdfast.proxmox.Quorum.Voter::local)
                         .mapToInt(holdfast.proxmox.Quorum.Voter::id)
-                        .findFirst()
-                : OptionalInt.empty();
+                        .findFirst())
+                .orElse(OptionalInt.empty());
         List<String> own = state.membership().corosync().stream()
                 .flatMap(known -> known.nodes().stream())
                 .filter(node ->
@@ -95,7 +93,7 @@ final class FormerMembers {
 
     /** A node that was removed from the list still participates until the next membership change. */
     private static boolean sees(RespondingMember quorate, MemberState state) {
-        return state.count() instanceof Reading.Known<holdfast.proxmox.Quorum>(var count)
-                && count.ringId().equals(quorate.count().ringId());
+        return state.count()
+                .matches(count -> count.ringId().equals(quorate.count().ringId()));
     }
 }

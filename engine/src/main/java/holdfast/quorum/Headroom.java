@@ -112,7 +112,7 @@ public record Headroom(
             }
             if (reading instanceof Reading.Known<MemberLoad>(var load)
                     && Stream.of(load.memory(), load.placement(), load.guests(), load.migration())
-                            .allMatch(part -> part instanceof Reading.Known<?>)) {
+                            .allMatch(part -> part.isKnown())) {
                 members.put(name, load);
             } else {
                 unknownCapacity.add(name);

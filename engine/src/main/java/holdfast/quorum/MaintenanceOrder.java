@@ -51,23 +51,20 @@ public record MaintenanceOrder(List<Step> steps) {
 
     /** Returns the order for a cluster; unknown if its votes are unknown. */
     public static Reading<MaintenanceOrder> of(ClusterState cluster) {
-        return cluster.votes().then(votes -> Reading.known(of(votes, cluster.guests(), cluster.highAvailability())));
+        return cluster.votes().map(votes -> of(votes, cluster.guests(), cluster.highAvailability()));
     }
 
     static MaintenanceOrder of(Votes votes, Reading<List<Guest>> guests, Reading<HighAvailability> haState) {
-        Optional<HighAvailability> ha =
-                haState instanceof Reading.Known<HighAvailability>(var known) ? Optional.of(known) : Optional.empty();
+        Optional<HighAvailability> ha = haState.toOptional();
         List<Step> steps = new ArrayList<>();
         for (Votes.Voter voter : votes.voters()) {
             steps.add(new Step(
                     voter.name(),
                     voter.present(),
                     votes.forOthers(Set.of(voter.id())),
-                    guests instanceof Reading.Known<List<Guest>>(var all)
-                            ? Optional.of((int) all.stream()
-                                    .filter(guest -> guest.node().equals(voter.name()))
-                                    .count())
-                            : Optional.empty(),
+                    guests.toOptional().map(all -> (int) all.stream()
+                            .filter(guest -> guest.node().equals(voter.name()))
+                            .count()),
                     ha.map(services -> services.on(voter.name())),
                     ha.flatMap(HighAvailability::master)
                             .filter(voter.name()::equals)

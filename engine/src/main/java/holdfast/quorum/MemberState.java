@@ -60,7 +60,7 @@ public record MemberState(
      * missing.
      */
     public boolean clustered() {
-        return membership.clustered() || count instanceof Reading.Known<Quorum>;
+        return membership.clustered() || count.isKnown();
     }
 
     /** Returns the running corosync settings. */
@@ -85,7 +85,7 @@ public record MemberState(
 
     /** The votes as this member's corosync counts them. */
     public Reading<Votes> votes() {
-        return count.then(known -> settings().then(settings -> Reading.known(votes(known, settings))));
+        return count.then(known -> settings().map(settings -> votes(known, settings)));
     }
 
     private static Votes votes(Quorum count, RunningCorosync.Settings settings) {

@@ -92,8 +92,7 @@ public final class QuorumAssessment {
         if (blocked.isPresent()) {
             return blocked;
         }
-        boolean complete = member.votes() instanceof Reading.Known<Votes>(var votes)
-                && votes.total() >= votes.configured()
+        boolean complete = member.votes().matches(votes -> votes.total() >= votes.configured())
                 && peers.values().stream().allMatch(SystemState.RUNNING::equals);
         return complete ? Optional.empty() : againstLosing(member, peers);
     }
@@ -103,12 +102,12 @@ public final class QuorumAssessment {
             case Reading.Unknown<Votes>(var why) ->
                 Optional.of("could not determine whether the cluster would keep quorum: " + why);
             case Reading.Known<Votes>(var votes) -> {
-                OptionalInt own = member.count() instanceof Reading.Known<holdfast.proxmox.Quorum>(var count)
-                        ? count.members().stream()
+                OptionalInt own = member.count()
+                        .map(count -> count.members().stream()
                                 .filter(voter -> voter.local() && voter.id() != 0)
                                 .mapToInt(holdfast.proxmox.Quorum.Voter::id)
-                                .findFirst()
-                        : OptionalInt.empty();
+                                .findFirst())
+                        .orElse(OptionalInt.empty());
                 if (own.isEmpty()) {
                     yield Optional.of("corosync did not identify this node's vote");
                 }
@@ -136,8 +135,7 @@ public final class QuorumAssessment {
 
     private QuorumDecision decide() {
         Optional<ClusterState.RespondingMember> reference = cluster.referenceMember();
-        Optional<Votes> votes =
-                cluster.votes() instanceof Reading.Known<Votes>(var known) ? Optional.of(known) : Optional.empty();
+        Optional<Votes> votes = cluster.votes().toOptional();
         Optional<Forecast> forecast = Optional.empty();
         List<String> arithmetic = new ArrayList<>();
         if (reference.isEmpty()) {
@@ -282,8 +280,7 @@ public final class QuorumAssessment {
     }
 
     private static boolean waits(ClusterState.RespondingMember responder) {
-        return responder.state().settings() instanceof Reading.Known<RunningCorosync.Settings>(var settings)
-                && settings.waitingForAll()
+        return responder.state().settings().matches(RunningCorosync.Settings::waitingForAll)
                 && responder.count().flags().contains("WaitForAll");
     }
 

@@ -30,7 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Evaluates checks against probe results: node checks for each node, and cluster checks for each datacenter. */
 final class Assessor {
@@ -170,11 +169,11 @@ final class Assessor {
     }
 
     private static boolean isProxmox(ScannedNode node) {
-        return node.facts instanceof Reading.Known<NodeFacts>(var facts) && facts.isProxmox();
+        return node.facts.matches(NodeFacts::isProxmox);
     }
 
     private static boolean lacksProxmox(ScannedNode node) {
-        return node.facts instanceof Reading.Known<NodeFacts>(var facts) && !facts.isProxmox();
+        return node.facts.matches(facts -> !facts.isProxmox());
     }
 
     private static Optional<Verdict> notProxmox(Check<?> check, ScannedNode node) {
@@ -185,9 +184,7 @@ final class Assessor {
 
     private static Optional<ClusterResult.Count> count(List<Evaluator.Read> members) {
         return members.stream()
-                .flatMap(member -> member.source().then(Quorum.PROBE::read) instanceof Reading.Known<Quorum>(var known)
-                        ? Stream.of(known)
-                        : Stream.empty())
+                .flatMap(member -> member.source().then(Quorum.PROBE::read).stream())
                 .max((one, other) -> one.quorate() != other.quorate()
                         ? Boolean.compare(one.quorate(), other.quorate())
                         : Integer.compare(one.total(), other.total()))

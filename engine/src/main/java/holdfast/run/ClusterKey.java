@@ -15,12 +15,10 @@ public record ClusterKey(Optional<String> authority, Optional<String> name) {
 
     public static ClusterKey of(Reading<Source> source) {
         return new ClusterKey(
-                source.then(Certificates.PROBE::read).then(Certificates::authority)
-                                instanceof Reading.Known<Certificates.Certificate>(var ca)
-                        ? Optional.of(ca.fingerprint())
-                        : Optional.empty(),
-                source.then(Membership.PROBE::read) instanceof Reading.Known<Membership>(var membership)
-                        ? membership.clusterName()
-                        : Optional.empty());
+                source.then(Certificates.PROBE::read)
+                        .then(Certificates::authority)
+                        .toOptional()
+                        .map(Certificates.Certificate::fingerprint),
+                source.then(Membership.PROBE::read).toOptional().flatMap(Membership::clusterName));
     }
 }

@@ -1,7 +1,5 @@
 package holdfast.run;
 
-import holdfast.probe.Reading;
-import holdfast.proxmox.Membership;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,9 +30,11 @@ record Datacenter(List<ScannedNode> nodes, Optional<Clusters.Group<ScannedNode>>
                 all.add(new Datacenter(
                         List.of(node),
                         Optional.empty(),
-                        node.membership instanceof Reading.Known<Membership>(var known)
-                                ? node.cluster.authority().map(authority -> authority + " " + known.nodeName())
-                                : Optional.empty()));
+                        node.membership
+                                .toOptional()
+                                .flatMap(known -> node.cluster
+                                        .authority()
+                                        .map(authority -> authority + " " + known.nodeName()))));
             }
         }
         return all.size() == 1 ? all : withoutSharedKeys(all, new HashSet<>(ScannedNode.machines(scanned)));

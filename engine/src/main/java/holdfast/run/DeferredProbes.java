@@ -36,8 +36,7 @@ final class DeferredProbes {
                 .toList());
         List<ProbeCommand> deferred = commands.stream()
                 .filter(command -> mayWait(command)
-                        && first.output(command) instanceof Reading.Known<Output>(var output)
-                        && output.exit() == CacheMode.Daily.DEFERRED)
+                        && first.output(command).matches(output -> output.exit() == CacheMode.Daily.DEFERRED))
                 .toList();
         if (deferred.isEmpty()) {
             return first;

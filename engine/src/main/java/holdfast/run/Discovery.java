@@ -81,7 +81,7 @@ public final class Discovery {
         try (RootSession session = sessions.open(first, phase -> progress.reached(first.name(), phase))) {
             progress.reached(first.name(), Phase.PROBE);
             Source source = session.read(commands);
-            if (NodeFacts.PROBE.read(source) instanceof Reading.Known<NodeFacts>(var facts) && !facts.isProxmox()) {
+            if (NodeFacts.PROBE.read(source).matches(facts -> !facts.isProxmox())) {
                 throw new NodeException(
                         Phase.PROBE,
                         "%s is not a Proxmox VE node: the pve-manager package is not installed",

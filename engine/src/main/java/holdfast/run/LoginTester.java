@@ -118,18 +118,17 @@ final class LoginTester {
 
     private static String inputs(Probe<?> probe, Readings readings) {
         return Digests.sha256(probe.commands()
-                        .map(command -> readings.output(command) instanceof Reading.Known<Output>(var output)
-                                ? output.stdout()
-                                : "")
+                        .map(command ->
+                                readings.output(command).map(Output::stdout).orElse(""))
                         .collect(Collectors.joining()))
                 .substring(0, 32);
     }
 
     private Result attempt(Connector.KeyLogin login, LoginTest test) throws NodeException {
         if (isSafe.isEmpty()) {
-            isSafe = Optional.of(node.collect(List.of(RECENT_REFUSALS)).output(RECENT_REFUSALS)
-                            instanceof Reading.Known<Output>(var count)
-                    && count.stdout().matches("[01]\n"));
+            isSafe = Optional.of(node.collect(List.of(RECENT_REFUSALS))
+                    .output(RECENT_REFUSALS)
+                    .matches(count -> count.stdout().matches("[01]\n")));
         }
         if (!isSafe.get()) {
             return new Result(

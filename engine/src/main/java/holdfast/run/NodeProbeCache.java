@@ -128,8 +128,7 @@ final class NodeProbeCache {
             CachedProbeResult last = earlier.get(command.name());
             if (last != null
                     && command.before().startsWith("inputs=")
-                    && fresh.output(command) instanceof Reading.Known<Output>(var output)
-                    && output.exit() == CacheMode.Daily.UNCHANGED) {
+                    && fresh.output(command).matches(output -> output.exit() == CacheMode.Daily.UNCHANGED)) {
                 reuse(command, last);
             }
         }

@@ -70,7 +70,7 @@ public final class NodeReader {
 
         /** The source to read probes from, or why there is none. */
         public Reading<Source> source() {
-            return data.then(known -> Reading.known(known.readings()));
+            return data.map(known -> known.readings());
         }
     }
 

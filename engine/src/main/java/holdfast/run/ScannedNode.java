@@ -43,16 +43,15 @@ final class ScannedNode {
         this.failure = reading.failure();
         this.millis = reading.millis();
         Reading<Source> source = reading.source();
-        this.facts = source.then(NodeFacts.PROBE::read).then(known -> Reading.known(shared(known, interner)));
-        this.membership = source.then(Membership.PROBE::read).then(known -> Reading.known(shared(known, interner)));
+        this.facts = source.then(NodeFacts.PROBE::read).map(known -> shared(known, interner));
+        this.membership = source.then(Membership.PROBE::read).map(known -> shared(known, interner));
         this.machine = Machine.of(assignment.target(), reading.data());
         this.cluster = interner.intern(ClusterKey.of(source));
-        Optional<NodeData> collected =
-                reading.data() instanceof Reading.Known<NodeData>(var known) ? Optional.of(known) : Optional.empty();
+        Optional<NodeData> collected = reading.data().toOptional();
         this.address =
                 collected.map(NodeData::address).orElse(assignment.target().host());
         this.asOf = collected.map(NodeData::asOf).orElse(Map.of());
-        this.outputs = reading.data().then(all -> Reading.known(new SpooledOutputs(all, spool, interner)));
+        this.outputs = reading.data().map(all -> new SpooledOutputs(all, spool, interner));
     }
 
     private static NodeFacts shared(NodeFacts own, Interner interner) {
@@ -69,7 +68,7 @@ final class ScannedNode {
                 own.nodeName(),
                 interner.intern(own.corosyncText()),
                 interner.intern(own.corosync()),
-                own.members().then(seen -> Reading.known(shared(seen, interner))));
+                own.members().map(seen -> shared(seen, interner)));
     }
 
     private static Membership.Members shared(Membership.Members own, Interner interner) {
@@ -83,7 +82,7 @@ final class ScannedNode {
     }
 
     boolean wasRead() {
-        return outputs instanceof Reading.Known<SpooledOutputs>;
+        return outputs.isKnown();
     }
 
     /** Unpacks the node's outputs and combines them with the stored history of its cluster. */
@@ -94,14 +93,12 @@ final class ScannedNode {
     Reading<Source> source(
             ApiUsageHistory memory, Optional<ConfigSnapshot.Approved> approved, Optional<Review> review) {
         return outputs.then(SpooledOutputs::readings)
-                .then(readings -> Reading.known(new CachingSource(readings, memory, approved, review)));
+                .map(readings -> new CachingSource(readings, memory, approved, review));
     }
 
     /** Caches the node's outputs for the next scan. */
     void saveTo(ScanCache past) {
-        if (outputs instanceof Reading.Known<SpooledOutputs>(var spooled)) {
-            spooled.saveTo(assignment.target(), past);
-        }
+        outputs.ifKnown(spooled -> spooled.saveTo(assignment.target(), past));
     }
 
     /** The node's membership, if it is known to be in a cluster. */
@@ -113,15 +110,7 @@ final class ScannedNode {
 
     NodeResult result(Optional<String> cluster, List<Finding> findings) {
         return new NodeResult(
-                name(),
-                address,
-                cluster,
-                state,
-                failure,
-                facts instanceof Reading.Known<NodeFacts>(var known) ? Optional.of(known) : Optional.empty(),
-                millis,
-                findings,
-                List.of());
+                name(), address, cluster, state, failure, facts.toOptional(), millis, findings, List.of());
     }
 
     /** Returns the nodes that are the same machine as another. */

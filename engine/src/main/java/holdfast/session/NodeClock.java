@@ -71,7 +71,7 @@ final class NodeClock {
                         execution,
                         start,
                         before);
-                if (again instanceof Reading.Known<ClockOffset> && uncertainty(again) < uncertainty(best)) {
+                if (again.isKnown() && uncertainty(again) < uncertainty(best)) {
                     best = again;
                 }
             } catch (NodeException e) {
@@ -84,6 +84,6 @@ final class NodeClock {
 
     /** Returns 0 for a clock that could not be read, since retrying would not help. */
     private static double uncertainty(Reading<ClockOffset> reading) {
-        return reading instanceof Reading.Known<ClockOffset>(var known) ? known.uncertaintyMillis() : 0;
+        return reading.map(ClockOffset::uncertaintyMillis).orElse(0.0);
     }
 }

@@ -212,7 +212,7 @@ public final class Diagnosis {
     }
 
     private Optional<ClusterAccess> known() {
-        return access instanceof Reading.Known<ClusterAccess>(var known) ? Optional.of(known) : Optional.empty();
+        return access.toOptional();
     }
 
     private Step unread(String name) {
@@ -447,8 +447,7 @@ public final class Diagnosis {
         if (text.matches("/vms/\\d{1,9}") && !files.mayHaveGuest(Integer.parseInt(text.substring(5)))) {
             findings.failed.add("guest %s does not exist in this cluster".formatted(text.substring(5)));
         } else if (text.startsWith("/storage/")
-                && files.storages() instanceof Reading.Known<java.util.SortedSet<String>>(var storages)
-                && !storages.contains(text.substring(9))) {
+                && files.storages().matches(storages -> !storages.contains(text.substring(9)))) {
             findings.failed.add("storage %s does not exist in this cluster".formatted(text.substring(9)));
         } else if (text.startsWith("/pool/") && !files.config().pools().containsKey(text.substring(6))) {
             findings.failed.add("pool %s does not exist in this cluster".formatted(text.substring(6)));

@@ -77,7 +77,7 @@ public final class RevokedSecrets implements AutoCloseable {
                 member -> true,
                 member -> directory(member)
                         .then(kept -> run(member, "kept=%s\n%s".formatted(Shell.quote(kept), calls), LIMIT))
-                        .then(output -> Reading.known(parse(output))));
+                        .map(output -> parse(output)));
     }
 
     private Responses parse(String output) {

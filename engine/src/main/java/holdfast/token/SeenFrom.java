@@ -46,8 +46,7 @@ public record SeenFrom(
         if (stored instanceof Reading.Unknown<ApiUsageHistory>(var why)) {
             gaps.add("the history could not be read: " + why);
         }
-        ApiUsageHistory history =
-                stored instanceof Reading.Known<ApiUsageHistory>(var known) ? known : ApiUsageHistory.NONE;
+        ApiUsageHistory history = stored.orElse(ApiUsageHistory.NONE);
         SortedMap<String, LocalDate> lastUse = new TreeMap<>();
         log.uses().stream()
                 .filter(use -> use.isAuthenticated() && contains(source, use.address()))

@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -144,8 +143,7 @@ public final class TokenRevoker {
                 case Reading.Unknown<AccessFiles>(var why) -> new Reading.Unknown<>(why);
                 case Reading.Known<AccessFiles>(var files) -> {
                     boolean gone = files.config().token(token.id()).isEmpty()
-                            && !(files.secrets() instanceof Reading.Known<SortedSet<String>>(var ids)
-                                    && ids.contains(token.id()));
+                            && !files.secrets().matches(ids -> ids.contains(token.id()));
                     if (!gone) {
                         yield Reading.known("");
                     }

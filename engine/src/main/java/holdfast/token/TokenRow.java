@@ -56,7 +56,7 @@ public record TokenRow(
      */
     public static List<TokenRow> of(ClusterAccess access, Reading<AccessLog> log, Optional<AccessList> list, long now) {
         UserConfig config = access.files().config();
-        Reading<java.util.Map<String, LocalDate>> last = log.then(known -> Reading.known(known.lastUse()));
+        Reading<java.util.Map<String, LocalDate>> last = log.map(known -> known.lastUse());
         return config.tokens().values().stream()
                 .map(token -> {
                     Optional<AccessList.TokenEntry> entry = list.flatMap(known -> known.token(token.id()));
@@ -71,9 +71,9 @@ public record TokenRow(
                                     .toList(),
                             entry.flatMap(known -> known.rotated().or(known::created))
                                     .or(note::secretSince),
-                            last.then(days -> Reading.known(Optional.ofNullable(days.get(token.id())))),
+                            last.map(days -> Optional.ofNullable(days.get(token.id()))),
                             addresses(log, token.id()),
-                            access.files().secrets().then(ids -> Reading.known(ids.contains(token.id()))),
+                            access.files().secrets().map(ids -> ids.contains(token.id())),
                             config.user(token.user())
                                     .filter(user -> user.isActive(now))
                                     .isPresent(),
@@ -85,9 +85,7 @@ public record TokenRow(
 
     private static SortedSet<String> addresses(Reading<AccessLog> log, String id) {
         SortedSet<String> addresses = new TreeSet<>();
-        if (log instanceof Reading.Known<AccessLog>(var known)) {
-            known.by(id).forEach(use -> addresses.add(use.address()));
-        }
+        log.ifKnown(known -> known.by(id).forEach(use -> addresses.add(use.address())));
         return addresses;
     }
 }

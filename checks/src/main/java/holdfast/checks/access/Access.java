@@ -22,7 +22,6 @@ import holdfast.probe.ExpectedLines;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.proxmox.Certificates;
-import holdfast.proxmox.Guest;
 import holdfast.proxmox.Membership;
 import holdfast.text.Cidr;
 import holdfast.text.Clean;
@@ -177,11 +176,8 @@ final class Access {
         Map<String, Facts> known = new LinkedHashMap<>();
         for (Member<Facts> member : members) {
             parts.put(
-                    member.node(),
-                    member.reading().then(one -> Reading.known(new ClusterAccess.OfMember(one.files(), namesOf(one)))));
-            if (member.reading() instanceof Reading.Known<Facts>(var one)) {
-                known.put(member.node(), one);
-            }
+                    member.node(), member.reading().map(one -> new ClusterAccess.OfMember(one.files(), namesOf(one))));
+            member.reading().ifKnown(one -> known.put(member.node(), one));
         }
         return switch (ClusterAccess.of(parts)) {
             case Reading.Unknown<ClusterAccess>(var why) -> Verdict.unknown("%s", why);
@@ -192,10 +188,7 @@ final class Access {
     private static List<String> namesOf(Facts one) {
         List<String> names = new ArrayList<>();
         names.add(one.membership().clusterName().orElse(one.membership().nodeName()));
-        if (one.certificates().then(Certificates::authority)
-                instanceof Reading.Known<Certificates.Certificate>(var authority)) {
-            names.add(authority.fingerprint());
-        }
+        one.certificates().then(Certificates::authority).ifKnown(authority -> names.add(authority.fingerprint()));
         return names;
     }
 
@@ -367,28 +360,24 @@ final class Access {
      */
     Verdict unknown(String why) {
         boolean chosen = cluster.unreadable().isEmpty()
-                && facts.values().stream()
-                        .allMatch(one -> one.log() instanceof Reading.Known<AccessLog>(var log) && !log.truncated());
+                && facts.values().stream().allMatch(one -> one.log().matches(log -> !log.truncated()));
         return chosen ? Verdict.notApplicable("%s", why) : Verdict.unknown("%s", why);
     }
 
     /** The merged logs that could be read; members may be missing. */
     AccessLog readLogs() {
-        return AccessLog.merge(facts.values().stream()
-                .flatMap(one -> one.log() instanceof Reading.Known<AccessLog>(var log)
-                        ? java.util.stream.Stream.of(log)
-                        : java.util.stream.Stream.<AccessLog>empty())
-                .toList());
+        return AccessLog.merge(
+                facts.values().stream().flatMap(one -> one.log().stream()).toList());
     }
 
     /** API usage according to all members' logs and earlier scans. */
     Reading<ApiUsageHistory> uses() {
-        return log().then(log -> Reading.known(uses(log, /* complete= */ true)));
+        return log().map(log -> uses(log, /* complete= */ true));
     }
 
     /** Like {@link #uses}, but from the logs that could be read; members may be missing. */
     ApiUsageHistory readUses() {
-        return uses(readLogs(), log() instanceof Reading.Known<AccessLog>);
+        return uses(readLogs(), log().isKnown());
     }
 
     private ApiUsageHistory uses(AccessLog log, boolean complete) {
@@ -426,12 +415,8 @@ final class Access {
     SortedSet<String> paths() {
         SortedSet<String> paths = new TreeSet<>(permissions.listedPaths());
         config().pools().values().forEach(pool -> paths.add(pool.path()));
-        if (files().guests() instanceof Reading.Known<List<Guest>>(var guests)) {
-            guests.forEach(guest -> paths.add("/vms/" + guest.id()));
-        }
-        if (files().storages() instanceof Reading.Known<SortedSet<String>>(var storages)) {
-            storages.forEach(storage -> paths.add("/storage/" + storage));
-        }
+        files().guests().ifKnown(guests -> guests.forEach(guest -> paths.add("/vms/" + guest.id())));
+        files().storages().ifKnown(storages -> storages.forEach(storage -> paths.add("/storage/" + storage)));
         return paths;
     }
 
@@ -496,9 +481,9 @@ final class Access {
     /** Whether this is a pam user without a Linux account on any member, and therefore without a password. */
     private boolean lacksLinuxAccount(User user) {
         return facts.values().stream()
-                .allMatch(one -> one.files().withoutLinuxAccount()
-                                instanceof Reading.Known<SortedSet<String>>(var withoutAccount)
-                        && withoutAccount.contains(user.id()));
+                .allMatch(one -> one.files()
+                        .withoutLinuxAccount()
+                        .matches(withoutAccount -> withoutAccount.contains(user.id())));
     }
 
     /**

@@ -171,10 +171,7 @@ public final class DestructiveReach implements AccessCheck {
 
     private static List<Excess> found(
             Access access, Policy policy, List<Guest> guests, Reading<Optional<AccessList>> list) {
-        SortedMap<String, String> storages =
-                access.files().backupStorages() instanceof Reading.Known<SortedMap<String, String>>(var known)
-                        ? known
-                        : new TreeMap<>();
+        SortedMap<String, String> storages = access.files().backupStorages().orElse(new TreeMap<>());
         List<Excess> found = new ArrayList<>();
         profiles(access, policy, list).forEach((profiles, subjects) -> {
             Excess excess = excess(

@@ -5,7 +5,6 @@ import holdfast.access.Realm;
 import holdfast.access.SecondFactors;
 import holdfast.access.UserConfig;
 import holdfast.check.Verdict;
-import holdfast.probe.Reading;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -55,13 +54,17 @@ enum Observed {
             case REALMS ->
                 new TreeMap<>(access.files().realms()).values().stream().map(Observed::realm);
             case FACTORS ->
-                access.files().factors() instanceof Reading.Known<SecondFactors>(var factors)
-                        ? new TreeMap<>(factors.users()).entrySet().stream().flatMap(Observed::factors)
-                        : Stream.of("unknown");
+                access.files()
+                        .factors()
+                        .map(factors -> new TreeMap<>(factors.users())
+                                .entrySet().stream().flatMap(Observed::factors))
+                        .orElse(Stream.of("unknown"));
             case WEBAUTHN ->
-                access.files().webauthn() instanceof Reading.Known<Map<String, String>>(var options)
-                        ? new TreeMap<>(options).entrySet().stream().map(Object::toString)
-                        : Stream.of("unknown");
+                access.files()
+                        .webauthn()
+                        .map(options ->
+                                new TreeMap<>(options).entrySet().stream().map(Object::toString))
+                        .orElse(Stream.of("unknown"));
             case DIGESTS -> access.files().digests().keySet().stream().sorted();
             case LOG -> access.facts().keySet().stream().sorted();
         };

@@ -144,8 +144,7 @@ public final class OrphanedAcls implements AccessCheck {
                         ? Optional.empty()
                         : Optional.of("pool %s does not exist".formatted(path.substring("/pool/".length())));
             case "storage" ->
-                access.files().storages() instanceof Reading.Known<SortedSet<String>>(var storages)
-                                && !storages.contains(part[2])
+                access.files().storages().matches(storages -> !storages.contains(part[2]))
                         ? Optional.of("storage %s does not exist".formatted(part[2]))
                         : Optional.empty();
             case "access" -> missingAccessObject(access, part);
@@ -155,9 +154,10 @@ public final class OrphanedAcls implements AccessCheck {
                         : Optional.of("node %s does not exist".formatted(part[2]));
             default ->
                 part.length > 3
-                                && access.files().resources() instanceof Reading.Known<SortedSet<String>>(var known)
-                                && isListed(part)
-                                && !known.contains("/%s/%s/%s".formatted(part[1], part[2], part[3]))
+                                && access.files()
+                                        .resources()
+                                        .matches(known -> isListed(part)
+                                                && !known.contains("/%s/%s/%s".formatted(part[1], part[2], part[3])))
                         ? Optional.of("%s %s does not exist"
                                 .formatted(part[2].equals("zones") ? "SDN zone" : part[1] + " " + part[2], part[3]))
                         : Optional.empty();

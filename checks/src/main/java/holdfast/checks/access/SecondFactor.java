@@ -27,7 +27,6 @@ import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
 
 /** Without a second factor, a password alone gives full use of the account from anywhere that can reach port 8006. */
 @CheckInfo(
@@ -141,7 +140,7 @@ public final class SecondFactor implements AccessCheck {
 
     /** In the pve realm, only users with a password can log in. Without the list of passwords, that is unknown. */
     private static boolean isLoginKnown(Access access, User user) {
-        return !user.realm().equals("pve") || access.files().passwords() instanceof Reading.Known<SortedSet<String>>;
+        return !user.realm().equals("pve") || access.files().passwords().isKnown();
     }
 
     private static Violation violationOf(Access access, User user, boolean administrator, SecondFactors factors) {

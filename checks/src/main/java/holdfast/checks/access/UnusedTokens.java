@@ -7,9 +7,7 @@ import holdfast.check.Severity;
 import holdfast.check.Verdict;
 import holdfast.policy.Policy;
 import holdfast.probe.Probe;
-import holdfast.probe.Reading;
 import java.util.List;
-import java.util.SortedSet;
 
 /** The theft of an unused token is likely to go unnoticed. */
 @CheckInfo(
@@ -56,7 +54,6 @@ public final class UnusedTokens implements AccessCheck {
                         .user(token.user())
                         .filter(user -> user.isActive(access.now()))
                         .isPresent()
-                && !(access.files().secrets() instanceof Reading.Known<SortedSet<String>>(var secrets)
-                        && !secrets.contains(token.id()));
+                && !access.files().secrets().matches(secrets -> !secrets.contains(token.id()));
     }
 }

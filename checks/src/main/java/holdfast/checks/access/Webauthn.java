@@ -56,13 +56,13 @@ public final class Webauthn implements AccessCheck {
         if (access.files().factors() instanceof Reading.Unknown<SecondFactors>(var why)) {
             return unknown("the users' WebAuthn keys could not be read: %s", why);
         }
-        Map<String, String> setting =
-                access.files().webauthn() instanceof Reading.Known<Map<String, String>>(var known) ? known : Map.of();
-        List<String> users = access.files().factors() instanceof Reading.Known<SecondFactors>(var factors)
-                ? access.config().users().keySet().stream()
+        Map<String, String> setting = access.files().webauthn().orElse(Map.of());
+        List<String> users = access.files()
+                .factors()
+                .map(factors -> access.config().users().keySet().stream()
                         .filter(user -> factors.of(user).has("webauthn"))
-                        .toList()
-                : List.of();
+                        .toList())
+                .orElse(List.of());
         if (setting.isEmpty()) {
             return users.isEmpty()
                     ? notApplicable("no user has a WebAuthn key, and datacenter.cfg has no webauthn setting")

@@ -109,8 +109,8 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
         }
         if (storages.isEmpty()
                 && members.stream()
-                        .allMatch(member -> member.reading() instanceof Reading.Known<StoredBackups>(var stored)
-                                && stored.known().isEmpty())) {
+                        .allMatch(member -> member.reading()
+                                .matches(stored -> stored.known().isEmpty()))) {
             return notApplicable("there are no guests");
         }
         if (offSite.isEmpty() && !policy.backup().offsite().isEmpty()) {

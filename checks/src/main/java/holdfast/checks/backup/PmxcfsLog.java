@@ -63,8 +63,7 @@ public final class PmxcfsLog implements Check.OfNode<PmxcfsLog.OpenFiles> {
                     ? Sections.parse(output.stdout())
                             .finished()
                             .text("open")
-                            .then(text ->
-                                    Reading.known(new OpenFiles(text.lines().toList())))
+                            .map(text -> new OpenFiles(text.lines().toList()))
                     : Reading.unknown("the open files of pmxcfs could not be listed: %s", output.errorMessage()));
 
     static final List<String> RESTART = List.of(

@@ -48,10 +48,7 @@ public final class Script implements Check.OfNode<Optional<Script.Installed>> {
             Perl.command(ScriptFile.beside(Script.class, "script.pl"), BACKUP_SCRIPT.marker()),
             Duration.ofSeconds(10),
             output -> output.ok()
-                    ? Sections.parse(output.stdout())
-                            .finished()
-                            .file("script")
-                            .then(text -> Reading.known(text.map(Script::parse)))
+                    ? Sections.parse(output.stdout()).finished().file("script").map(text -> text.map(Script::parse))
                     : Reading.unknown("the backup script could not be read: %s", output.errorMessage()));
 
     private static Installed parse(String text) {

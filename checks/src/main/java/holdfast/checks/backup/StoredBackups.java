@@ -110,7 +110,7 @@ record StoredBackups(
                             ? Sections.parse(output.stdout())
                                     .finished()
                                     .text("backups")
-                                    .then(text -> Reading.known(parse(text)))
+                                    .map(text -> parse(text))
                             : Reading.unknown("backup.stored: %s", output.errorMessage())),
             new CacheMode.Daily(listing -> !listing.contains("\nsilent\t")));
 

@@ -70,8 +70,8 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
                     monitors.group(2).equals("stopped"),
                     sections.text("health")
                             .then(health -> sections.text("pools")
-                                    .then(pools -> Reading.known(
-                                            new Report(CephStatus.parse(health, pools), CephStatus.checks(health))))));
+                                    .map(pools ->
+                                            new Report(CephStatus.parse(health, pools), CephStatus.checks(health)))));
         });
     }
 

@@ -176,8 +176,9 @@ public final class Expiry implements Check.OfNode<Expiry.Facts> {
     /** Proxmox VE renews only certificates that the cluster CA has signed. */
     private static Optional<Integer> renewedBelow(Certificates certificates) {
         return certificates.node() instanceof Reading.Known<Certificate>(var node)
-                        && certificates.authority() instanceof Reading.Known<Certificate>(var authority)
-                        && node.issuer().equals(authority.subject())
+                        && certificates
+                                .authority()
+                                .matches(authority -> node.issuer().equals(authority.subject()))
                 ? Optional.of(Reissue.NODE_DAYS)
                 : Optional.empty();
     }

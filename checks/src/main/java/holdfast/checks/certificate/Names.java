@@ -48,8 +48,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
 
         /** Whether the cluster CA issued the served certificate. If so, its contents and how to renew it are known. */
         boolean isIssuedByClusterCa() {
-            return files.authority() instanceof Reading.Known<Certificate>(var authority)
-                    && authority.subject().equals(served().issuer());
+            return files.authority().matches(authority -> authority.subject().equals(served().issuer()));
         }
     }
 
@@ -89,8 +88,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
                         .end()
                         .filter(end -> policy.certificates().caFile().trusts(end, facts.now()))
                         .isEmpty();
-        if (!missing.isEmpty()
-                || (chainIncomplete && facts.files().authority() instanceof Reading.Known<Certificate>)) {
+        if (!missing.isEmpty() || (chainIncomplete && facts.files().authority().isKnown())) {
             return failed(facts, port, missing, chainIncomplete);
         }
         if (facts.files().authority() instanceof Reading.Unknown<Certificate>(var why)) {
@@ -166,8 +164,9 @@ public final class Names implements Check.OfNode<Names.Facts> {
                     "port %d is in use by %s, which has its own certificate".formatted(port, otherProgram.get()),
                     "see pveproxy.listening");
         }
-        if (!(facts.files().served() instanceof Reading.Known<Certificate>(var disk)
-                && disk.fingerprint().equals(facts.served().fingerprint()))) {
+        if (!facts.files()
+                .served()
+                .matches(disk -> disk.fingerprint().equals(facts.served().fingerprint()))) {
             return Remedy.refused(
                     "the served certificate differs from %s, which must be fixed first"
                             .formatted(facts.files().servedFile()),
@@ -183,8 +182,9 @@ public final class Names implements Check.OfNode<Names.Facts> {
                     "if your clients trust its root CA, add that CA to the policy: certificates: { ca_file: roots.pem }");
         }
         if (facts.isIssuedByClusterCa() && facts.files().servedFile().equals("pve-ssl.pem")) {
-            if (facts.files().names() instanceof Reading.Known<NodeNames>(var names)
-                    && missing.stream().allMatch(name -> isIncludedByProxmox(names, name))) {
+            if (facts.files()
+                    .names()
+                    .matches(names -> missing.stream().allMatch(name -> isIncludedByProxmox(names, name)))) {
                 return Reissue.of(List.of("pve-ssl.pem"), facts.files(), facts.now());
             }
             return Remedy.refused(
@@ -213,9 +213,7 @@ public final class Names implements Check.OfNode<Names.Facts> {
             lines.add("served: %s, issued by %s".formatted(certificate.subject(), certificate.issuer()));
         }
         lines.add("certificate names: " + list(facts.served().names()));
-        if (facts.files().names() instanceof Reading.Known<NodeNames>(var names)) {
-            lines.add("node names: " + nodeNames(names));
-        }
+        facts.files().names().ifKnown(names -> lines.add("node names: " + nodeNames(names)));
         return lines;
     }
 

@@ -116,8 +116,7 @@ public final class Served implements Check.OfNode<Served.Facts> {
     /** Whether the certificate is self-signed or issued by the cluster CA. */
     private static boolean isSelfIssued(Certificates files, Certificate served) {
         return served.issuer().equals(served.subject())
-                || (files.authority() instanceof Reading.Known<Certificate>(var authority)
-                        && authority.subject().equals(served.issuer()));
+                || files.authority().matches(authority -> authority.subject().equals(served.issuer()));
     }
 
     private static String describe(Certificate certificate) {

@@ -146,9 +146,10 @@ public final class Config implements Check.OfCluster<MemberState> {
                         "running-version",
                         view.node(),
                         running.configVersion(),
-                        view.local() instanceof Reading.Known<Optional<ClusterState.Copy>>(var local)
-                                && local.filter(copy -> copy.conf().equals(running))
-                                        .isPresent()));
+                        view.local()
+                                .matches(local -> local.filter(
+                                                copy -> copy.conf().equals(running))
+                                        .isPresent())));
             }
         }
         return Stream.concat(ids.stream(), sameText.values().stream().map(files -> FaultId.of("same-text", files)));

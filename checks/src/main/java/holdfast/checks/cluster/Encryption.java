@@ -19,7 +19,6 @@ import holdfast.quorum.ClusterState;
 import holdfast.quorum.MemberState;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Checks that the running corosync encrypts and authenticates the traffic between members. */
 @CheckInfo(
@@ -59,9 +58,10 @@ public final class Encryption implements Check.OfCluster<MemberState> {
                 case Reading.Known<CorosyncConf>(var running) -> {
                     String description = description(running.protection());
                     found.add(description);
-                    boolean enabledInFile = view.local() instanceof Reading.Known<Optional<ClusterState.Copy>>(var file)
-                            && file.filter(copy -> copy.conf().protection().encrypted())
-                                    .isPresent();
+                    boolean enabledInFile = view.local()
+                            .matches(file -> file.filter(
+                                            copy -> copy.conf().protection().encrypted())
+                                    .isPresent());
                     if (!running.protection().encrypted()) {
                         unencrypted.add(view.node());
                         ids.add(FaultId.of(

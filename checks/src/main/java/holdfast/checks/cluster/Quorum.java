@@ -121,8 +121,7 @@ public final class Quorum implements Check.OfCluster<MemberState> {
         List<String> stopped = cluster.queried().stream()
                 .filter(view -> view.state() instanceof Reading.Known<MemberState>(var state)
                         && holdfast.proxmox.Quorum.stopped(state.count())
-                        && state.membership().members() instanceof Reading.Known<Membership.Members>(var members)
-                        && !members.quorate())
+                        && state.membership().members().matches(members -> !members.quorate()))
                 .map(ClusterState.MemberView::node)
                 .toList();
         if (stopped.isEmpty()) {
@@ -195,7 +194,6 @@ public final class Quorum implements Check.OfCluster<MemberState> {
     }
 
     private static boolean isPmxcfsInquorate(ClusterState.RespondingMember responder) {
-        return responder.state().membership().members() instanceof Reading.Known<Membership.Members>(var members)
-                && !members.quorate();
+        return responder.state().membership().members().matches(members -> !members.quorate());
     }
 }

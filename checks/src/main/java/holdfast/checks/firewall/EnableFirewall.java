@@ -230,7 +230,7 @@ final class EnableFirewall {
                     "the configuration meets the policy and the services are running, but the rules loaded in the kernel do not match",
                     "find out why the rules are not loaded: journalctl -u pve-firewall -n 50");
         }
-        boolean hooked = facts.ipv4() instanceof Reading.Known<ProxmoxChains>(var kernel) && kernel.hooked();
+        boolean hooked = facts.ipv4().matches(ProxmoxChains::hooked);
         if (!nftables && !hooked && !traffic.settings().isEmpty()) {
             // Added first so that it is undone last, after the daemon has stopped.
             changes.addFirst(KernelSettings.restored(
@@ -435,12 +435,10 @@ final class EnableFirewall {
 
     private boolean loaded() {
         if (nftables) {
-            return facts.nftables() instanceof Reading.Known<ProxmoxChains>(var table) && table.hooked();
+            return facts.nftables().matches(ProxmoxChains::hooked);
         }
         return Stream.concat(Stream.of(facts.ipv4()), facts.ipv6().stream())
-                .allMatch(reading -> reading instanceof Reading.Known<ProxmoxChains>(var kernel)
-                        && kernel.hooked()
-                        && kernel.hostChain());
+                .allMatch(reading -> reading.matches(kernel -> kernel.hooked() && kernel.hostChain()));
     }
 
     /** For a service that runs but has not loaded its rules. Stopping the service unloads them again. */

@@ -256,9 +256,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
 
     private static Optional<Verdict> unrecognized(Facts facts) {
         List<String> lines = facts.kernel().stream()
-                .flatMap(reading -> reading instanceof Reading.Known<ProxmoxChains>(var chains)
-                        ? chains.unrecognized().stream()
-                        : Stream.empty())
+                .flatMap(reading -> reading.stream().flatMap(chains -> chains.unrecognized().stream()))
                 .toList();
         return lines.isEmpty() ? Optional.empty() : Optional.of(Verdict.unrecognized(lines));
     }
@@ -395,8 +393,7 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
     private static Optional<Verdict> inputPolicy(Facts facts, Policy policy, List<String> evidence) {
         InputPolicy effective = facts.configured();
         for (Reading<ProxmoxChains> reading : facts.kernel()) {
-            Optional<InputPolicy> loaded =
-                    reading instanceof Reading.Known<ProxmoxChains>(var kernel) ? kernel.policy() : Optional.empty();
+            Optional<InputPolicy> loaded = reading.toOptional().flatMap(ProxmoxChains::policy);
             if (loaded.isEmpty()) {
                 return Optional.of(unknown(
                         "the last rule of %s is not recognized, so the effective input policy is unknown",

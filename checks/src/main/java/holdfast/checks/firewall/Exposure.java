@@ -74,7 +74,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                         .then(expected -> facts.firewall()
                                 .membership()
                                 .then(membership -> MemberAccess.of(filter, membership))
-                                .then(members -> Reading.known(new ExposedPorts(members, expected, policy))))) {
+                                .map(members -> new ExposedPorts(members, expected, policy)))) {
                     case Reading.Unknown<ExposedPorts>(var why) ->
                         unknown("the approved networks could not be determined: %s", why);
                     case Reading.Known<ExposedPorts>(var ports) -> evaluate(facts, filter, ports, policy);

@@ -128,7 +128,7 @@ record NetworkEnvironment(
                                 .then(routes -> rules.sections()
                                         .file("routes6")
                                         .then(routes6 -> sections.text("networks")
-                                                .then(networks -> Reading.known(new NetworkEnvironment(
+                                                .map(networks -> new NetworkEnvironment(
                                                         word(connection, 0).flatMap(NetworkEnvironment::address),
                                                         word(connection, 3)
                                                                 .filter(port -> port.matches("\\d{1,5}"))
@@ -153,7 +153,7 @@ record NetworkEnvironment(
                                                                 .toList(),
                                                         routes(routes, routes6.orElse("")),
                                                         names(sections),
-                                                        unitFiles(services))))))));
+                                                        unitFiles(services)))))));
     }
 
     /** Returns the address that the node's own name resolves to. */

@@ -3,7 +3,6 @@ package holdfast.checks.firewall;
 import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.policy.InputPolicy;
 import holdfast.policy.Policy;
-import holdfast.probe.Reading;
 import holdfast.proxmox.Membership;
 import holdfast.text.Cidr;
 import holdfast.text.Clean;
@@ -64,9 +63,7 @@ record RequiredAccess(
     }
 
     private Optional<Membership.Members> members() {
-        return membership.members() instanceof Reading.Known<Membership.Members>(var members)
-                ? Optional.of(members)
-                : Optional.empty();
+        return membership.members().toOptional();
     }
 
     /** Returns all networks that must keep access, with their ports. */

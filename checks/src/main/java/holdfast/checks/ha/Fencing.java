@@ -135,18 +135,17 @@ public final class Fencing implements Check.OfCluster<Fencing.Facts> {
                         .then(guests -> facts.load()
                                 .placement()
                                 .then(placement -> status(facts.files(), placement)
-                                        .then(status -> Reading.known(new View(
+                                        .map(status -> new View(
                                                 member.node(),
                                                 facts.membership().nodeName(),
                                                 facts,
                                                 guests,
                                                 placement,
-                                                status))))));
+                                                status)))));
     }
 
     private static Reading<HaStatus> status(ClusterFiles files, GuestPlacement placement) {
-        return files.highAvailability()
-                .then(ha -> files.now().then(now -> Reading.known(new HaStatus(ha, placement.managed(), now))));
+        return files.highAvailability().then(ha -> files.now().map(now -> new HaStatus(ha, placement.managed(), now)));
     }
 
     private static Optional<Verdict> inactive(HaStatus status, List<View> views) {

@@ -215,8 +215,8 @@ record Startup(
             needed(sections, "partitions")
                     .lines()
                     .filter(line -> !line.isBlank())
-                    .forEach(partition -> files.put(
-                            partition, sections.file(partition).then(text -> Reading.known(text.map(Startup::sizes)))));
+                    .forEach(partition ->
+                            files.put(partition, sections.file(partition).map(text -> text.map(Startup::sizes))));
             Map<String, GrubMenu> menus = new LinkedHashMap<>();
             files.keySet().stream()
                     .filter(partition -> sections.section(partition + " grub").isPresent())

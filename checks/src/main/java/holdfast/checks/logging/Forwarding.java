@@ -110,8 +110,7 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
 
     private static Reading<Map.Entry<Rows, String>> parse(String text) {
         Sections sections = Sections.parse(text).finished();
-        return sections.text("state")
-                .then(state -> sections.text("ca").then(ca -> Reading.known(Map.entry(Rows.parse(state), ca))));
+        return sections.text("state").then(state -> sections.text("ca").map(ca -> Map.entry(Rows.parse(state), ca)));
     }
 
     @Override

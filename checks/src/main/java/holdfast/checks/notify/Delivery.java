@@ -102,7 +102,7 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
         return sections.text("entries")
                 .then(entries -> sections.text("mailer")
                         .then(mailer -> sections.text("queue")
-                                .then(queue -> Reading.known(new Facts(
+                                .map(queue -> new Facts(
                                         entries.lines().map(Delivery::entry).toList(),
                                         sections.required("routes")
                                                 .lines()
@@ -110,7 +110,7 @@ public final class Delivery implements Check.OfNode<Delivery.Facts> {
                                                 .toList(),
                                         mailer,
                                         Integer.parseInt(queue.substring(0, queue.indexOf(' '))),
-                                        queue.endsWith(" complete"))))));
+                                        queue.endsWith(" complete")))));
     }
 
     private static Entry entry(String line) {

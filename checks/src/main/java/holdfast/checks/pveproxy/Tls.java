@@ -15,7 +15,6 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.proxmox.ApiEndpoint;
 import holdfast.proxmox.Certificates;
-import holdfast.proxmox.Certificates.Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,8 +103,9 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
                     "configure that program to accept only TLS 1.2 and newer, with ECDHE cipher suites");
         }
         // A reload also reads the certificate again, and an unusable one takes the API down.
-        if (!(facts.files().then(Certificates::served) instanceof Reading.Known<Certificate>(var disk)
-                && endpoint.chain().stream()
+        if (!facts.files()
+                .then(Certificates::served)
+                .matches(disk -> endpoint.chain().stream()
                         .limit(1)
                         .anyMatch(served -> served.fingerprint().equals(disk.fingerprint())))) {
             return Remedy.refused(
@@ -133,11 +133,11 @@ public final class Tls implements Check.OfNode<Tls.Facts> {
 
     /** The protocol version and the cipher suite of an accepted handshake, without the words between them. */
     private static List<String> negotiated(Reading<Optional<String>> handshake) {
-        return handshake instanceof Reading.Known<Optional<String>>(var session)
-                ? session.stream()
+        return handshake
+                .map(session -> session.stream()
                         .flatMap(text -> Stream.of(text.split("[\\s,()]+")))
                         .filter(word -> word.matches("[A-Z0-9].*"))
-                        .toList()
-                : List.of();
+                        .toList())
+                .orElse(List.of());
     }
 }

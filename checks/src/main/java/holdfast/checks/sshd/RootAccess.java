@@ -43,7 +43,7 @@ public record RootAccess(List<Key> keys, List<String> users, Optional<Cidr> clie
         }
         Set<String> privileged = accounts.privileged();
         return facts.membership()
-                .then(membership -> Reading.known(new RootAccess(
+                .map(membership -> new RootAccess(
                         AuthorizedKeys.withoutMemberKeys(facts, membership),
                         accounts.all().stream()
                                 .filter(account -> !account.isExpired() || account.isSystem())
@@ -54,6 +54,6 @@ public record RootAccess(List<Key> keys, List<String> users, Optional<Cidr> clie
                                 .filter(caller -> caller.kind() == Sshd.Kind.CLIENT)
                                 .flatMap(caller -> Cidr.parse(caller.address()).stream())
                                 .filter(address -> !address.isLoopback())
-                                .findFirst())));
+                                .findFirst()));
     }
 }

@@ -151,12 +151,11 @@ public final class ChronyFix {
     /** Calls a function of {@code clock.sh}. */
     private String query(String function) {
         // A difference within the uncertainty of the reading is none.
-        String estimate = clock instanceof Reading.Known<ClockOffset>(var offset)
-                ? Long.toString(
+        String estimate = clock.map(offset -> Long.toString(
                         Math.abs(offset.millis()) > offset.uncertaintyMillis()
                                 ? Math.round(-offset.millis() / 1000)
-                                : 0)
-                : "";
+                                : 0))
+                .orElse("");
         return "servers=%s estimate=%s\n%s%s"
                 .formatted(Shell.quote(String.join(" ", servers)), Shell.quote(estimate), QUERIES, function);
     }
@@ -297,7 +296,6 @@ public final class ChronyFix {
     }
 
     private boolean isSynchronized() {
-        return facts.statuses().get("chrony") instanceof Reading.Known<TimeState.DaemonStatus>(var status)
-                && status.isSynchronized();
+        return facts.statuses().get("chrony").matches(TimeState.DaemonStatus::isSynchronized);
     }
 }

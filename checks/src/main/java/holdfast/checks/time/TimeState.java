@@ -177,10 +177,10 @@ record TimeState(
                 sections.section("chronyd").filter(Sections.Section::ok).isPresent(),
                 packages,
                 sections.text("chrony-config")
-                        .then(text -> Reading.known(text.lines()
+                        .map(text -> text.lines()
                                 .map(line -> List.of(line.strip().split("\\s+")))
                                 .filter(words -> words.get(0).equalsIgnoreCase("sourcedir"))
-                                .anyMatch(words -> words.contains(SOURCES) || words.contains(SOURCES + "/")))));
+                                .anyMatch(words -> words.contains(SOURCES) || words.contains(SOURCES + "/"))));
     }
 
     /** Parses the CSV output of chronyc(1) tracking: 14 fields, with the offset in seconds. */

@@ -93,7 +93,7 @@ public final class Running implements Check.OfNode<Running.Facts> {
             return unknown("the version of the running kernel could not be read");
         }
         Optional<String> other = kernel.next().filter(next -> !kernel.isContainer() && !next.equals(kernel.running()));
-        List<Stale> stale = facts.processes() instanceof Reading.Known<List<Stale>>(var known) ? known : List.of();
+        List<Stale> stale = facts.processes().orElse(List.of());
         if (other.isPresent() || !stale.isEmpty()) {
             return failure(kernel, other, stale);
         }

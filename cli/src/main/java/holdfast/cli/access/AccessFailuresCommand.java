@@ -116,7 +116,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
             screen.err().println("holdfast: failed to write the output");
             return 3;
         }
-        return nodes.stream().allMatch(node -> node.logins() instanceof Reading.Known<FailedLogins>) ? 0 : 3;
+        return nodes.stream().allMatch(node -> node.logins().isKnown()) ? 0 : 3;
     }
 
     private static void show(Terminal screen, List<FailedLoginsPoll.OfNode> nodes, int hours) {
@@ -150,9 +150,7 @@ public final class AccessFailuresCommand implements Callable<Integer> {
             }
         }
         rows.sort(Comparator.comparingLong((Row row) -> row.failure().count()).reversed());
-        long readNodes = nodes.stream()
-                .filter(node -> node.logins() instanceof Reading.Known<FailedLogins>)
-                .count();
+        long readNodes = nodes.stream().filter(node -> node.logins().isKnown()).count();
         if (readNodes == 0) {
             return;
         }

@@ -2,7 +2,6 @@ package holdfast.cli.access;
 
 import holdfast.access.AclPaths;
 import holdfast.access.ActivityFilter;
-import holdfast.access.ClusterAccess;
 import holdfast.access.Principal;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
@@ -14,7 +13,6 @@ import holdfast.cli.options.Choice;
 import holdfast.cli.options.DurationConverter;
 import holdfast.poll.AccessPoll;
 import holdfast.poll.ActivityPoll;
-import holdfast.probe.Reading;
 import holdfast.text.Cidr;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -137,9 +135,9 @@ public final class AccessLogCommand implements Callable<Integer> {
             gaps.addAll(coverage.gaps());
             notes.addAll(coverage.notes());
             if (by != null
-                    && cluster.access() instanceof Reading.Known<ClusterAccess>(var access)
-                    && access.files().config().user(by).isEmpty()
-                    && access.files().config().token(by).isEmpty()) {
+                    && cluster.access()
+                            .matches(access -> access.files().config().user(by).isEmpty()
+                                    && access.files().config().token(by).isEmpty())) {
                 notes.add("%s does not currently exist in %s".formatted(by, cluster.name()));
             }
         }

@@ -67,7 +67,7 @@ public final class AccessView {
                 }
                 wrapped(start + "  ", clean(row.origin()));
             }
-            if (rows.isEmpty() && cluster.cluster().access() instanceof Reading.Known<ClusterAccess>) {
+            if (rows.isEmpty() && cluster.cluster().access().isKnown()) {
                 out.println("  no matching permissions");
             }
             notes(cluster.notes());
@@ -104,7 +104,7 @@ public final class AccessView {
     void impacts(WhatIf changed, boolean withNotes) {
         for (int i = 0; i < changed.impacts().size(); i++) {
             AccessPoll.OfCluster cluster = changed.run().polled().clusters().get(i);
-            if (cluster.access() instanceof Reading.Known<ClusterAccess>) {
+            if (cluster.access().isKnown()) {
                 head(cluster);
                 new ImpactView(terminal).print(changed.impacts().get(i));
             } else if (withNotes) {

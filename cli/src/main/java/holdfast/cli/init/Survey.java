@@ -146,9 +146,6 @@ public record Survey(List<Node> nodes, List<String> errors) {
     }
 
     private Stream<RootAccess> access() {
-        return nodes.stream()
-                .flatMap(node -> node.access() instanceof Reading.Known<RootAccess>(var access)
-                        ? Stream.of(access)
-                        : Stream.empty());
+        return nodes.stream().flatMap(node -> node.access().stream());
     }
 }

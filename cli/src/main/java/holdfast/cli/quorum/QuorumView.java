@@ -192,7 +192,7 @@ final class QuorumView {
                 }
             }
         }
-        if (loss.fenced() instanceof Reading.Known<Boolean>(var fenced) && fenced) {
+        if (loss.fenced().matches(fenced -> fenced)) {
             words.add(
                     "watchdog armed: HA fences the node one minute after it loses quorum or stops uncleanly, and restarts its resources elsewhere");
         }

@@ -1,6 +1,5 @@
 package holdfast.cli.token;
 
-import holdfast.access.ClusterAccess;
 import holdfast.access.Principal;
 import holdfast.cli.access.AclPath;
 import holdfast.cli.access.PrivilegeName;
@@ -175,9 +174,9 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
     }
 
     private Principal nativeForm(AccessPoll.OfCluster cluster) {
-        return cluster.access() instanceof Reading.Known<ClusterAccess>(var access)
-                ? access.files().config().nativeForm(token)
-                : token;
+        return cluster.access()
+                .map(access -> access.files().config().nativeForm(token))
+                .orElse(token);
     }
 
     private Map<String, Reading<ApiCall.Status>> called(

@@ -128,7 +128,7 @@ final class TokenDrillCommand implements Callable<Integer> {
             waiting = false;
             for (Map.Entry<String, Reading<ApiCall.Status>> response :
                     operator.call(token, secret, ApiCall.VERSION, port).entrySet()) {
-                if (response.getValue() instanceof Reading.Known<ApiCall.Status>(var status) && status.code() == 401) {
+                if (response.getValue().matches(status -> status.code() == 401)) {
                     refused.putIfAbsent(response.getKey(), Duration.ofNanos(System.nanoTime() - start));
                 } else {
                     waiting = true;

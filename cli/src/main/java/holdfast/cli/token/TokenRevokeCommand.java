@@ -205,9 +205,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
                     Map<String, String> since = new LinkedHashMap<>(revoked.since());
                     var responses = secrets.call(cluster.policy().pveproxy().port());
                     responses.forEach((node, reading) -> {
-                        if (reading instanceof Reading.Known<RevokedSecrets.Responses>(var member)) {
-                            since.replace(node, member.clock());
-                        }
+                        reading.ifKnown(member -> since.replace(node, member.clock()));
                     });
                     result = Math.max(result, new DenialView(view).print(tokens, remaining, responses));
                     return Math.max(result, watchLog(operator, view, since, addresses, watch) ? 1 : 0);
@@ -261,9 +259,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
     private static List<String> addresses(Map<String, Reading<List<RejectedRequests>>> attempts) {
         List<String> all = new ArrayList<>();
         attempts.values().forEach(reading -> {
-            if (reading instanceof Reading.Known<List<RejectedRequests>>(var rows)) {
-                rows.forEach(row -> all.add(row.address()));
-            }
+            reading.ifKnown(rows -> rows.forEach(row -> all.add(row.address())));
         });
         return all;
     }

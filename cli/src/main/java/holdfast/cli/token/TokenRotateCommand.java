@@ -28,7 +28,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.SortedSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -235,8 +234,7 @@ final class TokenRotateCommand implements Callable<Integer> {
         if (token.isExpired(environment.now().getEpochSecond())) {
             return Optional.of("has expired");
         }
-        return access.files().secrets() instanceof Reading.Known<SortedSet<String>>(var secrets)
-                        && !secrets.contains(token.id())
+        return access.files().secrets().matches(secrets -> !secrets.contains(token.id()))
                 ? Optional.of("has no secret")
                 : Optional.empty();
     }

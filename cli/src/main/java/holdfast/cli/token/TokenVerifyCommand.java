@@ -78,9 +78,7 @@ final class TokenVerifyCommand implements Callable<Integer> {
             Principal own = config.nativeForm(token);
             Optional<ApiCall> forbidden = cluster.sources().values().stream()
                     .flatMap(source ->
-                            source.then(Membership.PROBE::read) instanceof Reading.Known<Membership>(var membership)
-                                    ? java.util.stream.Stream.of(membership.nodeName())
-                                    : java.util.stream.Stream.<String>empty())
+                            source.then(Membership.PROBE::read).stream().map(Membership::nodeName))
                     .findFirst()
                     .flatMap(node -> ApiCall.forbidden(permissions, token, node));
             int port = cluster.policy().pveproxy().port();

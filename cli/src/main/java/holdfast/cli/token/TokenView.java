@@ -76,7 +76,7 @@ final class TokenView {
         if (!row.active()) {
             facts.add("user disabled or expired");
         }
-        if (row.hasSecret() instanceof Reading.Known<Boolean>(var has) && !has) {
+        if (row.hasSecret().matches(has -> !has)) {
             facts.add("no secret, so it cannot be used");
         }
         if (row.inUse()) {

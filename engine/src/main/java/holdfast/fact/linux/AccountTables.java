@@ -122,10 +122,8 @@ public final class AccountTables {
 
     static Reading<AccountTables> parse(Rows output) {
         Map<String, Home> homes = new HashMap<>();
-        if (output.of("homes") instanceof Reading.Known<List<List<String>>>(var rows)) {
-            rows.forEach(row -> homes.put(row.getFirst(), Home.of(row)));
-        }
-        return output.of("tables").then(rows -> Reading.known(new AccountTables(rows, homes)));
+        output.of("homes").ifKnown(rows -> rows.forEach(row -> homes.put(row.getFirst(), Home.of(row))));
+        return output.of("tables").map(rows -> new AccountTables(rows, homes));
     }
 
     List<Observation> users() {

@@ -138,7 +138,7 @@ public final class AccountsFact implements Fact<Reading<AccountTables>> {
 
     @Override
     public Reading<List<Observation>> observe(Reading<AccountTables> state, Query query) {
-        return state.then(tables -> Reading.known(query.subject().equals(USERS) ? tables.users() : tables.groups()));
+        return state.map(tables -> query.subject().equals(USERS) ? tables.users() : tables.groups());
     }
 
     @Override

@@ -105,8 +105,8 @@ public final class CommandFact implements Fact<Rows> {
     public Reading<List<Observation>> given(Query query, Observation item) {
         return result(
                 query,
-                item.value(EXIT_CODE) instanceof Reading.Known<String>(var code) ? exitCode(code) : 0,
-                item.value(OUTPUT) instanceof Reading.Known<String>(var output) ? output : "",
+                item.value(EXIT_CODE).map(code -> exitCode(code)).orElse(0),
+                item.value(OUTPUT).orElse(""),
                 "");
     }
 

@@ -65,10 +65,10 @@ public final class ListeningFact implements Fact<Reading<List<ListeningFact.Sock
 
     private static Reading<List<Socket>> parse(Rows output) {
         return output.of("sockets")
-                .then(rows -> Reading.known(rows.stream()
+                .map(rows -> rows.stream()
                         .map(ListeningFact::socket)
                         .sorted(Comparator.comparing(one -> one.observation.name()))
-                        .toList()));
+                        .toList());
     }
 
     private static Socket socket(List<String> row) {
@@ -113,10 +113,10 @@ public final class ListeningFact implements Fact<Reading<List<ListeningFact.Sock
 
     @Override
     public Reading<List<Observation>> observe(Reading<List<Socket>> state, Query query) {
-        return state.then(sockets -> Reading.known(sockets.stream()
+        return state.map(sockets -> sockets.stream()
                 .filter(one -> Glob.matches(query.subject(), one.subject))
                 .map(one -> one.observation)
-                .toList()));
+                .toList());
     }
 
     @Override
@@ -128,7 +128,7 @@ public final class ListeningFact implements Fact<Reading<List<ListeningFact.Sock
 
     @Override
     public String describePresent(Query query, Observation found) {
-        String program = found.value(PROGRAM) instanceof Reading.Known<String>(var name) ? name : "a program";
+        String program = found.value(PROGRAM).orElse("a program");
         return "%s listens on %s".formatted(query.attributes().contains(PROGRAM) ? program : "a program", found.name());
     }
 

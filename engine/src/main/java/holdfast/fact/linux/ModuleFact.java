@@ -107,9 +107,7 @@ public final class ModuleFact implements Fact<Rows> {
 
     @Override
     public Optional<Remedy> fix(Rows state, Query query, List<Deviation> deviations) {
-        return state.of(name(query)) instanceof Reading.Known<List<List<String>>>(var rows)
-                ? Optional.of(new Found(name(query), rows).fix(deviations.getFirst()))
-                : Optional.empty();
+        return state.of(name(query)).toOptional().map(rows -> new Found(name(query), rows).fix(deviations.getFirst()));
     }
 
     private record Found(String name, List<List<String>> rows) {

@@ -65,11 +65,11 @@ public final class MountFact implements Fact<Rows> {
     @Override
     public Reading<List<Observation>> observe(Rows state, Query query) {
         return state.of(query.subject())
-                .then(rows -> Reading.known(rows.stream()
+                .map(rows -> rows.stream()
                         .map(row -> Observation.of(
                                 query.subject(),
                                 Map.of("type", row.get(0), "source", row.get(1), "options", options(row))))
-                        .toList()));
+                        .toList());
     }
 
     /** Merges the options of the mount and of its file system. Either can make it read-only. */

@@ -104,10 +104,9 @@ public final class PamFact implements Fact<Rows> {
         boolean isUsed = false;
         for (String service : protection.services()) {
             Reading<List<SettingRow>> stack = state.of(subject(protection, service))
-                    .then(rows ->
-                            Reading.known(rows.stream().map(SettingRow::parse).toList()));
+                    .map(rows -> rows.stream().map(SettingRow::parse).toList());
             if (!(stack instanceof Reading.Known<List<SettingRow>>(var rules))) {
-                return stack.then(unused -> Reading.known(List.of()));
+                return stack.map(unused -> List.of());
             }
             isUsed |= rules.stream().map(PamStack::module).anyMatch(protection.module()::equals);
             found.add(observe(protection, service, rules));
@@ -124,11 +123,11 @@ public final class PamFact implements Fact<Rows> {
         Reading<PamStack.Outcome> outcome = PamStack.follow(rules, protection.attempt());
         Reading<String> fault = outcome.then(known -> fault(protection.attempt(), known, rules));
         return Observation.of(protection.name() + " in pam/" + service, Map.of("service", service))
-                .with(ENFORCED, fault.then(text -> Reading.known(Boolean.toString(text.isEmpty()))))
+                .with(ENFORCED, fault.map(text -> Boolean.toString(text.isEmpty())))
                 .with(
                         "accepted_in",
-                        outcome.then(known -> Reading.known(
-                                known.acceptedBy().map(SettingRow::file).orElse(""))))
+                        outcome.map(known ->
+                                known.acceptedBy().map(SettingRow::file).orElse("")))
                 .from(
                         fault instanceof Reading.Known<String>(var text) && !text.isEmpty()
                                 ? text
@@ -157,8 +156,8 @@ public final class PamFact implements Fact<Rows> {
                 outcome.isGranted()
                         ? Reading.known("a locked account is accepted" + place)
                         : PamStack.follow(rules, Attempt.WRONG_PASSWORD)
-                                .then(wrong -> Reading.known(
-                                        wrong.isCounted() ? "" : "pam_faillock.so does not count a wrong password"));
+                                .map(wrong ->
+                                        wrong.isCounted() ? "" : "pam_faillock.so does not count a wrong password");
         };
     }
 

@@ -56,9 +56,9 @@ public final class SessionFact implements Fact<Rows> {
     @Override
     public Reading<List<Observation>> observe(Rows state, Query query) {
         return state.of(query.subject())
-                .then(rows -> Reading.known(rows.stream()
+                .map(rows -> rows.stream()
                         .map(query.subject().equals(TIMEOUT) ? SessionFact::timeout : SessionFact::core)
-                        .toList()));
+                        .toList());
     }
 
     private static Observation timeout(List<String> row) {

@@ -116,8 +116,7 @@ public final class SettingFact implements Fact<Rows> {
     @Override
     public Reading<List<Observation>> observe(Rows state, Query query) {
         return values(state, query)
-                .then(values -> Reading.known(
-                        values.observations(query.option("section").orElse("*"))));
+                .map(values -> values.observations(query.option("section").orElse("*")));
     }
 
     @Override
@@ -155,9 +154,7 @@ public final class SettingFact implements Fact<Rows> {
         if (source.syntax() == Syntax.PAM || source.isOnClusterFileSystem()) {
             return Optional.empty();
         }
-        return values(state, query) instanceof Reading.Known<SettingValues>(var values)
-                ? Optional.of(new SettingFix(values).remedy(deviations))
-                : Optional.empty();
+        return values(state, query).toOptional().map(values -> new SettingFix(values).remedy(deviations));
     }
 
     @Override
@@ -180,11 +177,11 @@ public final class SettingFact implements Fact<Rows> {
     private static Reading<SettingValues> values(Rows state, Query query) {
         SettingSource source = source(query);
         return state.of(source.subject(query.subject()))
-                .then(rows -> Reading.known(new SettingValues(
+                .map(rows -> new SettingValues(
                         source,
                         query.subject(),
                         key(query),
-                        rows.stream().map(SettingRow::parse).toList())));
+                        rows.stream().map(SettingRow::parse).toList()));
     }
 
     private static SettingSource source(Query query) {

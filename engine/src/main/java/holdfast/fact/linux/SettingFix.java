@@ -107,11 +107,7 @@ record SettingFix(SettingValues values) {
     private static Optional<String> wanted(Deviation deviation) {
         if (deviation.attributes().equals(Set.of("configured"))
                 && deviation.wanted("configured").equals(Optional.of("true"))) {
-            return deviation
-                    .found()
-                    .flatMap(found -> found.value("value") instanceof Reading.Known<String>(var value)
-                            ? Optional.of(value)
-                            : Optional.empty());
+            return deviation.found().flatMap(found -> found.value("value").toOptional());
         }
         List<String> changed = Stream.of("value", "mode", "words")
                 .filter(deviation.attributes()::contains)

@@ -75,7 +75,7 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
         }
 
         private static Reading<SysctlFiles> files(Rows rows, String role) {
-            return rows.of(":files").then(lines -> Reading.known(new SysctlFiles(lines, role)));
+            return rows.of(":files").map(lines -> new SysctlFiles(lines, role));
         }
 
         private State only(List<String> parameters) {
@@ -183,7 +183,7 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
 
     private static Optional<Observation> atBoot(State state, String key, Observation item, boolean mustBeSet) {
         if (!(state.files instanceof Reading.Known<SysctlFiles>(var files))) {
-            return Optional.of(item.with(VALUE, state.files.then(unused -> Reading.known(""))));
+            return Optional.of(item.with(VALUE, state.files.map(unused -> "")));
         }
         Optional<SysctlFiles.Line> line =
                 files.deciding(key).filter(one -> one.value().isPresent());
@@ -195,8 +195,7 @@ public final class SysctlFact implements Fact<SysctlFact.State> {
             return Optional.of(item.with(VALUE, value).from("set in " + place));
         }
         boolean isIgnored = files.naming(key).isEmpty()
-                && state.legacy instanceof Reading.Known<SysctlFiles>(var legacy)
-                && legacy.naming(key).isPresent();
+                && state.legacy.matches(legacy -> legacy.naming(key).isPresent());
         return mustBeSet || isIgnored
                 ? Optional.of(item.with(VALUE, Reading.known(Condition.UNSET))
                         .from(isIgnored ? "/etc/sysctl.conf is not read at boot" : ""))

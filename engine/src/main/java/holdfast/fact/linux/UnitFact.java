@@ -136,8 +136,8 @@ public final class UnitFact implements Fact<Rows> {
 
     @Override
     public Optional<Remedy> fix(Rows state, Query query, List<Deviation> deviations) {
-        return state.of(query.subject()) instanceof Reading.Known<List<List<String>>>(var rows)
-                ? Optional.of(new UnitFix(rows, query, deviations.getFirst()).remedy())
-                : Optional.empty();
+        return state.of(query.subject())
+                .toOptional()
+                .map(rows -> new UnitFix(rows, query, deviations.getFirst()).remedy());
     }
 }
