@@ -8,8 +8,8 @@ import holdfast.cli.access.AccessLogCommand;
 import holdfast.cli.access.AccessMatrixCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
-import holdfast.cli.fix.AccessGrantCommand;
-import holdfast.cli.fix.AccessOffboardCommand;
+import holdfast.cli.grant.AccessGrantCommand;
+import holdfast.cli.grant.AccessOffboardCommand;
 import picocli.CommandLine.Command;
 
 /** The parent of the {@code access} subcommands. */

@@ -2,7 +2,6 @@ package holdfast.cli.fix;
 
 import holdfast.check.Check;
 import holdfast.check.CheckRegistry;
-import holdfast.check.Severity;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
@@ -10,6 +9,8 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
+import holdfast.cli.operation.FleetContext;
+import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.InventoryOptions;
@@ -21,6 +22,7 @@ import holdfast.cli.scan.Waivers;
 import holdfast.fix.Outcome;
 import holdfast.fix.Plan;
 import holdfast.fix.Planner;
+import holdfast.fix.Rollout;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -33,7 +35,6 @@ import holdfast.result.Run;
 import holdfast.run.Scan;
 import holdfast.session.Sessions;
 import holdfast.template.Templates;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -116,6 +117,7 @@ public final class FixCommand implements Callable<Integer> {
 
     private final Environment environment;
     private final Terminal terminal;
+    private RecordedOptions recorded = RecordedOptions.NONE;
 
     FixCommand(Environment environment) {
         this.environment = environment;
@@ -125,11 +127,10 @@ public final class FixCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Terminal screen = options.screen.on(terminal);
-        Severity threshold = options.failOn;
         options.validate();
         fixing.validate(terminal);
         List<RunOptions.ReportFile> files = options.files();
-        RecordedOptions recordedOptions = resume == null ? RecordedOptions.NONE : resume(resume);
+        recorded = resume == null ? RecordedOptions.NONE : resume(resume);
         ssh.validate();
         Notices notices = new Notices(environment, options.screen.quiet);
         CheckRegistry available = sources.load();
@@ -145,82 +146,116 @@ public final class FixCommand implements Callable<Integer> {
         loaded.notices(hosts).forEach(facts);
         sources.ignored(inventory.sources).forEach(facts);
         sources.validate(hosts, notices);
-        Sessions sessions = ssh.sessions(notices);
-        Instant started = environment.now();
-        String id = RunOptions.runId(started);
-        List<Assignment> assignments = ssh.assignments(hosts, notices, facts).stream()
-                .map(node -> new Assignment(
-                        recordedOptions.resolveKey(node.target()),
-                        revoke ? node.policy().revokingInUse() : node.policy()))
-                .toList();
-        try (sessions;
-                ChangeOperation operation = new ChangeOperation(
-                        screen, notices, registry, options, fixing, spec, id, "fix", started, quorumOverrides);
-                Archive archive = Archive.open(store, false, notices)) {
-            Scan scan = new Scan(sessions, checks, options.forks.reads(), notices.progress(), templates)
-                    .remembering(
-                            archive.past(/* deep= */ true).approvedIn(options.series(inventory, selection.words())))
-                    .forFix();
-            InventoryEditor editor = new InventoryEditor(loaded, inventory::load);
-            Scan.Result before = operation.withProgress(assignments.size(), () -> scan.run(assignments));
-            Plan plan = operation.withProgress(
-                    assignments.size(),
-                    () -> new Planner(sessions, checks, templates, options.forks.changes()).plan(before, editor));
-            operation.unknownResults(Stream.concat(
-                            before.nodes().stream()
-                                    .filter(node -> node.state() == NodeResult.State.OK)
-                                    .flatMap(node -> node.findings().stream()),
-                            before.clusters().stream().flatMap(cluster -> cluster.findings().stream()))
-                    .filter(finding -> finding.status() == Finding.Status.UNKNOWN)
-                    .count());
-            ChangeOperation.Result done = operation.execute(
-                    plan,
-                    sessions,
-                    editor,
-                    new ChangeOperation.Scope(
-                            RunOptions.absolute(inventory.sources),
-                            inventory.limit == null ? "" : inventory.limit,
-                            checks.stream().map(Check::id).toList(),
-                            hosts.stream().map(Host::name).toList(),
-                            Optional.empty(),
-                            before.nodes().stream()
-                                    .filter(node -> node.state() != NodeResult.State.OK)
-                                    .map(NodeResult::name)
-                                    .toList(),
-                            Stream.of(
-                                            ssh.arguments(),
-                                            inventory.arguments(),
-                                            customTemplates.arguments(),
-                                            sources.arguments(),
-                                            selection.frameworks.arguments())
-                                    .flatMap(List::stream)
-                                    .toList(),
-                            recordedOptions.directory()));
-            Plan applied = new Plan(
-                    done.outcomes().stream()
-                            .filter(outcome -> outcome.state() == State.APPLIED)
-                            .map(Outcome::plan)
-                            .toList(),
-                    List.of(),
-                    List.of());
-            List<Assignment> current =
-                    assignments.stream().map(applied::switched).toList();
-            Scan.Result after =
-                    done.touched() ? operation.withProgress(current.size(), () -> scan.run(current)) : before;
-            Run run = new Run(
-                            id,
-                            "fix",
-                            started,
-                            environment.now(),
-                            options.context(inventory, hosts, registry, selection.words()),
-                            checks.stream().map(Check::id).toList(),
-                            Changes.onNodes(after.nodes(), plan, done.outcomes()),
-                            Changes.onClusters(after.clusters(), plan, done.outcomes()))
-                    .withWaivers(Waivers.reviewed(registry, loaded, assignments, after, started));
-            int code = operation.finish(done, run, threshold, archive, files);
-            InventoryNotice.after(done.outcomes(), inventory.sources).ifPresent(notices);
-            return code;
+        try (Sessions sessions = ssh.sessions(notices);
+                JournaledRun run = new JournaledRun(
+                        new FleetContext(spec, screen, notices, inventory, ssh, store, hosts, sessions), "fix")) {
+            List<Assignment> nodes = ssh.assignments(hosts, notices, facts).stream()
+                    .map(node -> new Assignment(
+                            recorded.resolveKey(node.target()),
+                            revoke ? node.policy().revokingInUse() : node.policy()))
+                    .toList();
+            try (Archive archive = run.fleet().openArchive()) {
+                return fix(
+                        run, archive, new Inputs(loaded, nodes, registry, checks, templates, quorumOverrides, files));
+            }
         }
+    }
+
+    /** What the options name, loaded and validated. */
+    private record Inputs(
+            Inventory inventory,
+            List<Assignment> nodes,
+            CheckRegistry registry,
+            List<Check<?>> checks,
+            Templates templates,
+            List<String> quorumOverrides,
+            List<RunOptions.ReportFile> files) {
+
+        List<String> checkIds() {
+            return checks.stream().map(Check::id).toList();
+        }
+    }
+
+    private int fix(JournaledRun run, Archive archive, Inputs in) throws InterruptedException {
+        FleetContext fleet = run.fleet();
+        int size = in.nodes().size();
+        Scan scan = new Scan(
+                        fleet.sessions(),
+                        in.checks(),
+                        options.forks.reads(),
+                        fleet.notices().progress(),
+                        in.templates())
+                .remembering(archive.past(/* deep= */ true).approvedIn(options.series(inventory, selection.words())))
+                .forFix();
+        InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load);
+        Scan.Result before = fleet.withProgress(size, () -> scan.run(in.nodes()));
+        Planner planner = new Planner(fleet.sessions(), in.checks(), in.templates(), options.forks.changes());
+        Plan plan = fleet.withProgress(size, () -> planner.plan(before, editor));
+        List<String> unreachable = before.nodes().stream()
+                .filter(node -> node.state() != NodeResult.State.OK)
+                .map(NodeResult::name)
+                .toList();
+        ChangeReport report = new ChangeReport(run, options, fixing, in.registry());
+        boolean isDryRun = fixing.confirmation().isDryRun();
+        if (!isDryRun) {
+            report.plan(plan, unreachable, unknownResults(before));
+        }
+        Rollout.Settings settings = fixing.rollout(
+                run,
+                options.forks.changes(),
+                in.quorumOverrides(),
+                /* clustersFirst= */ false,
+                /* restartsNothing= */ false);
+        ChangeOperation.Result done = new ChangeOperation(run, fixing.confirmation(), settings, editor)
+                .execute(plan, scope(fleet, in), unreachable);
+        Scan.Result after =
+                done.touched() ? fleet.withProgress(size, () -> scan.run(switched(in.nodes(), done))) : before;
+        Run result = run.result(
+                        options.context(inventory, fleet.hosts(), in.registry(), selection.words()),
+                        in.checkIds(),
+                        Changes.onNodes(after.nodes(), plan, done.outcomes()),
+                        Changes.onClusters(after.clusters(), plan, done.outcomes()))
+                .withWaivers(Waivers.reviewed(in.registry(), in.inventory(), in.nodes(), after, run.started()));
+        Runnable console = isDryRun
+                ? () -> report.dryRunOfFix(done, result, unknownResults(before))
+                : () -> report.afterFix(done, result);
+        int code = report.finish(result, done.exitCode(result.exitCode(options.failOn)), archive, in.files(), console);
+        InventoryNotice.after(done.outcomes(), inventory.sources).ifPresent(fleet.notices());
+        return code;
+    }
+
+    private JournaledRun.Scope scope(FleetContext fleet, Inputs in) {
+        return new JournaledRun.Scope(
+                fleet.hostNames(),
+                in.checkIds(),
+                Optional.empty(),
+                Stream.of(customTemplates.arguments(), sources.arguments(), selection.frameworks.arguments())
+                        .flatMap(List::stream)
+                        .toList(),
+                recorded.directory());
+    }
+
+    /** Returns the nodes with the logins that the applied changes have given them. */
+    private static List<Assignment> switched(List<Assignment> nodes, ChangeOperation.Result done) {
+        Plan applied = new Plan(
+                done.outcomes().stream()
+                        .filter(outcome -> outcome.state() == State.APPLIED)
+                        .map(Outcome::plan)
+                        .toList(),
+                List.of(),
+                List.of());
+        return nodes.stream().map(applied::switched).toList();
+    }
+
+    /** Nodes that could not be read are listed by name instead. */
+    private static long unknownResults(Scan.Result scan) {
+        return Stream.concat(
+                        scan.nodes().stream()
+                                .filter(node -> node.state() == NodeResult.State.OK)
+                                .flatMap(node -> node.findings().stream()),
+                        scan.clusters().stream().flatMap(cluster -> cluster.findings().stream()))
+                .filter(finding -> finding.status() == Finding.Status.UNKNOWN)
+                .count();
     }
 
     private RecordedOptions resume(String wanted) {

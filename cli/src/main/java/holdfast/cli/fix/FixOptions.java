@@ -1,14 +1,17 @@
 package holdfast.cli.fix;
 
+import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.operation.Confirmation;
+import holdfast.cli.operation.JournaledRun;
+import holdfast.fix.Rollout;
 import holdfast.fix.Serial;
 import holdfast.fix.Share;
 import holdfast.session.TimeFactor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -22,7 +25,7 @@ final class FixOptions {
     @Option(
             names = {"-C", "--check"},
             description = "Dry run: show the plan without changing anything")
-    boolean check;
+    private boolean check;
 
     @Option(
             names = {"-D", "--diff"},
@@ -32,20 +35,20 @@ final class FixOptions {
     @Option(
             names = {"-y", "--yes"},
             description = "Skip the confirmation prompt")
-    boolean yes;
+    private boolean yes;
 
     @Option(
             names = "--serial",
             paramLabel = "N|N%|LIST",
             description =
                     "Nodes per batch, such as 1,5,20%% (default: all; the first node always runs alone, and members of a cluster run one at a time)")
-    String serial = "";
+    private String serial = "";
 
     @Option(
             names = "--max-fail",
             paramLabel = "N|N%",
             description = "Stop when more than this many nodes have failed (default: ${DEFAULT-VALUE})")
-    String maxFail = "0";
+    private String maxFail = "0";
 
     @Option(
             names = "--confirm-timeout",
@@ -62,10 +65,7 @@ final class FixOptions {
             fallbackValue = PROMPT_FOR_NAME,
             description =
                     "Change members of CLUSTER even if it has no quorum or would lose it without one node; prompts for the name if omitted (repeatable)")
-    List<String> ignoreQuorum = new ArrayList<>();
-
-    /** Whether the run changes only who has access, so that it needs quorum but puts no vote at risk. */
-    boolean restartsNothing;
+    private List<String> ignoreQuorum = new ArrayList<>();
 
     /** Validates the options before any node is contacted. */
     void validate(Terminal terminal) {
@@ -74,23 +74,41 @@ final class FixOptions {
         }
         batches();
         allowed();
-        if (!check && !yes && !terminal.canPrompt()) {
-            throw new UsageError(
-                    "cannot prompt for confirmation: standard input is not a terminal; use --check to preview or --yes to apply the changes");
-        }
+        confirmation().requireTerminal(terminal, "apply the changes");
     }
 
-    Serial batches() {
+    Confirmation confirmation() {
+        return new Confirmation(check, yes);
+    }
+
+    /**
+     * Returns the settings of a rollout. The last three parameters are as in {@link Rollout.Settings}.
+     */
+    Rollout.Settings rollout(
+            JournaledRun run, int forks, List<String> overrides, boolean clustersFirst, boolean restartsNothing) {
+        return new Rollout.Settings(
+                run.id(),
+                Operator.name(),
+                Operator.machine(),
+                batches(),
+                allowed(),
+                forks,
+                timer(run.fleet().sessions().factor()),
+                overrides,
+                clustersFirst,
+                restartsNothing);
+    }
+
+    private Serial batches() {
         return serial.isEmpty() ? Serial.ALL : parsed("--serial", serial, Serial::parse);
     }
 
-    Share allowed() {
+    private Share allowed() {
         return parsed("--max-fail", maxFail, Share::parse);
     }
 
-    /** The default stays short, because a change that locks the operator out lasts this long. */
-    Duration confirm(TimeFactor factor) {
-        return Duration.ofSeconds(Objects.requireNonNullElse(confirmTimeout, Math.min(60 * factor.value(), 300)));
+    Duration timer(TimeFactor factor) {
+        return confirmTimeout == null ? ChangeOperation.defaultTimer(factor) : Duration.ofSeconds(confirmTimeout);
     }
 
     /** Returns the clusters whose quorum check is overridden, prompting for the full name where it was omitted. */

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Prints the outcome for each target, then a summary: what changed, what did not, and how to undo it. */
-final class FixView {
+public final class FixView {
 
     /** How many targets with the same outcome are named. The summary names all of them. */
     private static final int NAMES = 6;
@@ -33,7 +33,7 @@ final class FixView {
      * @param aliases other inventory names of the targets
      * @param undoing whether the run is an undo
      */
-    FixView(Terminal terminal, PrintStream out, List<Alias> aliases, boolean undoing) {
+    public FixView(Terminal terminal, PrintStream out, List<Alias> aliases, boolean undoing) {
         this.undoing = undoing;
         this.terminal = terminal;
         this.out = out;
@@ -46,7 +46,7 @@ final class FixView {
      *
      * @param run the run ID
      */
-    void show(String run, List<Outcome> outcomes) {
+    public void show(String run, List<Outcome> outcomes) {
         Map<String, List<Outcome>> same = outcomes.stream()
                 .collect(Collectors.groupingBy(
                         outcome -> outcome.state() + describe(outcome), LinkedHashMap::new, Collectors.toList()));

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Prints a plan: each change once with the nodes that get it, what is not fixed, and a summary. */
-final class PlanView {
+public final class PlanView {
 
     /** A diff with more lines than this is shown only once. */
     private static final int LONG_DIFF = 20;
@@ -56,7 +56,8 @@ final class PlanView {
      * @param confirm how long a node waits for confirmation
      * @param typed the command line that produced the plan
      */
-    PlanView(Terminal terminal, PrintStream out, boolean diffs, boolean verbose, Duration confirm, TypedCommand typed) {
+    public PlanView(
+            Terminal terminal, PrintStream out, boolean diffs, boolean verbose, Duration confirm, TypedCommand typed) {
         this.typed = typed;
         this.terminal = terminal;
         this.out = out;
@@ -71,7 +72,7 @@ final class PlanView {
      * @param unreachable the selected nodes that could not be read
      * @param unknown the number of unknown results, for which no fix can be planned
      */
-    void show(Plan plan, List<String> unreachable, long unknown) {
+    public void show(Plan plan, List<String> unreachable, long unknown) {
         if (!plan.targets().isEmpty() && !plan.aliases().isEmpty()) {
             plan.aliases().forEach(this::alias);
             out.println();

@@ -1,7 +1,6 @@
 package holdfast.cli.fix;
 
 import holdfast.check.CheckRegistry;
-import holdfast.check.Severity;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
@@ -10,12 +9,15 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.RunLookup;
+import holdfast.cli.operation.FleetContext;
+import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.fix.Outcome;
 import holdfast.fix.Plan;
+import holdfast.fix.Rollout;
 import holdfast.fix.Undoer;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
@@ -25,7 +27,7 @@ import holdfast.journal.RecordedRun;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
 import holdfast.session.Sessions;
-import java.time.Instant;
+import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +36,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -103,12 +104,10 @@ public final class UndoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Terminal screen = options.screen.on(terminal);
-        Severity threshold = options.failOn;
         options.validate();
         fixing.validate(terminal);
         List<RunOptions.ReportFile> files = options.files();
         RecordedRun recorded = recorded();
-        fixing.restartsNothing = recorded.started().command().startsWith("access ");
         RecordedOptions recordedOptions = RecordedOptions.of(recorded.started());
         recordedOptions.applyTo(ssh);
         recordedOptions.applyTo(inventory);
@@ -118,14 +117,84 @@ public final class UndoCommand implements Callable<Integer> {
         }
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
-        Set<String> selected =
-                new LinkedHashSet<>(hosts.stream().map(Host::name).toList());
         List<String> quorumOverrides = fixing.overrides(screen);
         Notices notices = new Notices(environment, options.screen.quiet);
         Consumer<String> facts = notices.once(options.verbose());
         // Always show which inventory and policy a changing command uses.
         inventory.chosen().forEach(notices);
         loaded.notices(hosts).forEach(facts);
+        Set<String> superseded = announce(recorded, notices);
+        try (Sessions sessions = ssh.sessions(notices);
+                JournaledRun run = new JournaledRun(
+                        new FleetContext(spec, screen, notices, inventory, ssh, store, hosts, sessions), "undo")) {
+            // Use the entire inventory: a cluster-wide change is verified on the other members too.
+            List<Assignment> nodes = ssh.assignments(loaded.hosts(), notices, facts).stream()
+                    .map(node -> new Assignment(recordedOptions.resolveKey(node.target()), node.policy()))
+                    .toList();
+            try (Archive archive = run.fleet().openArchive()) {
+                return undo(
+                        run,
+                        archive,
+                        new Inputs(
+                                recorded,
+                                superseded,
+                                loaded,
+                                nodes,
+                                quorumOverrides,
+                                files,
+                                recordedOptions.directory()));
+            }
+        }
+    }
+
+    /** What the options and the journal name, loaded and validated. */
+    private record Inputs(
+            RecordedRun recorded,
+            Set<String> superseded,
+            Inventory inventory,
+            List<Assignment> nodes,
+            List<String> quorumOverrides,
+            List<RunOptions.ReportFile> files,
+            Path directory) {}
+
+    private int undo(JournaledRun run, Archive archive, Inputs in) throws InterruptedException {
+        FleetContext fleet = run.fleet();
+        String undone = in.recorded().id();
+        Set<String> selected = new LinkedHashSet<>(fleet.hostNames());
+        InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load);
+        Plan plan = fleet.withProgress(
+                selected.size(),
+                () -> new Undoer(fleet.sessions(), editor)
+                        .plan(
+                                in.recorded(),
+                                in.superseded(),
+                                Undoer.byName(in.nodes()),
+                                inventory.limit == null ? Optional.empty() : Optional.of(selected)));
+        // The journal has everything that an undo needs, so no check file is read.
+        CheckRegistry registry = environment.builtInChecks().get();
+        ChangeReport report = new ChangeReport(run, options, fixing, registry);
+        report.plan(plan, List.of(), 0);
+        boolean restartsNothing = in.recorded().started().command().startsWith("access ");
+        Rollout.Settings settings = fixing.rollout(
+                run, options.forks.changes(), in.quorumOverrides(), /* clustersFirst= */ true, restartsNothing);
+        ChangeOperation.Result done = new ChangeOperation(run, fixing.confirmation(), settings, editor)
+                .execute(
+                        plan,
+                        new JournaledRun.Scope(
+                                List.copyOf(selected), List.of(), Optional.of(undone), List.of(), in.directory()),
+                        List.of());
+        Run result = run.result(
+                options.context(inventory, fleet.hosts(), registry, ""),
+                List.of(),
+                nodes(plan, done.outcomes()),
+                List.of());
+        int code = done.exitCode(
+                Math.max(result.exitCode(options.failOn), plan.refusals().isEmpty() ? 0 : 1));
+        return report.finish(result, code, archive, in.files(), () -> report.afterUndo(done, result, undone));
+    }
+
+    /** Says which run is undone, and returns the targets that are left out. */
+    private Set<String> announce(RecordedRun recorded, Notices notices) {
         if (wanted.equals(RunLookup.LAST)) {
             notices.accept("the latest run that made changes is %s (%s by %s)"
                     .formatted(
@@ -137,53 +206,7 @@ public final class UndoCommand implements Callable<Integer> {
         superseded.forEach((target, later) -> notices.accept(
                 "%s: run %s was already undone; the current state comes from run %s, so undo that run instead"
                         .formatted(target, recorded.id(), later)));
-        // The journal has everything that an undo needs, so no check file is read.
-        CheckRegistry registry = environment.builtInChecks().get();
-        Sessions sessions = ssh.sessions(notices);
-        Instant started = environment.now();
-        String id = RunOptions.runId(started);
-        // Use the entire inventory: a cluster-wide change is verified on the other members too.
-        List<Assignment> assignments = ssh.assignments(loaded.hosts(), notices, facts).stream()
-                .map(node -> new Assignment(recordedOptions.resolveKey(node.target()), node.policy()))
-                .toList();
-        try (sessions;
-                ChangeOperation operation = new ChangeOperation(
-                        screen, notices, registry, options, fixing, spec, id, "undo", started, quorumOverrides);
-                Archive archive = Archive.open(store, false, notices)) {
-            InventoryEditor editor = new InventoryEditor(loaded, inventory::load);
-            Plan plan = operation.withProgress(
-                    selected.size(),
-                    () -> new Undoer(sessions, editor)
-                            .plan(
-                                    recorded,
-                                    superseded.keySet(),
-                                    Undoer.byName(assignments),
-                                    inventory.limit == null ? Optional.empty() : Optional.of(selected)));
-            ChangeOperation.Result done = operation.execute(
-                    plan,
-                    sessions,
-                    editor,
-                    new ChangeOperation.Scope(
-                            RunOptions.absolute(inventory.sources),
-                            inventory.limit == null ? "" : inventory.limit,
-                            List.of(),
-                            List.copyOf(selected),
-                            Optional.of(recorded.id()),
-                            List.of(),
-                            Stream.concat(ssh.arguments().stream(), inventory.arguments().stream())
-                                    .toList(),
-                            recordedOptions.directory()));
-            Run run = new Run(
-                    id,
-                    "undo",
-                    started,
-                    environment.now(),
-                    options.context(inventory, hosts, registry, ""),
-                    List.of(),
-                    nodes(plan, done.outcomes()),
-                    List.of());
-            return operation.finish(done, run, threshold, archive, files);
-        }
+        return superseded.keySet();
     }
 
     private RecordedRun recorded() {

@@ -13,6 +13,9 @@ import holdfast.cli.fix.RecordedOptions;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.RunLookup;
 import holdfast.cli.notify.NotifyOptions;
+import holdfast.cli.operation.ConfirmOptions;
+import holdfast.cli.operation.FleetContext;
+import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.ForksOption;
@@ -49,9 +52,7 @@ import holdfast.session.Sessions;
 import holdfast.text.Plural;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -108,15 +109,8 @@ public final class MaintainCommand implements Callable<Integer> {
     @Mixin
     private MaintainOptions options = new MaintainOptions();
 
-    @Option(
-            names = {"-C", "--check"},
-            description = "Dry run: show the plan without changing anything")
-    private boolean check;
-
-    @Option(
-            names = {"-y", "--yes"},
-            description = "Skip the confirmation prompt")
-    private boolean yes;
+    @Mixin
+    private ConfirmOptions confirm = new ConfirmOptions();
 
     @Option(
             names = "--resume",
@@ -224,10 +218,7 @@ public final class MaintainCommand implements Callable<Integer> {
             String id, Instant started, MaintenanceRequest request, Optional<MaintenanceState> earlier, RunGuard guard)
             throws InterruptedException {
         Terminal screen = view.on(environment.terminal());
-        if (!check && !yes && !screen.canPrompt()) {
-            throw new UsageError(
-                    "cannot prompt for confirmation: standard input is not a terminal; use --check to preview or --yes to start");
-        }
+        confirm.confirmation().requireTerminal(screen, "start");
         ssh.validate();
         Notices notices = new Notices(environment, view.quiet);
         MaintainNotifier notifier = new MaintainNotifier(notify.channels(), notify.topics(), notices);
@@ -238,100 +229,84 @@ public final class MaintainCommand implements Callable<Integer> {
                 .toList();
         inventory.chosen().forEach(notices);
         sources.validate(hosts, notices);
-        List<Assignment> all = ssh
-                .assignments(
-                        loaded.select().stream()
-                                .filter(host -> !host.access().foreign())
-                                .toList(),
-                        notices,
-                        notices.once(false))
-                .stream()
-                .map(node -> new Assignment(recorded.resolveKey(node.target()), node.policy()))
-                .toList();
-        List<String> names = hosts.stream().map(Host::name).toList();
-        String origin = earlier.map(MaintenanceState::origin).orElse(id);
-        MaintainView console = new MaintainView(screen, format.json(), verbose, request);
-        try (Sessions sessions = ssh.sessions(notices)) {
+        List<Assignment> all = members(loaded, notices);
+        try (Sessions sessions = ssh.sessions(notices);
+                JournaledRun run = new JournaledRun(
+                        new FleetContext(spec, screen, notices, inventory, ssh, store, hosts, sessions),
+                        MaintenanceState.COMMAND,
+                        started,
+                        id)) {
             ClusterReader clusters = new ClusterReader(sessions, all);
             Operations operations = new SshOperations(
                     sessions,
                     clusters,
                     new SshOperations.Settings(
-                            origin,
+                            earlier.map(MaintenanceState::origin).orElse(id),
                             Operator.name() + " on " + Operator.machine(),
                             Controller.local(),
                             new CheckSelection().checks(registry),
                             KERNELS,
                             new TemplatesOption().load(),
                             recorded.directory()));
-            List<NodePlan> plans = new ArrayList<>();
-            if (earlier.isEmpty()) {
-                notices.accept("checking %s%s"
-                        .formatted(
-                                Plural.count(names.size(), "node"),
-                                request.upgrade() ? " and simulating the upgrade" : ""));
-                ClusterReader.Selection selection = clusters.select(names);
-                plans.addAll(Maintenance.plan(selection.nodes(), request, operations));
-                plans.addAll(selection.refused());
-                plans.replaceAll(plan -> yes ? plan.unconfirmed() : plan);
-            }
+            List<NodePlan> plans = earlier.isPresent() ? List.of() : plan(run.fleet(), clusters, request, operations);
             MaintenanceState state =
                     earlier.orElseGet(() -> MaintenanceState.of(id, request, Maintenance.possible(plans)));
+            MaintainView console = new MaintainView(screen, format.json(), verbose, request);
             earlier.ifPresentOrElse(console::remaining, () -> console.plan(plans));
             int code = plans.stream().anyMatch(plan -> !plan.refusals().isEmpty()) ? 1 : 0;
-            if (check || state.nodes().isEmpty()) {
-                console.result(Optional.empty(), plans, List.of(), code);
-                return code;
-            }
-            if (!yes
-                    && !screen.readLine("Type 'yes' to %s: ".formatted(abort == null ? "continue" : "abort the run"))
-                            .equals("yes")) {
-                console.result(Optional.empty(), plans, List.of(), 1);
-                return 1;
+            boolean isFinished =
+                    confirm.confirmation().isDryRun() || state.nodes().isEmpty();
+            if (isFinished
+                    || !confirm.confirmation().confirmsAction(screen, abort == null ? "continue" : "abort the run")) {
+                console.result(Optional.empty(), plans, List.of(), isFinished ? code : 1);
+                return isFinished ? code : 1;
             }
             guard.acquire();
             Run.Context context = new RunOptions().context(inventory, hosts, registry, "");
-            try (Archive archive = Archive.open(store, false, notices);
-                    MaintainRun run = new MaintainRun(notices, view.quiet, notifier, context.series())) {
-                List<NodeOutcome> outcomes = run.execute(start(id, started, state), state, operations, forks.changes());
-                code = run.finish(outcomes, code);
-                archive.saveOperation(
-                        new Run(
-                                id,
-                                MaintenanceState.COMMAND,
-                                started,
-                                environment.now(),
-                                context,
-                                List.of(),
-                                List.of(),
-                                List.of()),
-                        id);
-                code = archive.broken() ? Math.max(code, 3) : code;
+            try (Archive archive = run.fleet().openArchive()) {
+                MaintainRun work = new MaintainRun(run, view.quiet, notifier, context.series());
+                List<NodeOutcome> outcomes = work.execute(scope(state), state, operations, forks.changes());
+                code = work.finish(outcomes, code);
+                run.store(archive, context);
+                code = run.exitCode(code, archive);
                 console.result(Optional.of(id), plans, outcomes, code);
-                console.next(state, outcomes, yes);
+                console.next(state, outcomes, confirm.confirmation().isGiven());
                 return code;
             }
         }
     }
 
-    private Entry.Started start(String id, Instant started, MaintenanceState state) {
-        return new Entry.Started(
-                started,
-                id,
-                MaintenanceState.COMMAND,
-                false,
-                Operator.name(),
-                Operator.machine(),
-                Version.number(),
-                spec.root().commandLine().getParseResult().originalArgs(),
-                RunOptions.absolute(inventory.sources),
-                Objects.toString(inventory.limit, ""),
-                List.of(),
+    /** Returns every host that can be a member, because a node's cluster is read whether it is selected or not. */
+    private List<Assignment> members(Inventory loaded, Notices notices) {
+        List<Host> hosts = loaded.select().stream()
+                .filter(host -> !host.access().foreign())
+                .toList();
+        return ssh.assignments(hosts, notices, notices.once(false)).stream()
+                .map(node -> new Assignment(recorded.resolveKey(node.target()), node.policy()))
+                .toList();
+    }
+
+    private List<NodePlan> plan(
+            FleetContext fleet, ClusterReader clusters, MaintenanceRequest request, Operations operations)
+            throws InterruptedException {
+        fleet.notices()
+                .accept("checking %s%s"
+                        .formatted(
+                                Plural.count(fleet.hosts().size(), "node"),
+                                request.upgrade() ? " and simulating the upgrade" : ""));
+        ClusterReader.Selection selection = clusters.select(fleet.hostNames());
+        return Stream.concat(
+                        Maintenance.plan(selection.nodes(), request, operations).stream(), selection.refused().stream())
+                .map(plan -> confirm.confirmation().isGiven() ? plan.unconfirmed() : plan)
+                .toList();
+    }
+
+    private JournaledRun.Scope scope(MaintenanceState state) {
+        return new JournaledRun.Scope(
                 state.nodes().stream().map(MaintainedNode::name).toList(),
+                List.of(),
                 Optional.empty(),
-                Optional.of(Stream.of(ssh.arguments(), inventory.arguments(), sources.arguments())
-                        .flatMap(List::stream)
-                        .toList()),
-                Optional.of(recorded.directory().toString()));
+                sources.arguments(),
+                recorded.directory());
     }
 }

@@ -1,10 +1,7 @@
 package holdfast.cli.maintain;
 
 import holdfast.cli.console.Notices;
-import holdfast.cli.console.OnInterrupt;
-import holdfast.cli.console.UsageError;
-import holdfast.journal.Entry;
-import holdfast.journal.Journal;
+import holdfast.cli.operation.JournaledRun;
 import holdfast.journal.JournalException;
 import holdfast.maintenance.Maintenance;
 import holdfast.maintenance.MaintenanceState;
@@ -18,18 +15,17 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
-/** One process's part of a maintenance: its journal, its progress lines, and its reaction to Ctrl-C. */
-final class MaintainRun implements Maintenance.Listener, Pacing, AutoCloseable {
+/** One process's part of a maintenance: its progress lines, its pauses and its exit code. */
+final class MaintainRun implements Maintenance.Listener, Pacing {
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("HH:mm:ss").withZone(ZoneId.systemDefault());
 
+    private final JournaledRun run;
     private final Notices notices;
     private final boolean quiet;
     private final MaintainNotifier notifier;
@@ -37,38 +33,34 @@ final class MaintainRun implements Maintenance.Listener, Pacing, AutoCloseable {
     private final CountDownLatch interrupted = new CountDownLatch(1);
     private String origin = "";
     private boolean aborting;
-    private @Nullable Journal journal;
-    private @Nullable OnInterrupt hook;
 
-    MaintainRun(Notices notices, boolean quiet, MaintainNotifier notifier, String series) {
-        this.notices = notices;
+    MaintainRun(JournaledRun run, boolean quiet, MaintainNotifier notifier, String series) {
+        this.run = run;
+        this.notices = run.fleet().notices();
         this.quiet = quiet;
         this.notifier = notifier;
         this.series = series;
     }
 
-    List<NodeOutcome> execute(Entry.Started started, MaintenanceState state, Operations operations, int forks) {
+    List<NodeOutcome> execute(JournaledRun.Scope scope, MaintenanceState state, Operations operations, int forks) {
         origin = state.origin();
         aborting = state.wasAborted();
+        run.begin(scope, /* isDryRun= */ false);
+        // Printed first, because a killed process prints nothing.
+        notices.progress()
+                .interrupt("if this run is interrupted: "
+                        + MaintainView.command(aborting ? "--abort" : "--resume", origin));
+        run.onInterrupt(
+                () -> {
+                    interrupted.countDown();
+                    return "waiting for the current query to end. Upgrades, migrations and reboots that have begun continue on the nodes";
+                },
+                Duration.ofSeconds(60),
+                "to continue: " + MaintainView.command("--resume", origin));
         try {
-            Journal open = notices.environment().runs().create(started.run());
-            journal = open;
-            open.add(started);
-            // Printed first, because a killed process prints nothing.
-            notices.progress()
-                    .interrupt("if this run is interrupted: "
-                            + MaintainView.command(aborting ? "--abort" : "--resume", origin));
-            hook = new OnInterrupt(
-                    () -> {
-                        interrupted.countDown();
-                        notices.error(
-                                "interrupted; waiting for the current query to end. Upgrades, migrations and reboots that have begun continue on the nodes");
-                    },
-                    Duration.ofSeconds(60),
-                    () -> notices.error("to continue: " + MaintainView.command("--resume", origin)));
-            return new Maintenance(state, operations, open::add, this, this, forks).run();
+            return new Maintenance(state, operations, run::add, this, this, forks).run();
         } catch (JournalException e) {
-            throw new UsageError(e.why() + "; nothing was changed");
+            throw JournaledRun.unrecorded(e);
         }
     }
 
@@ -87,11 +79,7 @@ final class MaintainRun implements Maintenance.Listener, Pacing, AutoCloseable {
             notifier.completed(series, origin, outcomes);
         }
         code = notifier.hasFailed() ? Math.max(code, 3) : code;
-        try (Journal open = Objects.requireNonNull(journal)) {
-            open.add(new Entry.Ended(now(), code));
-        } catch (JournalException e) {
-            notices.error(e.why());
-        }
+        run.end(code);
         return code;
     }
 
@@ -133,13 +121,6 @@ final class MaintainRun implements Maintenance.Listener, Pacing, AutoCloseable {
     public void checkInterrupt() throws InterruptedException {
         if (interrupted.getCount() == 0) {
             throw new InterruptedException();
-        }
-    }
-
-    @Override
-    public void close() {
-        if (hook != null) {
-            hook.close();
         }
     }
 }

@@ -31,7 +31,7 @@ final class LeakLookup implements Leaks.Lookup, AutoCloseable {
         this.now = now;
     }
 
-    void connect(TokenOptions.ClusterContext context) throws InterruptedException {
+    void connect(TokenContext context) throws InterruptedException {
         AccessPoll.Result polled = context.query(List.of());
         gaps.putAll(polled.unplaced());
         several = polled.clusters().size() > 1 || !polled.unplaced().isEmpty();
@@ -41,7 +41,7 @@ final class LeakLookup implements Leaks.Lookup, AutoCloseable {
                 TokenOperator operator = context.connect(cluster);
                 clusters.add(new Cluster(cluster.name(), cluster.members(), config, operator));
                 gaps.putAll(operator.unreachable());
-            } catch (TokenException | TokenOptions.ClusterUnavailableException e) {
+            } catch (TokenException | ClusterUnavailableException e) {
                 gaps.put(cluster.name(), String.valueOf(e.getMessage()));
             }
         }

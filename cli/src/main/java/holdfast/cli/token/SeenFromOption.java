@@ -38,11 +38,11 @@ final class SeenFromOption {
     }
 
     /** Searches the logs and the history, and reports what the result covers; empty without the option. */
-    Optional<SeenFrom> search(TokenOptions.ClusterContext context, AccessPoll.OfCluster cluster) {
+    Optional<SeenFrom> search(TokenContext context, AccessPoll.OfCluster cluster) {
         if (source == null) {
             return Optional.empty();
         }
-        SeenFrom seen = SeenFrom.of(source, cluster, context.options().history(cluster));
+        SeenFrom seen = SeenFrom.of(source, cluster, context.history(cluster));
         Consumer<String> note = text -> context.screen().err().println(Clean.line(cluster.name() + ": " + text, 2000));
         note.accept("searched the calls from %s%s"
                 .formatted(

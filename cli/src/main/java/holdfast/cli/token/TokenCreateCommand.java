@@ -14,6 +14,7 @@ import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
+import holdfast.cli.operation.ConfirmOptions;
 import holdfast.poll.AccessPoll;
 import holdfast.text.Clean;
 import holdfast.token.TokenAccount;
@@ -32,10 +33,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Creates a token and verifies it before delivering its secret. */
 @Command(
@@ -133,14 +132,10 @@ final class TokenCreateCommand implements Callable<Integer> {
     private SecretSink sink = new SecretSink();
 
     @Mixin
-    private PlanOptions plan = new PlanOptions();
+    private ConfirmOptions plan = new ConfirmOptions();
 
     @Mixin
     private TokenOptions options;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
 
     private final Environment environment;
     private final Terminal terminal;
@@ -180,10 +175,10 @@ final class TokenCreateCommand implements Callable<Integer> {
                 throw new UsageError("--owner and --purpose must each be a single line of 1 to 200 characters");
             }
         }
-        if (!plan.isDryRun()) {
+        if (!plan.confirmation().isDryRun()) {
             sink.validate(options.access.screen.on(terminal));
         }
-        return options.run(terminal, context -> {
+        return TokenContext.run(options, context -> {
             AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of()));
             try {
                 return withUser
@@ -199,7 +194,7 @@ final class TokenCreateCommand implements Callable<Integer> {
         });
     }
 
-    private int createWithUser(TokenOptions.ClusterContext context, AccessPoll.OfCluster cluster)
+    private int createWithUser(TokenContext context, AccessPoll.OfCluster cluster)
             throws TokenException, InterruptedException {
         AccessFiles polled = context.known(cluster).files();
         TokenRequest request = request(context, cluster);
@@ -220,7 +215,8 @@ final class TokenCreateCommand implements Callable<Integer> {
         shown.steps().forEach(step -> steps.add(step.purpose()));
         steps.add("create token " + token);
         request.grants().forEach(grant -> steps.add("add the ACL entry " + grant.description()));
-        OptionalInt ended = plan.review(context, cluster, steps, shown.with(request), now);
+        OptionalInt ended =
+                TokenOperation.review(context, plan.confirmation(), cluster, steps, shown.with(request), now);
         if (ended.isPresent()) {
             return ended.getAsInt();
         }
@@ -236,12 +232,12 @@ final class TokenCreateCommand implements Callable<Integer> {
     }
 
     private int create(
-            TokenOptions.ClusterContext context,
+            TokenContext context,
             AccessPoll.OfCluster cluster,
             TokenRequest request,
             TokenCreator.AccountFactory account)
             throws InterruptedException {
-        return options.operate(context, spec, "token create", cluster, (operator, of, access) -> {
+        return TokenOperation.run(context, "token create", cluster, (operator, of, access) -> {
             TokenCreator.CreatedToken created = new TokenCreator(operator)
                     .create(
                             account,
@@ -253,7 +249,7 @@ final class TokenCreateCommand implements Callable<Integer> {
         });
     }
 
-    private TokenRequest request(TokenOptions.ClusterContext context, AccessPoll.OfCluster cluster) {
+    private TokenRequest request(TokenContext context, AccessPoll.OfCluster cluster) {
         Instant now = environment.now();
         return new TokenRequest(
                 token,

@@ -123,9 +123,9 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
         if (only.isPresent()) {
             return diagnoseAddress(only.get(), secret);
         }
-        return options.run(terminal, context -> {
+        return TokenContext.run(options, context -> {
             // The port comes from the policy, which is normally the same for all members.
-            int port = context.hosts().get(0).policy().pveproxy().port();
+            int port = context.fleet().hosts().get(0).policy().pveproxy().port();
             List<Probe<?>> probes = Diagnosis.probes(query, port);
             AccessPoll.OfCluster cluster = context.singleCluster(context.query(probes));
             Map<String, Reading<ApiCall.Status>> called =
@@ -180,8 +180,7 @@ final class TokenDiagnoseCommand implements Callable<Integer> {
     }
 
     private Map<String, Reading<ApiCall.Status>> called(
-            TokenOptions.ClusterContext context, AccessPoll.OfCluster cluster, Secret secret, int port)
-            throws InterruptedException {
+            TokenContext context, AccessPoll.OfCluster cluster, Secret secret, int port) throws InterruptedException {
         try (TokenOperator operator = context.connect(cluster)) {
             return operator.call(nativeForm(cluster), secret, ApiCall.VERSION, port);
         } catch (TokenException e) {

@@ -4,7 +4,6 @@ import holdfast.access.Principal;
 import holdfast.access.TokenNote;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
-import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.node.Secret;
@@ -27,9 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Runs a revocation drill. */
 @Command(
@@ -71,16 +68,10 @@ final class TokenDrillCommand implements Callable<Integer> {
     @Mixin
     private TokenOptions options;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     private final Environment environment;
-    private final Terminal terminal;
 
     TokenDrillCommand(Environment environment) {
         this.environment = environment;
-        this.terminal = environment.terminal();
     }
 
     @Override
@@ -88,9 +79,9 @@ final class TokenDrillCommand implements Callable<Integer> {
         if (!Principal.isUser(user)) {
             throw new UsageError("--of must be a user such as root@pam, not '%s'".formatted(user));
         }
-        return options.run(terminal, context -> {
+        return TokenContext.run(options, context -> {
             AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of()));
-            return options.operate(context, spec, "token drill", cluster, (operator, of, access) -> {
+            return TokenOperation.run(context, "token drill", cluster, (operator, of, access) -> {
                 Instant now = environment.now();
                 int port = of.policy().pveproxy().port();
                 Principal token = Principal.token(user + "!holdfast-drill-" + now.getEpochSecond());

@@ -75,7 +75,7 @@ final class TokenLeaksCommand implements Callable<Integer> {
                         "%s does not exist; name a directory or file to search".formatted(safe(path.toString())));
             }
         }
-        return options.run(environment.terminal(), context -> {
+        return TokenContext.run(options, context -> {
             TokenView view = new TokenView(context.screen());
             try (LeakLookup lookup = new LeakLookup(environment.now().getEpochSecond())) {
                 lookup.connect(context);

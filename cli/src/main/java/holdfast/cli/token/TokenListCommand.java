@@ -3,7 +3,6 @@ package holdfast.cli.token;
 import holdfast.access.AccessLog;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.ExitCode;
-import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.FormatOption;
 import holdfast.poll.AccessPoll;
@@ -57,16 +56,14 @@ final class TokenListCommand implements Callable<Integer> {
     private TokenOptions options;
 
     private final Environment environment;
-    private final Terminal terminal;
 
     TokenListCommand(Environment environment) {
         this.environment = environment;
-        this.terminal = environment.terminal();
     }
 
     @Override
     public Integer call() throws InterruptedException {
-        return options.run(terminal, context -> {
+        return TokenContext.run(options, context -> {
             AccessPoll.Result polled = context.query(List.of(AccessLog.PROBE));
             Instant now = environment.now();
             Map<AccessPoll.OfCluster, List<TokenRow>> rows = new LinkedHashMap<>();

@@ -74,7 +74,7 @@ final class TokenNarrowCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        return options.run(environment.terminal(), context -> {
+        return TokenContext.run(options, context -> {
             Instant now = environment.now();
             ActivityPoll poll =
                     new ActivityPoll(context.sessions(), new ActivityFilter(since, true, token.id(), "", ""), false);
@@ -131,6 +131,6 @@ final class TokenNarrowCommand implements Callable<Integer> {
     }
 
     private static RuntimeException noProposal(String why) {
-        return new TokenOptions.ClusterUnavailableException("no proposal: " + why);
+        return new ClusterUnavailableException("no proposal: " + why);
     }
 }

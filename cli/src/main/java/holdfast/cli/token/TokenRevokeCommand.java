@@ -12,6 +12,7 @@ import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
+import holdfast.cli.operation.Confirmation;
 import holdfast.cli.options.DurationConverter;
 import holdfast.poll.AccessPoll;
 import holdfast.probe.Reading;
@@ -38,10 +39,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Revokes a token immediately, then watches for clients that still use it. */
 @Command(
@@ -105,16 +104,10 @@ final class TokenRevokeCommand implements Callable<Integer> {
     @Mixin
     private TokenOptions options;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
-
     private final Environment environment;
-    private final Terminal terminal;
 
     TokenRevokeCommand(Environment environment) {
         this.environment = environment;
-        this.terminal = environment.terminal();
     }
 
     @Override
@@ -122,7 +115,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
         if (seenFrom.isGiven() == (token != null)) {
             throw new UsageError("token revoke requires either a token such as 'ci@pve!deploy' or --seen-from ADDRESS");
         }
-        return options.run(terminal, context -> {
+        return TokenContext.run(options, context -> {
             AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of(AccessLog.PROBE)));
             ClusterAccess access = context.known(cluster);
             List<TokenRow> all = TokenRow.of(
@@ -138,7 +131,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
                 return searched;
             }
             show(context.screen(), rows, access.files().config());
-            if (check || !TokenOptions.confirmed(context.screen(), yes, prompt(rows, cluster))) {
+            if (!new Confirmation(check, yes).confirms(context.screen(), prompt(rows, cluster))) {
                 context.screen().out().println("nothing was changed");
                 return check ? searched : 4;
             }
@@ -179,7 +172,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
     }
 
     /** Revokes each token in its own run, so that a failure does not leave the others valid. */
-    private int revoke(TokenOptions.ClusterContext context, AccessPoll.OfCluster cluster, List<TokenRow> rows)
+    private int revoke(TokenContext context, AccessPoll.OfCluster cluster, List<TokenRow> rows)
             throws InterruptedException {
         TokenView view = new TokenView(context.screen());
         SortedSet<String> addresses = new TreeSet<>();
@@ -193,7 +186,7 @@ final class TokenRevokeCommand implements Callable<Integer> {
                 RevokedSecrets secrets = new RevokedSecrets(
                         reader, tokens.stream().map(config::nativeForm).toList())) {
             for (Principal one : tokens) {
-                int code = options.operate(context, spec, "token revoke", cluster, (operator, of, known) -> {
+                int code = TokenOperation.run(context, "token revoke", cluster, (operator, of, known) -> {
                     TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(one, "token.revoke");
                     view.revoked(revoked);
                     int result =

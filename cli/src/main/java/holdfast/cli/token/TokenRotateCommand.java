@@ -10,6 +10,7 @@ import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
+import holdfast.cli.operation.ConfirmOptions;
 import holdfast.cli.options.RunOptions;
 import holdfast.poll.AccessPoll;
 import holdfast.probe.Probe;
@@ -98,7 +99,7 @@ final class TokenRotateCommand implements Callable<Integer> {
     private SecretSink sink = new SecretSink();
 
     @Mixin
-    private PlanOptions plan = new PlanOptions();
+    private ConfirmOptions plan = new ConfirmOptions();
 
     @Mixin
     private TokenOptions options;
@@ -124,16 +125,16 @@ final class TokenRotateCommand implements Callable<Integer> {
         }
         if (named != null) {
             plan.rejectWithout("--due");
-            return options.run(terminal, context -> rotate(context, named, Optional.empty()));
+            return TokenContext.run(options, context -> rotate(context, named, Optional.empty()));
         }
-        if (!plan.isDryRun()) {
+        if (!plan.confirmation().isDryRun()) {
             sink.validateForSeveral(terminal);
         }
-        return options.run(terminal, this::rotateDue);
+        return TokenContext.run(options, this::rotateDue);
     }
 
     /** Each token is a run of its own, so one failure neither stops nor reverts the others. */
-    private int rotateDue(TokenOptions.ClusterContext context) throws InterruptedException {
+    private int rotateDue(TokenContext context) throws InterruptedException {
         AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of()));
         DueRotations rotations = DueRotations.of(context.known(cluster), cluster.policy(), environment.now());
         TokenView view = new TokenView(context.screen());
@@ -148,8 +149,9 @@ final class TokenRotateCommand implements Callable<Integer> {
             return code;
         }
         try {
-            OptionalInt ended = plan.review(
+            OptionalInt ended = TokenOperation.review(
                     context,
+                    plan.confirmation(),
                     cluster,
                     rotations.steps().stream()
                             .map(DueRotations.Step::description)
@@ -168,7 +170,7 @@ final class TokenRotateCommand implements Callable<Integer> {
             }
             try {
                 code = Math.max(code, rotate(context, step.token(), Optional.of(step)));
-            } catch (UsageError | TokenOptions.ClusterUnavailableException e) {
+            } catch (UsageError | ClusterUnavailableException e) {
                 context.screen()
                         .err()
                         .println("holdfast: " + Clean.line(step.token() + " was not rotated: " + e.getMessage(), 1500));
@@ -178,7 +180,7 @@ final class TokenRotateCommand implements Callable<Integer> {
         return code;
     }
 
-    private int rotate(TokenOptions.ClusterContext context, Principal token, Optional<DueRotations.Step> planned)
+    private int rotate(TokenContext context, Principal token, Optional<DueRotations.Step> planned)
             throws InterruptedException {
         Probe<TokenCalls> calls = TokenCalls.probe(Rotation.family(token.tokenName()));
         AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of(calls)));
@@ -239,9 +241,8 @@ final class TokenRotateCommand implements Callable<Integer> {
                 : Optional.empty();
     }
 
-    private int begin(TokenOptions.ClusterContext context, AccessPoll.OfCluster cluster, Token old)
-            throws InterruptedException {
-        return options.operate(context, spec, "token rotate", cluster, (operator, of, access) -> {
+    private int begin(TokenContext context, AccessPoll.OfCluster cluster, Token old) throws InterruptedException {
+        return TokenOperation.run(context, "token rotate", cluster, (operator, of, access) -> {
             Instant now = environment.now();
             Optional<AccessList.TokenEntry> entry =
                     of.policy().access().list(access.names()).flatMap(list -> list.token(old.id()));
@@ -305,11 +306,7 @@ final class TokenRotateCommand implements Callable<Integer> {
     }
 
     private int finish(
-            TokenOptions.ClusterContext context,
-            AccessPoll.OfCluster cluster,
-            Probe<TokenCalls> calls,
-            Token old,
-            Token successor)
+            TokenContext context, AccessPoll.OfCluster cluster, Probe<TokenCalls> calls, Token old, Token successor)
             throws InterruptedException {
         TokenView view = new TokenView(context.screen());
         Rotation.Readiness readiness = switch (cluster.logs(calls)) {
@@ -334,7 +331,7 @@ final class TokenRotateCommand implements Callable<Integer> {
             view.command("holdfast token revoke " + Shell.quote(successor.id()) + RunOptions.targetOptions(spec, true));
             return 1;
         }
-        return options.operate(context, spec, "token rotate", cluster, (operator, of, access) -> {
+        return TokenOperation.run(context, "token rotate", cluster, (operator, of, access) -> {
             TokenRevoker.Revoked revoked = new TokenRevoker(operator).revoke(Principal.token(old.id()), "token.rotate");
             view.revoked(revoked);
             try {

@@ -2,7 +2,6 @@ package holdfast.cli.token;
 
 import holdfast.access.Principal;
 import holdfast.cli.console.ExitCode;
-import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.FormatOption;
@@ -61,12 +60,6 @@ final class TokenTraceCommand implements Callable<Integer> {
     @Mixin
     private TokenOptions options;
 
-    private final Terminal terminal;
-
-    TokenTraceCommand(Terminal terminal) {
-        this.terminal = terminal;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         Principal who = Principal.parse(id)
@@ -78,7 +71,7 @@ final class TokenTraceCommand implements Callable<Integer> {
             throw new UsageError("--last must be between 1 and 100000, not " + last);
         }
         Probe<Trace> probe = Trace.probe(who);
-        return options.run(terminal, context -> {
+        return TokenContext.run(options, context -> {
             AccessPoll.Result polled = context.query(List.of(probe));
             TokenTraces traces = TokenTraces.of(polled, probe);
             if (format.json()) {

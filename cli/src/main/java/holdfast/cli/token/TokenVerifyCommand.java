@@ -4,7 +4,6 @@ import holdfast.access.Permissions;
 import holdfast.access.Principal;
 import holdfast.access.UserConfig;
 import holdfast.cli.console.ExitCode;
-import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
 import holdfast.node.Secret;
 import holdfast.poll.AccessPoll;
@@ -62,16 +61,10 @@ final class TokenVerifyCommand implements Callable<Integer> {
     @Mixin
     private TokenOptions options;
 
-    private final Terminal terminal;
-
-    TokenVerifyCommand(Terminal terminal) {
-        this.terminal = terminal;
-    }
-
     @Override
     public Integer call() throws InterruptedException {
         Secret secret = TokenDiagnoseCommand.secret(secretFrom);
-        return options.run(terminal, context -> {
+        return TokenContext.run(options, context -> {
             AccessPoll.OfCluster cluster = context.singleCluster(context.query(List.of()));
             UserConfig config = context.known(cluster).files().config();
             Permissions permissions = new Permissions(config);
@@ -91,16 +84,13 @@ final class TokenVerifyCommand implements Callable<Integer> {
                 }
                 return code == 0 && !operator.unreachable().isEmpty() ? 3 : code;
             } catch (TokenException e) {
-                throw new TokenOptions.ClusterUnavailableException(e.why());
+                throw new ClusterUnavailableException(e.why());
             }
         });
     }
 
     private static int report(
-            TokenOptions.ClusterContext context,
-            ApiCall call,
-            int expected,
-            Map<String, Reading<ApiCall.Status>> responses) {
+            TokenContext context, ApiCall call, int expected, Map<String, Reading<ApiCall.Status>> responses) {
         TokenView view = new TokenView(context.screen());
         int code = 0;
         List<String> matching = new ArrayList<>();

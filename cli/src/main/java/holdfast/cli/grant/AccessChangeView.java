@@ -1,8 +1,10 @@
-package holdfast.cli.fix;
+package holdfast.cli.grant;
 
 import holdfast.cli.access.ImpactView;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
+import holdfast.cli.fix.ChangeOperation;
+import holdfast.cli.fix.FixView;
 import holdfast.lifecycle.AccessPlan;
 import holdfast.lifecycle.FollowUp;
 import holdfast.lifecycle.Verification;

@@ -1,4 +1,4 @@
-package holdfast.cli.fix;
+package holdfast.cli.grant;
 
 import holdfast.access.Principal;
 import holdfast.cli.access.AclPath;
@@ -6,6 +6,7 @@ import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.DurationConverter;
+import holdfast.fix.Share;
 import holdfast.lifecycle.TemporaryGrant;
 import holdfast.text.Clean;
 import java.security.SecureRandom;
@@ -97,11 +98,12 @@ public final class AccessGrantCommand implements Callable<Integer> {
         }
         String id = "%08x".formatted(new SecureRandom().nextInt());
         // No failure is allowed, so that there is never a grant without all of its timers.
-        return options.run(
-                spec,
-                "access grant",
-                new TemporaryGrant(AccessChangeOptions.user(user), role, path, duration, reason, id),
-                "0",
-                Optional.empty());
+        return new AccessOperation(
+                        "access grant",
+                        new TemporaryGrant(AccessChangeOptions.user(user), role, path, duration, reason, id),
+                        Share.parse("0"),
+                        /* clustersFirst= */ false,
+                        Optional.empty())
+                .run(spec, options);
     }
 }

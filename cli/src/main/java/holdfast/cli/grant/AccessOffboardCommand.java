@@ -1,4 +1,4 @@
-package holdfast.cli.fix;
+package holdfast.cli.grant;
 
 import holdfast.access.Principal;
 import holdfast.access.UserConfig;
@@ -6,6 +6,7 @@ import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.options.RunOptions;
+import holdfast.fix.Share;
 import holdfast.lifecycle.LinuxRemoval;
 import holdfast.lifecycle.NextCommands;
 import holdfast.lifecycle.Offboarding;
@@ -115,12 +116,14 @@ public final class AccessOffboardCommand implements Callable<Integer> {
                 RunOptions.targetOptions(spec, true),
                 RunOptions.targetOptions(spec, false));
         // A failure in one cluster must not leave the access in the others.
-        return options.run(
-                spec,
-                "access offboard",
-                new Offboarding(user, linux, next, options.access.forks.changes()),
-                "100%",
-                reviewed ? Optional.empty() : Optional.of(next.again("--reviewed")));
+        return new AccessOperation(
+                        "access offboard",
+                        new Offboarding(user, linux, next, options.access.forks.changes()),
+                        Share.parse("100%"),
+                        // Disabling the user must not wait for the changes to all nodes.
+                        /* clustersFirst= */ true,
+                        reviewed ? Optional.empty() : Optional.of(next.again("--reviewed")))
+                .run(spec, options);
     }
 
     /** The error never quotes the file, which may be a private key. */

@@ -1,0 +1,133 @@
+package holdfast.cli.fix;
+
+import holdfast.check.CheckRegistry;
+import holdfast.cli.console.Terminal;
+import holdfast.cli.console.TypedCommand;
+import holdfast.cli.history.Archive;
+import holdfast.cli.history.ReportData;
+import holdfast.cli.operation.JournaledRun;
+import holdfast.cli.options.RunOptions;
+import holdfast.cli.scan.ConsoleView;
+import holdfast.fix.Plan;
+import holdfast.report.ReportFormat;
+import holdfast.report.ReportModel;
+import holdfast.result.Run;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The plan and the outcome of a fix or an undo: on the console, in the history, and in reports. */
+final class ChangeReport {
+
+    private final JournaledRun journaled;
+    private final Terminal screen;
+    private final RunOptions options;
+    private final FixOptions fixing;
+    private final CheckRegistry registry;
+    private final TypedCommand typed;
+
+    ChangeReport(JournaledRun journaled, RunOptions options, FixOptions fixing, CheckRegistry registry) {
+        this.journaled = journaled;
+        this.screen = journaled.fleet().screen();
+        this.options = options;
+        this.fixing = fixing;
+        this.registry = registry;
+        this.typed = options.typed(journaled.fleet().spec());
+    }
+
+    /** Shows the plan. If a report takes standard output, the plan is shown only for a prompt. */
+    void plan(Plan plan, List<String> unreachable, long unknown) {
+        boolean isConsole = options.printed().isEmpty();
+        if (isConsole
+                || (fixing.confirmation().needsPrompt() && !plan.changing().isEmpty())) {
+            new PlanView(
+                            screen,
+                            isConsole ? screen.out() : screen.err(),
+                            fixing.diff,
+                            options.verbose(),
+                            fixing.timer(journaled.fleet().sessions().factor()),
+                            typed)
+                    .show(plan, unreachable, unknown);
+        }
+    }
+
+    /**
+     * Ends the journal, stores the run, prints the outcome and writes the reports.
+     *
+     * @param files the report files; a write failure does not hide the outcome
+     * @param console prints the outcome, unless a report takes standard output
+     */
+    int finish(Run run, int code, Archive archive, List<RunOptions.ReportFile> files, Runnable console) {
+        journaled.end(code);
+        archive.save(run, Optional.of(run.id()));
+        Function<ReportFormat, ReportModel> report = format -> options.heading.on(
+                ReportData.of(registry, archive, run, Optional.empty(), format).withCheckOptions(typed.checkOptions()));
+        options.printed().ifPresentOrElse(format -> RunOptions.print(screen, format, report.apply(format)), console);
+        if (!journaled.isInterrupted()) {
+            RunOptions.write(files, report);
+        }
+        return journaled.exitCode(code, archive);
+    }
+
+    /** In a dry run of a fix the plan is the main result, so it is printed last. */
+    void dryRunOfFix(ChangeOperation.Result done, Run run, long unknown) {
+        ConsoleView view = view();
+        if (done.planned()) {
+            view.beforePlan(run);
+        } else {
+            view.showBriefly(run);
+            screen.out().println();
+        }
+        plan(done.plan(), List.of(), unknown);
+        if (!done.planned()) {
+            screen.out().println(noChangesMessage(done, run));
+        }
+        view.next(run, done.planned());
+    }
+
+    void afterFix(ChangeOperation.Result done, Run run) {
+        FixView outcomes = new FixView(screen, screen.out(), done.plan().aliases(), false);
+        outcomes(outcomes, done, run);
+        // After an interrupt, show only what was done and exit.
+        if (!done.declined() && !journaled.isInterrupted()) {
+            screen.out().println();
+            view().afterFix(
+                            run,
+                            done.plan().changing().stream()
+                                    .flatMap(target -> PlanSteps.checks(target).stream())
+                                    .collect(Collectors.toSet()));
+            outcomes.showResume(run.id(), done.outcomes());
+        }
+    }
+
+    void afterUndo(ChangeOperation.Result done, Run run, String undone) {
+        outcomes(new FixView(screen, screen.out(), done.plan().aliases(), true), done, run);
+        if (journaled.isInterrupted() && !done.isAllApplied()) {
+            // The run ID is explicit, because 'last' may now refer to this undo.
+            screen.out().println("to finish:   " + typed.line().replaceFirst(" last(?= |$)", " " + undone));
+        }
+    }
+
+    private void outcomes(FixView view, ChangeOperation.Result done, Run run) {
+        if (!done.outcomes().isEmpty()) {
+            view.show(run.id(), done.outcomes());
+        } else if (done.declined()) {
+            screen.out().println("nothing was changed");
+        } else if (!done.planned()) {
+            screen.out().println(noChangesMessage(done, run));
+        }
+    }
+
+    private ConsoleView view() {
+        return new ConsoleView(screen, registry, options.verbose(), options.all, typed);
+    }
+
+    private static String noChangesMessage(ChangeOperation.Result done, Run run) {
+        return !done.plan().refusals().isEmpty()
+                ? "nothing to change automatically; manual action is required"
+                : run.nodes().stream().allMatch(node -> node.error().isEmpty())
+                        ? "nothing to change"
+                        : "nothing to change on the nodes that could be read";
+    }
+}

@@ -1,0 +1,163 @@
+package holdfast.cli.grant;
+
+import holdfast.cli.access.AccessOptions;
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.Operator;
+import holdfast.cli.console.Terminal;
+import holdfast.cli.fix.ChangeOperation;
+import holdfast.cli.fix.PlanView;
+import holdfast.cli.history.Archive;
+import holdfast.cli.operation.FleetContext;
+import holdfast.cli.operation.JournaledRun;
+import holdfast.cli.options.RunOptions;
+import holdfast.fix.InventoryLogins;
+import holdfast.fix.Plan;
+import holdfast.fix.Rollout;
+import holdfast.fix.Serial;
+import holdfast.fix.Share;
+import holdfast.inventory.Assignment;
+import holdfast.inventory.Host;
+import holdfast.journal.Entry.State;
+import holdfast.lifecycle.AccessChange;
+import holdfast.lifecycle.AccessPlan;
+import holdfast.lifecycle.FollowUp;
+import holdfast.lifecycle.Verification;
+import holdfast.poll.AccessPoll;
+import holdfast.run.Progress;
+import holdfast.session.Sessions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * A change of access: previewed, applied like a fix, and verified.
+ *
+ * @param command its name in the journal
+ * @param maxFail how many targets may fail before the rest are skipped
+ * @param clustersFirst whether the change to the cluster precedes those to its nodes
+ * @param accept the command that accepts what is listed for review; empty if the operator has accepted it
+ */
+record AccessOperation(
+        String command, AccessChange change, Share maxFail, boolean clustersFirst, Optional<String> accept) {
+
+    int run(CommandSpec spec, AccessChangeOptions options) throws InterruptedException {
+        AccessOptions access = options.access;
+        Terminal screen = access.screen.on(options.environment.terminal());
+        options.confirmation().requireTerminal(screen, "apply the changes");
+        Notices notices = new Notices(options.environment, access.screen.quiet);
+        List<Host> hosts = access.hosts();
+        return access.ssh.on(hosts, notices, (sessions, nodes, progress) -> {
+            try (JournaledRun run = new JournaledRun(
+                    new FleetContext(
+                            spec, screen, notices, access.inventory, access.ssh, options.store, hosts, sessions),
+                    command)) {
+                AccessPlan plan = plan(sessions, nodes, access.forks.reads(), progress);
+                progress.close();
+                AccessChangeView view = new AccessChangeView(screen);
+                view.preview(plan);
+                if (!plan.refusals().isEmpty()) {
+                    view.refusals(plan);
+                    return 1;
+                }
+                if (!options.confirmation().isDryRun() && !plan.targets().isEmpty()) {
+                    view.announce(plan, accept.isPresent());
+                }
+                return apply(run, options, plan, nodes, view);
+            }
+        });
+    }
+
+    private AccessPlan plan(Sessions sessions, List<Assignment> nodes, int forks, Progress progress)
+            throws InterruptedException {
+        return change.plan(new AccessPoll(sessions, forks, progress, change.probes()).query(nodes), sessions);
+    }
+
+    private int apply(
+            JournaledRun run,
+            AccessChangeOptions options,
+            AccessPlan plan,
+            List<Assignment> nodes,
+            AccessChangeView view)
+            throws InterruptedException {
+        FleetContext fleet = run.fleet();
+        int forks = options.access.forks.reads();
+        try (Archive archive = fleet.openArchive()) {
+            ChangeOperation.Result done = execute(run, options, plan);
+            view.outcomes(run.id(), done);
+            int verified = options.confirmation().isDryRun() || done.declined()
+                    ? 0
+                    : view.verifications(Verification.run(due(plan, done), fleet.sessions(), forks));
+            // The person could log in and make changes until now.
+            AccessPlan left = change.canBeRepeated() && done.touched()
+                    ? plan.updatedBy(plan(fleet.sessions(), nodes, forks, Progress.NONE))
+                    : plan;
+            int code = Math.max(verified, code(left, done, accept.isPresent()));
+            view.remaining(left, accept);
+            run.end(code);
+            run.store(
+                    archive,
+                    new RunOptions()
+                            .context(
+                                    fleet.inventory(),
+                                    fleet.hosts(),
+                                    fleet.environment().builtInChecks().get(),
+                                    ""));
+            return run.exitCode(code, archive);
+        }
+    }
+
+    private ChangeOperation.Result execute(JournaledRun run, AccessChangeOptions options, AccessPlan plan)
+            throws InterruptedException {
+        FleetContext fleet = run.fleet();
+        Plan changes = new Plan(plan.targets(), List.of(), List.of());
+        List<String> skipped =
+                fleet.hostNames().stream().filter(plan.skipped()::containsKey).toList();
+        Duration timer = ChangeOperation.defaultTimer(fleet.sessions().factor());
+        new PlanView(
+                        fleet.screen(),
+                        fleet.screen().out(),
+                        options.diff,
+                        false,
+                        timer,
+                        new RunOptions().typed(fleet.spec()))
+                .show(changes, skipped, 0);
+        Rollout.Settings settings = new Rollout.Settings(
+                run.id(),
+                Operator.name(),
+                Operator.machine(),
+                Serial.ALL,
+                maxFail,
+                options.access.forks.changes(),
+                timer,
+                List.of(),
+                clustersFirst,
+                /* restartsNothing= */ true);
+        return new ChangeOperation(run, options.confirmation(), settings, InventoryLogins.READ_ONLY)
+                .execute(changes, JournaledRun.Scope.of(fleet.hostNames()), skipped);
+    }
+
+    /** The verifications of the nodes whose changes were all applied. A failure rolls nothing back: that could restore access. */
+    private static List<Verification> due(AccessPlan plan, ChangeOperation.Result done) {
+        return plan.verifications().stream()
+                .filter(test -> done.outcomes().stream()
+                        .allMatch(outcome -> outcome.state() == State.APPLIED
+                                || !outcome.plan().verifiedOn().contains(test.node())))
+                .toList();
+    }
+
+    private static int code(AccessPlan plan, ChangeOperation.Result done, boolean unreviewed) {
+        int outcome = done.outcomes().stream()
+                .mapToInt(one -> switch (one.state()) {
+                    case UNCONFIRMED -> 5;
+                    case ROLLED_BACK -> 4;
+                    case REFUSED, NOT_TOUCHED -> 1;
+                    case APPLIED, UNCHANGED -> 0;
+                })
+                .max()
+                .orElse(0);
+        boolean unknown = !plan.skipped().isEmpty() || plan.leaves(FollowUp.Kind.UNKNOWN);
+        boolean manual = plan.leaves(FollowUp.Kind.STEP) || (unreviewed && plan.leaves(FollowUp.Kind.REVIEW));
+        return Math.max(outcome, unknown ? 3 : done.declined() || manual ? 1 : 0);
+    }
+}

@@ -1,0 +1,52 @@
+package holdfast.cli.operation;
+
+import holdfast.cli.console.Terminal;
+import holdfast.cli.console.UsageError;
+
+/**
+ * Whether a command may change anything, and whether it must prompt first.
+ *
+ * @param isDryRun {@code --check}
+ * @param isGiven {@code --yes}
+ */
+public record Confirmation(boolean isDryRun, boolean isGiven) {
+
+    public boolean needsPrompt() {
+        return !isDryRun && !isGiven;
+    }
+
+    /**
+     * Fails before any node is contacted if the prompt will be impossible.
+     *
+     * @param action what {@code --yes} does, such as "start"
+     */
+    public void requireTerminal(Terminal terminal, String action) {
+        if (needsPrompt() && !terminal.canPrompt()) {
+            throw new UsageError(
+                    "cannot prompt for confirmation: standard input is not a terminal; use --check to preview or --yes to "
+                            + action);
+        }
+    }
+
+    /** Returns whether to proceed, and prompts with the question if necessary. */
+    public boolean confirms(Terminal terminal, String question) {
+        return confirms(terminal, question + " ", "continue");
+    }
+
+    /** Like {@link #confirms(Terminal, String)}, directly after a plan. */
+    public boolean confirmsAction(Terminal terminal, String action) {
+        return confirms(terminal, "", action);
+    }
+
+    private boolean confirms(Terminal terminal, String lead, String action) {
+        if (!needsPrompt()) {
+            return !isDryRun;
+        }
+        try {
+            return terminal.readLine("%sType 'yes' to %s: ".formatted(lead, action))
+                    .equals("yes");
+        } catch (UsageError e) {
+            throw new UsageError(e.why() + "; use --yes to skip the confirmation");
+        }
+    }
+}

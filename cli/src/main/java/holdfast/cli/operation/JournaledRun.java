@@ -1,0 +1,182 @@
+package holdfast.cli.operation;
+
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.OnInterrupt;
+import holdfast.cli.console.Operator;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.console.Version;
+import holdfast.cli.history.Archive;
+import holdfast.cli.options.RunOptions;
+import holdfast.journal.Entry;
+import holdfast.journal.Journal;
+import holdfast.journal.JournalException;
+import holdfast.result.ClusterResult;
+import holdfast.result.NodeResult;
+import holdfast.result.Run;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a changing command: its journal, its reaction to Ctrl-C, and its entry in the history. */
+public final class JournaledRun implements AutoCloseable {
+
+    /**
+     * What a later undo or resume needs in addition to the inventory and connection options.
+     *
+     * @param options further options, independent of the working directory
+     * @param directory the base directory for relative paths in the inventory
+     */
+    public record Scope(
+            List<String> nodes, List<String> checks, Optional<String> undoes, List<String> options, Path directory) {
+
+        public static Scope of(List<String> nodes) {
+            return new Scope(
+                    nodes, List.of(), Optional.empty(), List.of(), Path.of("").toAbsolutePath());
+        }
+    }
+
+    private final FleetContext fleet;
+    private final String command;
+    private final Instant started;
+    private final String id;
+    private @Nullable Journal journal;
+    private @Nullable OnInterrupt hook;
+
+    /**
+     * Creates a run that has written nothing yet.
+     *
+     * @param command its name in the journal and the history, such as {@code token revoke}
+     */
+    public JournaledRun(FleetContext fleet, String command) {
+        this(fleet, command, fleet.environment().now());
+    }
+
+    private JournaledRun(FleetContext fleet, String command, Instant started) {
+        this(fleet, command, started, RunOptions.runId(started));
+    }
+
+    /** For a command that needs the ID before it connects. */
+    public JournaledRun(FleetContext fleet, String command, Instant started, String id) {
+        this.fleet = fleet;
+        this.command = command;
+        this.started = started;
+        this.id = id;
+    }
+
+    public FleetContext fleet() {
+        return fleet;
+    }
+
+    public String id() {
+        return id;
+    }
+
+    public Instant started() {
+        return started;
+    }
+
+    /** Creates the journal. Nothing may be changed before this. */
+    public void begin(Scope scope, boolean isDryRun) {
+        try {
+            journal = fleet.environment().runs().create(id);
+            add(new Entry.Started(
+                    started,
+                    id,
+                    command,
+                    isDryRun,
+                    Operator.name(),
+                    Operator.machine(),
+                    Version.number(),
+                    fleet.spec().root().commandLine().getParseResult().originalArgs(),
+                    RunOptions.absolute(fleet.inventory().sources),
+                    fleet.limit(),
+                    scope.checks(),
+                    scope.nodes(),
+                    scope.undoes(),
+                    Optional.of(
+                            Stream.of(fleet.ssh().arguments(), fleet.inventory().arguments(), scope.options())
+                                    .flatMap(List::stream)
+                                    .toList()),
+                    Optional.of(scope.directory().toString())));
+        } catch (JournalException e) {
+            throw unrecorded(e);
+        }
+    }
+
+    public void add(Entry entry) throws JournalException {
+        Objects.requireNonNull(journal, "the run has begun and not ended").add(entry);
+    }
+
+    /** The error for a journal that could not be written before the first change. */
+    public static UsageError unrecorded(JournalException failure) {
+        return new UsageError(failure.why() + "; nothing was changed");
+    }
+
+    /**
+     * Delays a termination, such as by Ctrl-C, until this run is closed.
+     *
+     * @param stop stops the work, and returns the message for the operator
+     * @param afterTimeout the message if the run is not closed within the grace period
+     */
+    public void onInterrupt(Supplier<String> stop, Duration gracePeriod, String afterTimeout) {
+        Notices notices = fleet.notices();
+        hook = new OnInterrupt(
+                () -> notices.error("interrupted; " + stop.get()), gracePeriod, () -> notices.error(afterTimeout));
+    }
+
+    public boolean isInterrupted() {
+        return hook != null && hook.interrupted();
+    }
+
+    /** Ends the journal. A failure does not hide the outcome, because the changes have been made. */
+    public void end(int code) {
+        try {
+            add(new Entry.Ended(fleet.environment().now(), code));
+        } catch (JournalException e) {
+            fleet.notices().error(e.why());
+        }
+        closeJournal();
+    }
+
+    /** Returns this run with its results, as it ends now. */
+    public Run result(Run.Context context, List<String> checks, List<NodeResult> nodes, List<ClusterResult> clusters) {
+        return new Run(id, command, started, fleet.environment().now(), context, checks, nodes, clusters);
+    }
+
+    /** Stores a run without findings, so that the history can detect a missing or truncated journal. */
+    public void store(Archive archive, Run.Context context) {
+        archive.saveOperation(result(context, List.of(), List.of(), List.of()), id);
+    }
+
+    /** Returns the process's exit code for an outcome that has been printed and stored. */
+    public int exitCode(int code, Archive archive) {
+        return isInterrupted() ? 130 : archive.broken() ? Math.max(code, 3) : code;
+    }
+
+    private void closeJournal() {
+        Journal open = journal;
+        journal = null;
+        try {
+            if (open != null) {
+                open.close();
+            }
+        } catch (JournalException e) {
+            fleet.notices().error(e.why());
+        }
+    }
+
+    /** Releases a pending shutdown, however the run ended. */
+    @Override
+    public void close() {
+        closeJournal();
+        if (hook != null) {
+            hook.close();
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package holdfast.cli.token;
+
+import holdfast.access.ClusterAccess;
+import holdfast.cli.access.AccessOptions;
+import holdfast.cli.console.LiveProgress;
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.Terminal;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.operation.FleetContext;
+import holdfast.cli.options.StoreOptions;
+import holdfast.inventory.Assignment;
+import holdfast.inventory.Host;
+import holdfast.memory.ApiUsageHistory;
+import holdfast.poll.AccessPoll;
+import holdfast.probe.Probe;
+import holdfast.probe.Reading;
+import holdfast.session.Sessions;
+import holdfast.store.Store;
+import holdfast.store.StoreException;
+import holdfast.text.Clean;
+import holdfast.token.TokenException;
+import holdfast.token.TokenOperator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The open connections of a {@code token} subcommand. */
+record TokenContext(FleetContext fleet, int forks, LiveProgress progress, List<Assignment> nodes) {
+
+    /** Work that runs while the connections are open, and returns the exit code. */
+    interface Work {
+        int run(TokenContext context) throws InterruptedException;
+    }
+
+    /** Opens the connections, runs the work, and turns failures into messages and exit codes. */
+    static int run(TokenOptions options, Work work) throws InterruptedException {
+        AccessOptions access = options.access;
+        Terminal screen = access.screen.on(options.environment.terminal());
+        List<Host> hosts = access.hosts();
+        Notices notices = new Notices(options.environment, access.screen.quiet);
+        int code;
+        try {
+            code = access.ssh.on(
+                    hosts,
+                    notices,
+                    (sessions, nodes, progress) -> work.run(new TokenContext(
+                            new FleetContext(
+                                    options.spec,
+                                    screen,
+                                    notices,
+                                    access.inventory,
+                                    access.ssh,
+                                    options.store,
+                                    hosts,
+                                    sessions),
+                            access.forks.reads(),
+                            progress,
+                            nodes)));
+        } catch (ClusterUnavailableException e) {
+            screen.err().println("holdfast: " + Clean.line(String.valueOf(e.getMessage()), 1000));
+            return 3;
+        }
+        if (screen.out().checkError()) {
+            screen.err().println("holdfast: failed to write the output");
+            return 3;
+        }
+        return code;
+    }
+
+    Terminal screen() {
+        return fleet.screen();
+    }
+
+    Notices notices() {
+        return fleet.notices();
+    }
+
+    Sessions sessions() {
+        return fleet.sessions();
+    }
+
+    /** Queries every selected node. */
+    AccessPoll.Result query(List<Probe<?>> more) throws InterruptedException {
+        AccessPoll.Result polled = new AccessPoll(sessions(), forks, progress, more).query(nodes);
+        // Output or a prompt follows, which the progress line would overwrite.
+        progress.close();
+        polled.unplaced().forEach((node, why) -> notices().accept("%s could not be queried: %s".formatted(node, why)));
+        for (AccessPoll.OfCluster cluster : polled.clusters()) {
+            if (cluster.access() instanceof Reading.Unknown<ClusterAccess>) {
+                continue;
+            }
+            cluster.unreachable()
+                    .forEach((node, why) -> notices().accept("%s could not be queried: %s".formatted(node, why)));
+        }
+        return polled;
+    }
+
+    /**
+     * Returns the single cluster to operate on.
+     *
+     * @throws UsageError if the inventory selects several clusters
+     */
+    AccessPoll.OfCluster singleCluster(AccessPoll.Result polled) {
+        if (polled.clusters().size() > 1) {
+            throw new UsageError("the inventory has %d clusters (%s); select one with -l; nothing was changed"
+                    .formatted(
+                            polled.clusters().size(),
+                            polled.clusters().stream()
+                                    .map(AccessPoll.OfCluster::name)
+                                    .collect(Collectors.joining(", "))));
+        }
+        if (polled.clusters().isEmpty()) {
+            throw new ClusterUnavailableException("no node responded: "
+                    + polled.unplaced().entrySet().stream()
+                            .map(entry -> entry.getKey() + ": " + entry.getValue())
+                            .collect(Collectors.joining("; ")));
+        }
+        return polled.clusters().get(0);
+    }
+
+    /** Logs in to the members for an operation that changes nothing. */
+    TokenOperator connect(AccessPoll.OfCluster cluster) throws TokenException, InterruptedException {
+        return TokenOperator.open(sessions(), cluster.name(), cluster.assignments(), progress, entry -> {});
+    }
+
+    /** Prints the failure and returns its exit code. */
+    int failed(TokenException failure) {
+        screen().err().println("holdfast: " + Clean.line(failure.why(), 1500));
+        return failure.changed() ? 5 : 4;
+    }
+
+    /** The cluster's access files. */
+    ClusterAccess known(AccessPoll.OfCluster cluster) {
+        return switch (cluster.access()) {
+            case Reading.Known<ClusterAccess>(var known) -> known;
+            case Reading.Unknown<ClusterAccess>(var why) ->
+                throw new ClusterUnavailableException(cluster.name() + ": " + why);
+        };
+    }
+
+    /** Returns the API usage that earlier scans stored for a cluster. Creates no database. */
+    Reading<ApiUsageHistory> history(AccessPoll.OfCluster cluster) {
+        StoreOptions store = fleet.store();
+        if (store.none() || !(store.named() || store.address().exists())) {
+            return Reading.known(ApiUsageHistory.NONE);
+        }
+        if (!store.address().exists()) {
+            return Reading.unknown("%s does not exist", store.address().text());
+        }
+        if (cluster.id().isEmpty()) {
+            return Reading.unknown("the cluster's CA certificate could not be read");
+        }
+        try (Store open = store.open()) {
+            return Reading.known(open.uses().memory(cluster.id().get() + " " + cluster.name()));
+        } catch (StoreException e) {
+            return Reading.unknown("%s", e.why());
+        }
+    }
+}
