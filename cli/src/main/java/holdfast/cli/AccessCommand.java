@@ -7,7 +7,6 @@ import holdfast.cli.access.AccessFailuresCommand;
 import holdfast.cli.access.AccessLogCommand;
 import holdfast.cli.access.AccessMatrixCommand;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.grant.AccessGrantCommand;
 import holdfast.cli.grant.AccessOffboardCommand;
 import picocli.CommandLine.Command;
@@ -16,8 +15,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "access",
         description = "Inspect users, groups, tokens, roles and ACLs. Only grant and offboard change anything.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
         subcommands = {
             AccessMatrixCommand.class,
             AccessCanCommand.class,

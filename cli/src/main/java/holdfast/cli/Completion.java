@@ -154,7 +154,8 @@ record Completion(String kind, Map<String, String> words) {
                     // After "--", schedule accepts the options of scan.
                     boolean scan = command.qualifiedName().contains(" schedule ");
                     command = scan
-                            ? new CommandLine(new ScanCommand(environment), Commands.factory(environment))
+                            ? Commands.configured(new CommandLine(
+                                            new ScanCommand(environment), Commands.factory(environment)))
                                     .getCommandSpec()
                             : command;
                     literal = !scan;

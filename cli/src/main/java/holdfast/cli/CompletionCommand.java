@@ -2,7 +2,6 @@ package holdfast.cli;
 
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.Choice;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,8 +21,6 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "completion",
         description = "Print a shell completion script.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
         footer = {
             "",
             "The holdfast packages already include these scripts. They complete commands, options, files, checks, tags, runs, and the hosts of the given inventory.",

@@ -1,10 +1,8 @@
 package holdfast.cli;
 
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.AnsibleOptions;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.settings.CheckDirectories;
@@ -30,9 +28,6 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "config",
         description = "Show the effective settings and where they come from.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {"0:success", "2:invalid settings file or environment variable"},
         footer = {
             "",

@@ -1,10 +1,8 @@
 package holdfast.cli;
 
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.ColourOption;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.Settings;
@@ -22,9 +20,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         description = "Start three misconfigured simulated nodes locally and scan them over SSH.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {"0:success: the scan found the problems built into the demo", "3:some results are unknown"},
         footer = {
             "",

@@ -1,13 +1,11 @@
 package holdfast.cli;
 
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.history.Baseline;
 import holdfast.cli.init.MailOptions;
 import holdfast.cli.init.PolicyOptions;
@@ -47,10 +45,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "init",
         description = "Set up a fleet: discover a cluster, write an inventory and a policy, and record a baseline.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:inventory, policy and baseline created (regardless of findings)",
             "2:usage error",

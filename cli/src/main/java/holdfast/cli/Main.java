@@ -50,8 +50,6 @@ import picocli.CommandLine.Spec;
         name = "holdfast",
         description = "Check and fix Proxmox VE nodes over SSH, without installing an agent.",
         synopsisSubcommandLabel = "COMMAND",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
         subcommands = {
             InitCommand.class,
             ScanCommand.class,
@@ -188,7 +186,7 @@ public final class Main implements Runnable {
         Command all =
                 Objects.requireNonNull(Main.class.getAnnotation(Command.class), "Main is annotated with @Command");
         return Commands.one(environment, List.of(all.subcommands()), args)
-                .orElseGet(() -> Commands.literal(new CommandLine(new Main(), Commands.factory(environment))));
+                .orElseGet(() -> Commands.configured(new CommandLine(new Main(), Commands.factory(environment))));
     }
 
     @Override

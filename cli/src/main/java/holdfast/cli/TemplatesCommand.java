@@ -3,7 +3,6 @@ package holdfast.cli;
 import holdfast.checks.TemplatesIndex;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.TemplatesOption;
 import holdfast.problem.Problems;
 import holdfast.template.Snippet;
@@ -21,9 +20,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "templates",
         description = "List the templates that fixes use, with their variables, or show one template.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
         footer = {
             "",
             "Examples:",

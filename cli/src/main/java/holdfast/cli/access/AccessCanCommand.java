@@ -3,10 +3,8 @@ package holdfast.cli.access;
 import holdfast.access.Principal;
 import holdfast.access.ProposedCommand;
 import holdfast.access.UserConfig;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.FormatOption;
 import holdfast.inventory.Host;
 import holdfast.inventory.Words;
@@ -28,10 +26,6 @@ import picocli.CommandLine.Parameters;
             "Check whether a user or token has a privilege on a path.",
             "Computes the permission from user.cfg as Proxmox VE does, and shows the relevant ACL entries."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:allowed on all selected clusters",
             "1:denied",

@@ -6,7 +6,6 @@ import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.Choice;
 import holdfast.cli.options.ResultOptions;
 import holdfast.inventory.Host;
@@ -35,10 +34,6 @@ import picocli.CommandLine.Option;
             "Compare each cluster with the policy's access list.",
             "Shows extra, missing and changed users, groups, memberships, tokens, roles and ACL entries."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:no differences",
             "1:differences found",

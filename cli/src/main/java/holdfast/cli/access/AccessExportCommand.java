@@ -1,11 +1,9 @@
 package holdfast.cli.access;
 
 import holdfast.access.AccessList;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.Choice;
 import holdfast.cli.options.ResultOptions;
 import holdfast.inventory.Host;
@@ -33,10 +31,6 @@ import picocli.CommandLine.Option;
             "Export the current users and permissions as a policy file.",
             "Includes the users, groups, tokens, roles and ACL entries of each cluster, but no secrets, passwords or second factors."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:exported",
             "2:usage, inventory or policy error; no node was contacted",

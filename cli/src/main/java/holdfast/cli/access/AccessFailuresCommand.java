@@ -4,11 +4,9 @@ import holdfast.access.FailedLogins;
 import holdfast.access.FailedLogins.Breach;
 import holdfast.access.FailedLogins.Failure;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
@@ -40,10 +38,6 @@ import picocli.CommandLine.Option;
             "List failed logins by source address and user.",
             "Counts the SSH, web interface, API and API token failures in each node's journal."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:all nodes were read",
             "2:usage, inventory or policy error; no node was contacted",

@@ -4,11 +4,9 @@ import holdfast.access.AclPaths;
 import holdfast.access.ActivityFilter;
 import holdfast.access.Principal;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.Choice;
 import holdfast.cli.options.DurationConverter;
 import holdfast.poll.AccessPoll;
@@ -33,10 +31,6 @@ import picocli.CommandLine.Option;
             "Show which account changed what, when and from where.",
             "Merges the access logs and task indexes of all members and the cluster log, corrected for the members' clocks."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:all logs were read",
             "2:usage, inventory or policy error; no node was contacted",

@@ -1,7 +1,6 @@
 package holdfast.cli.access;
 
 import holdfast.access.Principal;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -28,10 +27,6 @@ import picocli.CommandLine.Option;
             "Show which users and tokens have which roles on which paths.",
             "Lists each role with the ACL entry that grants it. Group permissions are shown for each member."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:success",
             "2:usage, inventory or policy error; no node was contacted",

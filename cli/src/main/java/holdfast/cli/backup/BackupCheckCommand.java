@@ -3,9 +3,7 @@ package holdfast.cli.backup;
 import holdfast.backup.ConfigBackupSummary;
 import holdfast.backup.InvalidBackupException;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.store.SqliteImage;
 import holdfast.text.Clean;
@@ -34,10 +32,6 @@ import picocli.CommandLine.Parameters;
             "Verify that a configuration backup is readable and complete.",
             "The backup is read and verified locally. File contents are never shown."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:all backups are intact",
             "1:a file is damaged or is not a configuration backup",

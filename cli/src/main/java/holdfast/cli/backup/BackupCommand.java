@@ -1,15 +1,12 @@
 package holdfast.cli.backup;
 
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import picocli.CommandLine.Command;
 
 /** Groups the commands for configuration backups. */
 @Command(
         name = "backup",
         description = "Verify the configuration backups set up by the backup.cluster-config fix.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
         subcommands = BackupCheckCommand.class,
         footer = {
             "",

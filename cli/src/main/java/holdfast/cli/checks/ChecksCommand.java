@@ -6,7 +6,6 @@ import holdfast.checks.Pages;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.FormatOption;
@@ -25,8 +24,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "checks",
         description = "List all checks, describe one, or write and test your own.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
         subcommands = {ChecksNewCommand.class, ChecksTestCommand.class},
         footer = {
             "",

@@ -7,7 +7,6 @@ import holdfast.checks.Facts;
 import holdfast.checks.Library;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.CheckDirectories;
@@ -37,8 +36,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "new",
         description = "Write a commented example of a check file.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
         footer = {
             "",
             "Never overwrites a file. See docs/custom-checks.md for the format.",

@@ -6,10 +6,8 @@ import holdfast.checkfile.CaseResult;
 import holdfast.checkfile.DataCheck;
 import holdfast.checks.TemplatesIndex;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.CheckFiles;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.ForksOption;
@@ -43,10 +41,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "test",
         description = "Validate check files and run their test cases, and optionally run them on a node.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:the files are valid and everything passed",
             "1:a test case failed, or a check fails on a node",

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
@@ -15,7 +16,7 @@ public final class Commands {
     private Commands() {}
 
     /** The top-level command without its subcommands. */
-    @Command(name = "holdfast", mixinStandardHelpOptions = true, versionProvider = Version.class)
+    @Command(name = "holdfast")
     private static final class BareRoot implements Runnable {
         @Override
         public void run() {
@@ -35,15 +36,22 @@ public final class Commands {
             Command one = command.getAnnotation(Command.class);
             if (words.length > 0 && one != null && one.name().equals(words[0])) {
                 CommandLine.IFactory factory = factory(environment);
-                return Optional.of(literal(
+                return Optional.of(configured(
                         new CommandLine(new BareRoot(), factory).addSubcommand(new CommandLine(command, factory))));
             }
         }
         return Optional.empty();
     }
 
-    /** Disables argument files: {@code @} introduces a file for some options and a group for others. */
-    public static CommandLine literal(CommandLine line) {
+    /** Applies what all commands have in common, also to the subcommands. */
+    public static CommandLine configured(CommandLine line) {
+        CommandSpec spec = line.getCommandSpec().mixinStandardHelpOptions(true).versionProvider(new Version());
+        spec.usageMessage().sortOptions(false);
+        if (!spec.usageMessage().exitCodeList().isEmpty()) {
+            spec.usageMessage().exitCodeListHeading("%nExit codes:%n");
+        }
+        line.getSubcommands().values().forEach(Commands::configured);
+        // "@" introduces a file for some options and a group for others.
         return line.setExpandAtFiles(false);
     }
 

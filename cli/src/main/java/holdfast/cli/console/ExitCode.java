@@ -9,8 +9,5 @@ public final class ExitCode {
     /** Anything unexpected is a bug: sysexits(3) EX_SOFTWARE. */
     public static final int BUG = 70;
 
-    /** The heading of the exit code list in a command's help. */
-    public static final String HEADING = "%nExit codes:%n";
-
     private ExitCode() {}
 }

@@ -1,11 +1,9 @@
 package holdfast.cli.firewall;
 
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.InventoryOptions;
@@ -33,10 +31,6 @@ import picocli.CommandLine.Parameters;
             "Check whether an address can connect to a port.",
             "Evaluates the rules loaded in each node's kernel, regardless of their origin, and shows the deciding rule."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:allowed on all selected nodes",
             "1:blocked on at least one node",

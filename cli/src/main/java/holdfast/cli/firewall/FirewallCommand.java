@@ -1,15 +1,12 @@
 package holdfast.cli.firewall;
 
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import picocli.CommandLine.Command;
 
 /** Groups the commands that query firewall rules. */
 @Command(
         name = "firewall",
         description = "Query the active firewall rules of the nodes (read-only).",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
         subcommands = FirewallCanCommand.class,
         footer = {
             "",

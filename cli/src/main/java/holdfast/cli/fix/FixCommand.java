@@ -3,11 +3,9 @@ package holdfast.cli.fix;
 import holdfast.check.Check;
 import holdfast.check.CheckRegistry;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
@@ -51,10 +49,6 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "fix",
         description = "Fix failed checks: show the plan, confirm once, and verify each change with a new login.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:all nodes now comply with the policy",
             "1:a check still fails, or a change was refused or not started",

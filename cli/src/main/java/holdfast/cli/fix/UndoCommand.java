@@ -2,11 +2,9 @@ package holdfast.cli.fix;
 
 import holdfast.check.CheckRegistry;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.RunLookup;
 import holdfast.cli.operation.FleetContext;
@@ -47,10 +45,6 @@ import picocli.CommandLine.Spec;
         name = "undo",
         description =
                 "Undo the changes of a run, with a rollback timer and verification. Anything modified since is left alone.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:all changes were undone",
             "1:a change was refused or not started",

@@ -2,9 +2,7 @@ package holdfast.cli.grant;
 
 import holdfast.access.Principal;
 import holdfast.cli.access.AclPath;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.DurationConverter;
 import holdfast.fix.Share;
 import holdfast.lifecycle.TemporaryGrant;
@@ -27,10 +25,6 @@ import picocli.CommandLine.Spec;
             "Give a user a role for a limited time (changes the cluster).",
             "A timer on every member ends the grant, even if this machine is off or a member is lost."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:granted and verified, or the user already has the privileges",
             "1:refused or declined",

@@ -2,9 +2,7 @@ package holdfast.cli.grant;
 
 import holdfast.access.Principal;
 import holdfast.access.UserConfig;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.RunOptions;
 import holdfast.fix.Share;
 import holdfast.lifecycle.LinuxRemoval;
@@ -36,10 +34,6 @@ import picocli.CommandLine.Spec;
             "Disables the user, revokes its tokens, and removes its group memberships and ACL entries. Expires the Linux account of a pam user.",
             "Lists what remains as manual steps: the person's SSH keys in other accounts, processes, and changes to users, tokens and permissions."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:holdfast found no remaining access on the selected nodes",
             "1:refused or declined, or a manual step remains",

@@ -5,7 +5,6 @@ import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
@@ -30,9 +29,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "approve",
         description = "Approve a stored run as the baseline for later scans.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
         footer = {
             "",
             "Approving a run does not accept its failures. To accept a failure until a given date, add a waiver to the policy.",

@@ -3,7 +3,6 @@ package holdfast.cli.history;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
@@ -31,9 +30,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description = "List past runs, newest last, or show one run's findings, changes and undo command.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
         subcommands = {HistoryExportCommand.class, HistoryVerifyCommand.class, HistoryPruneCommand.class},
         footer = {
             "",

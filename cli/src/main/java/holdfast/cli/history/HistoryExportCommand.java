@@ -3,7 +3,6 @@ package holdfast.cli.history;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.StoreOptions;
 import holdfast.report.json.JsonParts;
 import holdfast.store.RunFilter;
@@ -27,9 +26,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "export",
         description = "Export the stored runs as JSON Lines, one run per line, oldest first.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
         footer = {
             "",
             "Examples:",

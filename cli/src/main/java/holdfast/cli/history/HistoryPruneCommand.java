@@ -4,7 +4,6 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.StoreOptions;
 import holdfast.store.Retention;
 import holdfast.store.Store;
@@ -32,9 +31,6 @@ import picocli.CommandLine.Option;
             "Remove old runs and their data from the history.",
             "Approved runs, the latest run of each series, and the journals needed for undo are always retained."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
         footer = {
             "",
             "Examples:",

@@ -1,11 +1,9 @@
 package holdfast.cli.history;
 
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.journal.JournalDirectory;
@@ -29,10 +27,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "verify",
         description = "Verify the hash chains of the history and local journals, and list modified or missing records.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:intact",
             "1:records are modified or missing",

@@ -1,7 +1,6 @@
 package holdfast.cli.inventory;
 
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
@@ -47,10 +46,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "discover",
         description = "Generate an inventory of a cluster from one of its members.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:all host keys verified",
             "1:a member presented an unexpected host key",

@@ -3,7 +3,6 @@ package holdfast.cli.inventory;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
@@ -23,8 +22,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "inventory",
         description = "Show the inventory's hosts and groups, or discover a cluster.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
         subcommands = {InventoryCommand.ListCommand.class, InventoryCommand.GraphCommand.class, DiscoverCommand.class},
         footer = {
             "",
@@ -43,8 +40,6 @@ public final class InventoryCommand implements Runnable {
     @Command(
             name = "list",
             description = "List the hosts with their address, user and groups.",
-            mixinStandardHelpOptions = true,
-            versionProvider = Version.class,
             footer = {
                 "",
                 "Examples:",
@@ -129,8 +124,6 @@ public final class InventoryCommand implements Runnable {
     @Command(
             name = "graph",
             description = "Show the groups and hosts as a tree.",
-            mixinStandardHelpOptions = true,
-            versionProvider = Version.class,
             footer = {
                 "",
                 "Examples:",

@@ -3,12 +3,10 @@ package holdfast.cli.maintain;
 import holdfast.check.CheckRegistry;
 import holdfast.checks.host.NextKernel;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.fix.RecordedOptions;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.RunLookup;
@@ -70,10 +68,6 @@ import picocli.CommandLine.Spec;
             "Upgrade and reboot nodes, one cluster member at a time.",
             "For each node, holdfast checks the cluster, moves the guests away, sets noout, does the work, waits until the cluster is complete again, and moves the guests back. The first failure stops that cluster. An upgrade cannot be undone."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:all nodes were maintained or needed nothing",
             "1:a node was refused or the plan was declined; no flags or locks remain",

@@ -1,15 +1,12 @@
 package holdfast.cli.notify;
 
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import picocli.CommandLine.Command;
 
 /** The {@code notify} command group. Notifications themselves are sent by scans. */
 @Command(
         name = "notify",
         description = "Test notification channels.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
         subcommands = NotifyTestCommand.class,
         footer = {
             "",

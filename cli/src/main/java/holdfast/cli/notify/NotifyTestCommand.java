@@ -1,12 +1,10 @@
 package holdfast.cli.notify;
 
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.ColourOption;
 import holdfast.notify.Channel;
 import holdfast.notify.Notice;
@@ -20,10 +18,6 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "test",
         description = "Send a test notification to each channel from --notify or the settings.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:all channels accepted the notification",
             "2:usage error in the command line or the settings; nothing was sent",

@@ -1,11 +1,9 @@
 package holdfast.cli.quorum;
 
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.ForksOption;
 import holdfast.cli.options.FormatOption;
@@ -42,10 +40,6 @@ import picocli.CommandLine.Option;
             "Check whether a cluster is safe for maintenance (read-only).",
             "GO means that the cluster is quorate, all members agree, and there are enough spare votes. With --without, the cluster must stay quorate without those members, and Ceph must report that their daemons can be stopped. The data comes directly from corosync, so a hung /etc/pve does not delay the result. A login times out after 5 seconds, or half of --timeout."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:GO",
             "1:NO-GO",

@@ -1,6 +1,5 @@
 package holdfast.cli.report;
 
-import holdfast.cli.console.Version;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -10,8 +9,6 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "report",
         description = "Show, convert or compare stored runs, or merge shard reports.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {ReportShowCommand.class, ReportDiffCommand.class, ReportMergeCommand.class},
         footer = {

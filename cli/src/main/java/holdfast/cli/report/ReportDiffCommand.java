@@ -1,10 +1,8 @@
 package holdfast.cli.report;
 
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
-import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.RunLookup;
 import holdfast.cli.options.DriftThreshold;
@@ -27,10 +25,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "diff",
         description = "Compare two stored runs and show what is newly failing, changed, fixed, new or removed.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {"0:success", "1:drift found (with --fail-on-drift)", "2:run not found"},
         footer = {
             "",

@@ -2,13 +2,11 @@ package holdfast.cli.report;
 
 import holdfast.check.CheckRegistry;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.ReportData;
 import holdfast.cli.history.RunLookup;
@@ -39,10 +37,6 @@ import picocli.CommandLine.Parameters;
         name = "show",
         aliases = "convert",
         description = "Show a stored run, or convert it to another format.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {"0:success", "1:the report could not be written", "2:usage error, or run not found"},
         footer = {
             "",

@@ -6,14 +6,12 @@ import holdfast.check.CheckRegistry;
 import holdfast.check.Severity;
 import holdfast.checks.TemplatesIndex;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OnInterrupt;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.UsageErrorListener;
-import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.ReportData;
 import holdfast.cli.history.RunLookup;
@@ -61,10 +59,6 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "scan",
         description = "Check the selected nodes against the policy (read-only).",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:passed",
             "1:findings at or above --fail-on; with --fail-on-drift, only drift and expired waivers; with --discover, also a mismatch between the inventory and a cluster",

@@ -4,11 +4,9 @@ import holdfast.check.Check;
 import holdfast.check.CheckRegistry;
 import holdfast.checks.TemplatesIndex;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.ForksOption;
@@ -47,10 +45,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "waive",
         description = "Accept a failed check until a given date by adding a waiver to the policy file.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:the policy contains the waiver",
             "2:usage, inventory or policy error, or nothing to waive; the policy is unchanged"

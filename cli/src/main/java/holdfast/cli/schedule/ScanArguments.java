@@ -231,7 +231,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
 
     private static ParseResult parse(Environment environment, List<String> words) {
         CommandLine line =
-                Commands.literal(new CommandLine(new ScanCommand(environment), Commands.factory(environment)));
+                Commands.configured(new CommandLine(new ScanCommand(environment), Commands.factory(environment)));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         try {
             ParseResult parsed = line.parseArgs(words.toArray(String[]::new));

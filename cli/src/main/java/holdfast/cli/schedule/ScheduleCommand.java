@@ -1,6 +1,5 @@
 package holdfast.cli.schedule;
 
-import holdfast.cli.console.Version;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -10,8 +9,6 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "schedule",
         description = "Schedule scans with a systemd timer, cron or a Kubernetes CronJob.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             SchedulePrintCommand.class,

@@ -1,11 +1,9 @@
 package holdfast.cli.schedule;
 
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.RunOptions;
 import holdfast.schedule.Schedule;
 import holdfast.schedule.UnitFile;
@@ -29,10 +27,6 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "install",
         description = "Install a systemd timer that runs a scan.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:the timer is installed and active",
             "1:the timer is installed, but its first run failed",

@@ -3,7 +3,6 @@ package holdfast.cli.schedule;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.Choice;
 import holdfast.schedule.Schedule;
 import holdfast.schedule.Units;
@@ -17,9 +16,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "print",
         description = "Print the systemd units, crontab entry or Kubernetes CronJob for a scheduled scan.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
         footer = {
             "",
             "The arguments after -- are validated as for holdfast scan. Files that the service's user cannot read are listed on standard error. Nothing is written.",

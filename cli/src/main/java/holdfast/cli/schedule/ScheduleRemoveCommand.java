@@ -1,10 +1,8 @@
 package holdfast.cli.schedule;
 
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.schedule.Schedule;
 import holdfast.schedule.UnitFile;
 import java.io.IOException;
@@ -21,10 +19,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "remove",
         description = "Stop a timer and remove its units.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {"0:the schedule was removed", "2:the schedule could not be removed"},
         footer = {
             "",

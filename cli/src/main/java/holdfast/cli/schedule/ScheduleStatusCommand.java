@@ -1,10 +1,8 @@
 package holdfast.cli.schedule;
 
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.problem.ProblemsException;
@@ -27,10 +25,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "status",
         description = "Show the installed timers with their next run and last result.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:all timers are active and their last runs succeeded (with or without findings)",
             "1:a timer is inactive, or its last run failed",

@@ -1,7 +1,6 @@
 package holdfast.cli.token;
 
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import picocli.CommandLine.Command;
 
 /** The parent of the {@code token} subcommands. */
@@ -9,8 +8,6 @@ import picocli.CommandLine.Command;
         name = "token",
         description =
                 "List, create, verify, rotate, revoke, trace, narrow and diagnose API tokens, find leaks, or run a revocation drill.",
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
         subcommands = {
             TokenListCommand.class,
             TokenCreateCommand.class,

@@ -10,10 +10,8 @@ import holdfast.access.UserConfig;
 import holdfast.cli.access.AclPath;
 import holdfast.cli.access.PrivilegeName;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.operation.ConfirmOptions;
 import holdfast.poll.AccessPoll;
 import holdfast.text.Clean;
@@ -43,10 +41,6 @@ import picocli.CommandLine.Parameters;
             "Create an API token with privilege separation and an expiry date.",
             "Assigns the roles, verifies with real API requests that the token authenticates and that a request beyond its permissions is denied, and delivers the secret once. If any step fails, the token is removed."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:created",
             "2:usage error",

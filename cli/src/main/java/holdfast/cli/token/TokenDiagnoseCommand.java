@@ -4,10 +4,8 @@ import holdfast.access.Principal;
 import holdfast.cli.access.AclPath;
 import holdfast.cli.access.PrivilegeName;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.FormatOption;
 import holdfast.node.Secret;
 import holdfast.poll.AccessPoll;
@@ -42,10 +40,6 @@ import picocli.CommandLine.Parameters;
             "Diagnose why a token does not work.",
             "Checks the API, services, token, authentication, authorization, path, privilege separation, clock and certificate, in that order. Shows the result, evidence and next action for each step. Changes nothing."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:no problem found",
             "1:a problem was found",

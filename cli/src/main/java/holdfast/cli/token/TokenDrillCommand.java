@@ -3,9 +3,7 @@ package holdfast.cli.token;
 import holdfast.access.Principal;
 import holdfast.access.TokenNote;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.node.Secret;
 import holdfast.poll.AccessPoll;
 import holdfast.probe.Reading;
@@ -35,10 +33,6 @@ import picocli.CommandLine.Option;
             "Run a revocation drill and measure how long it takes.",
             "Creates a temporary token that has no permissions and expires in ten minutes, verifies that every member accepts it, revokes it, and polls until every member rejects it."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:rejected by every member",
             "2:usage error",

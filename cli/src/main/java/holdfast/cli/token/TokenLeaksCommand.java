@@ -1,9 +1,7 @@
 package holdfast.cli.token;
 
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.RunOptions;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
@@ -29,10 +27,6 @@ import picocli.CommandLine.Spec;
             "Find token secrets in files, and show which of them still work.",
             "Searches a checkout or CI logs. The nodes compare digests of the candidates with their secrets. No secret is transferred or printed. Changes nothing."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:no current secret was found",
             "1:the current secret of a token was found",

@@ -2,8 +2,6 @@ package holdfast.cli.token;
 
 import holdfast.access.AccessLog;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.FormatOption;
 import holdfast.poll.AccessPoll;
 import holdfast.report.TokenReport;
@@ -25,10 +23,6 @@ import picocli.CommandLine.Mixin;
             "List all API tokens.",
             "Shows each token's owner, purpose, permissions, expiry date, secret age, last use and source addresses."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:success",
             "2:usage, inventory or policy error; no node was contacted",

@@ -5,9 +5,7 @@ import holdfast.access.ActivityFilter;
 import holdfast.access.Principal;
 import holdfast.access.UserConfig;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.DurationConverter;
 import holdfast.poll.AccessPoll;
 import holdfast.poll.ActivityPoll;
@@ -32,10 +30,6 @@ import picocli.CommandLine.Parameters;
             "Propose narrower permissions for a token, from the calls that it made (read-only).",
             "The API's permission schema on a node determines what each call needs. Where it does not, the current privileges are kept."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:a proposal was printed, or nothing can be removed",
             "2:usage error, or no such token",

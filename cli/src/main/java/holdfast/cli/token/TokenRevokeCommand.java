@@ -8,10 +8,8 @@ import holdfast.access.Principal;
 import holdfast.access.UserConfig;
 import holdfast.cli.access.ImpactView;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.options.DurationConverter;
 import holdfast.poll.AccessPoll;
@@ -49,10 +47,6 @@ import picocli.CommandLine.Parameters;
             "Revoke a token immediately by deleting its record and secret.",
             "Verifies on every member that the secret is denied, then watches the access log for rejected requests and shows their source addresses."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:revoked on every member",
             "1:revoked, but a client is still trying to use it",

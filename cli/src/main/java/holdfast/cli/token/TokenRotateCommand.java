@@ -6,10 +6,8 @@ import holdfast.access.Principal;
 import holdfast.access.TokenCalls;
 import holdfast.access.UserConfig.Token;
 import holdfast.cli.console.Environment;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.operation.ConfirmOptions;
 import holdfast.cli.options.RunOptions;
 import holdfast.poll.AccessPoll;
@@ -45,10 +43,6 @@ import picocli.CommandLine.Spec;
             "Rotate a token without downtime (run this command twice).",
             "The first run creates a second token with the same permissions and delivers its secret once; both tokens then work. The second run revokes the old token if the access log shows that only the new one is in use, or if --finish is given."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:the new token was created, or the old one was revoked",
             "1:not finished: clients have not switched to the new token yet",

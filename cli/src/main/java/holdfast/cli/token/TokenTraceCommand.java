@@ -1,9 +1,7 @@
 package holdfast.cli.token;
 
 import holdfast.access.Principal;
-import holdfast.cli.console.ExitCode;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.console.Version;
 import holdfast.cli.options.FormatOption;
 import holdfast.poll.AccessPoll;
 import holdfast.probe.Probe;
@@ -23,10 +21,6 @@ import picocli.CommandLine.Parameters;
             "Show the recent activity of a token, or of a user and its tokens, on all nodes.",
             "Lists API requests and tasks, source addresses and denied requests, for incident response."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:success",
             "2:usage, inventory or policy error; no node was contacted",

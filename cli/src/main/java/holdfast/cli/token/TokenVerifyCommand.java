@@ -3,8 +3,6 @@ package holdfast.cli.token;
 import holdfast.access.Permissions;
 import holdfast.access.Principal;
 import holdfast.access.UserConfig;
-import holdfast.cli.console.ExitCode;
-import holdfast.cli.console.Version;
 import holdfast.node.Secret;
 import holdfast.poll.AccessPoll;
 import holdfast.probe.Reading;
@@ -29,10 +27,6 @@ import picocli.CommandLine.Parameters;
             "Verify a token's secret.",
             "Makes two real API requests on every member: one that must succeed, and one that must be denied because the token lacks the privilege. Changes nothing."
         },
-        mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
-        sortOptions = false,
-        exitCodeListHeading = ExitCode.HEADING,
         exitCodeList = {
             "0:authenticated, and denied where expected",
             "1:not authenticated, or allowed without the required privilege",
