@@ -1,6 +1,5 @@
 package holdfast.lifecycle;
 
-import holdfast.access.AccessFiles;
 import holdfast.access.ClusterAccess;
 import holdfast.change.UndoScript;
 import holdfast.fix.DirectPlans;
@@ -8,12 +7,12 @@ import holdfast.fix.PlannedCommand;
 import holdfast.fix.TargetPlan;
 import holdfast.inventory.Assignment;
 import holdfast.poll.AccessPoll;
+import holdfast.poll.WritableMember;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.proxmox.Membership;
 import holdfast.quorum.MemberState;
-import holdfast.quorum.QuorumAssessment;
 import holdfast.text.Clean;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +20,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * A cluster or standalone node whose {@code /etc/pve} can be changed now.
@@ -46,7 +44,7 @@ record WritableCluster(String name, ClusterAccess access, List<Member> members, 
         }
     }
 
-    /** Requires {@link MemberState#PROBE} in the poll. A member without quorum may have outdated files. */
+    /** Requires {@link MemberState#PROBE} in the poll. */
     static Reading<WritableCluster> of(AccessPoll.OfCluster cluster, AccessPoll.Result all) {
         List<Member> members = new ArrayList<>();
         Map<String, String> others = new LinkedHashMap<>();
@@ -54,7 +52,8 @@ record WritableCluster(String name, ClusterAccess access, List<Member> members, 
         for (Assignment node : cluster.assignments()) {
             Reading<Member> reading = cluster.sources()
                     .getOrDefault(node.target().name(), Reading.unknown("no data was collected"))
-                    .then(source -> member(node, source));
+                    .then(source ->
+                            WritableMember.of(source).map(writable -> new Member(node, writable.membership(), source)));
             switch (reading) {
                 case Reading.Unknown<Member>(var why) ->
                     others.put(node.target().name(), why);
@@ -82,18 +81,6 @@ record WritableCluster(String name, ClusterAccess access, List<Member> members, 
                 .then(access -> access.others().values().stream().anyMatch(differing -> differing.contains("user.cfg"))
                         ? Reading.unknown("user.cfg differs between the members of cluster %s", name)
                         : Reading.known(new WritableCluster(name, access, members, others)));
-    }
-
-    private static Reading<Member> member(Assignment node, Source source) {
-        return AccessFiles.PROBE
-                .read(source)
-                .then(files -> MemberState.PROBE.read(source))
-                .then(state -> {
-                    Optional<String> blocked =
-                            state.clustered() ? QuorumAssessment.againstWriting(state) : Optional.empty();
-                    return blocked.<Reading<Member>>map(Reading.Unknown::new)
-                            .orElseGet(() -> Reading.known(new Member(node, state.membership(), source)));
-                });
     }
 
     /** The node names of the cluster's members that are not among {@link #members}. */

@@ -10,11 +10,8 @@ import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.proxmox.Certificates;
 import holdfast.proxmox.Membership;
-import holdfast.run.Alias;
 import holdfast.run.ClusterKey;
-import holdfast.run.Clusters;
 import holdfast.run.Machine;
-import holdfast.run.NodeData;
 import holdfast.run.NodeReader;
 import holdfast.run.Progress;
 import holdfast.session.Sessions;
@@ -28,7 +25,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -178,48 +174,26 @@ public final class AccessPoll {
         }
     }
 
-    /** One queried node. Compared by identity, because two entries can be equal. */
-    private static final class QueriedNode {
-        final Assignment assignment;
-        final Reading<NodeData> output;
-        final Reading<Membership> membership;
-        final Reading<ClusterAccess.OfMember> access;
-        final Optional<String> authority;
+    private record QueriedNode(
+            Assignment assignment,
+            Reading<Source> source,
+            Reading<Membership> membership,
+            Optional<String> authority,
+            Optional<Machine> machine)
+            implements Placement.Queried {
 
-        QueriedNode(NodeReader.NodeReading reading) {
-            this.assignment = reading.assignment();
-            this.output = reading.data();
-            this.membership = read(Membership.PROBE);
-            this.access = read(ClusterAccess.PROBE);
-            this.authority = ClusterKey.of(reading.source()).authority();
+        static QueriedNode of(NodeReader.NodeReading reading) {
+            return new QueriedNode(
+                    reading.assignment(),
+                    reading.source(),
+                    reading.source().then(Membership.PROBE::read),
+                    ClusterKey.of(reading.source()).authority(),
+                    Machine.of(reading.assignment().target(), reading.data()));
         }
 
-        private <T> Reading<T> read(Probe<T> probe) {
-            return output.then(done -> probe.read(done.readings()));
-        }
-
-        String name() {
-            return assignment.target().name();
-        }
-
-        Membership known() {
-            return membership instanceof Reading.Known<Membership>(var known) ? known : fail();
-        }
-
-        private Membership fail() {
-            throw new IllegalStateException(name() + " did not report its cluster");
-        }
-
-        boolean placed() {
-            return membership.isKnown();
-        }
-
-        boolean clustered() {
-            return placed() && known().clustered();
-        }
-
-        String why() {
-            return membership instanceof Reading.Unknown<Membership>(var why) ? why : "";
+        @Override
+        public boolean isClustered() {
+            return membership.matches(Membership::clustered);
         }
     }
 
@@ -229,91 +203,57 @@ public final class AccessPoll {
      * @throws InterruptedException if the thread is interrupted; open connections are abandoned
      */
     public Result query(List<Assignment> assignments) throws InterruptedException {
-        List<QueriedNode> queried = eachOnce(reader.readAll(assignments, assignment -> commands).stream()
-                .map(QueriedNode::new)
-                .toList());
-        List<Clusters.Group<QueriedNode>> groups = new ArrayList<>(Clusters.group(
-                queried.stream().filter(QueriedNode::clustered).toList(), QueriedNode::known, node -> node.authority));
-        queried.stream()
-                .filter(node -> node.placed() && !node.clustered())
-                .forEach(node ->
-                        groups.add(new Clusters.Group<>(node.known().nodeName(), node.authority, List.of(node))));
-        UnreachableMembers unreachable = UnreachableMembers.of(
-                queried.stream()
-                        .filter(node -> !node.placed())
-                        .map(node -> node.assignment.target())
+        Placement<QueriedNode> placement = Placement.of(
+                reader.readAll(assignments, assignment -> commands).stream()
+                        .map(QueriedNode::of)
                         .toList(),
-                groups.stream().map(AccessPoll::missing).toList());
+                AccessPoll::missing);
         Map<String, String> unplaced = new LinkedHashMap<>();
-        queried.stream()
-                .filter(node -> !node.placed() && !unreachable.placed().containsKey(node.name()))
-                .forEach(node -> unplaced.put(node.name(), node.why()));
-        return new Result(
-                groups.stream()
-                        .sorted(java.util.Comparator.comparingInt(
-                                group -> queried.indexOf(group.members().get(0))))
-                        .map(group -> cluster(
-                                group,
-                                queried.stream()
-                                        .filter(node -> group.members().contains(node)
-                                                || unreachable.isIn(groups.indexOf(group), node.name()))
-                                        .toList()))
-                        .toList(),
-                unplaced);
+        for (QueriedNode node : placement.unplaced()) {
+            if (node.membership() instanceof Reading.Unknown<Membership>(var why)) {
+                unplaced.put(node.name(), why);
+            }
+        }
+        return new Result(placement.clusters().stream().map(AccessPoll::cluster).toList(), unplaced);
     }
 
-    /** Removes aliases, so that each machine counts as one member. */
-    private static List<QueriedNode> eachOnce(List<QueriedNode> queried) {
-        Set<String> repeated = Alias.among(queried.stream()
-                        .filter(QueriedNode::placed)
-                        .flatMap(node -> Machine.of(node.assignment.target(), node.output).stream())
-                        .toList())
-                .stream()
-                .map(Alias::name)
-                .collect(Collectors.toSet());
-        return queried.stream().filter(node -> !repeated.contains(node.name())).toList();
-    }
-
-    /**
-     * Builds the result for a cluster.
-     *
-     * @param all all of its members, including unreachable ones
-     */
-    private static OfCluster cluster(Clusters.Group<QueriedNode> group, List<QueriedNode> all) {
+    private static OfCluster cluster(Placement.Cluster<QueriedNode> cluster) {
         Map<String, String> unreachable = new LinkedHashMap<>();
         Map<String, Reading<ClusterAccess.OfMember>> reported = new LinkedHashMap<>();
         Map<String, Reading<Source>> sources = new LinkedHashMap<>();
-        for (QueriedNode node : all) {
-            reported.put(node.name(), node.access);
-            sources.put(node.name(), node.output.map(done -> done.readings()));
-            if (node.access instanceof Reading.Unknown<ClusterAccess.OfMember>(var why)) {
+        for (QueriedNode node : cluster.nodes()) {
+            Reading<ClusterAccess.OfMember> access = node.source().then(ClusterAccess.PROBE::read);
+            reported.put(node.name(), access);
+            sources.put(node.name(), node.source());
+            if (access instanceof Reading.Unknown<ClusterAccess.OfMember>(var why)) {
                 unreachable.put(node.name(), why);
             }
         }
-        QueriedNode first = group.members().get(0);
         return new OfCluster(
-                group.name(),
-                group.id(),
-                !first.clustered(),
-                all.stream().map(QueriedNode::name).toList(),
+                cluster.group().name(),
+                cluster.group().id(),
+                cluster.isStandalone(),
+                cluster.nodes().stream().map(QueriedNode::name).toList(),
                 unreachable,
                 ClusterAccess.of(reported),
-                all.get(0).assignment.policy(),
+                cluster.nodes().getFirst().assignment().policy(),
                 sources,
-                all.stream().map(node -> node.assignment).toList());
+                cluster.nodes().stream().map(QueriedNode::assignment).toList());
     }
 
     /** Returns the members that did not respond, with the addresses that the others know them by. */
-    private static Map<String, Collection<String>> missing(Clusters.Group<QueriedNode> group) {
+    private static Map<String, Collection<String>> missing(List<QueriedNode> responding) {
+        List<Membership> views =
+                responding.stream().flatMap(node -> node.membership().stream()).toList();
         Map<String, Collection<String>> missing = new LinkedHashMap<>();
-        for (QueriedNode node : group.members()) {
-            Map<String, List<String>> addresses = node.known().peerAddresses();
-            for (String member : node.known().memberNames()) {
+        for (Membership view : views) {
+            Map<String, List<String>> addresses = view.peerAddresses();
+            for (String member : view.memberNames()) {
                 missing.computeIfAbsent(member, name -> new LinkedHashSet<>())
                         .addAll(addresses.getOrDefault(member, List.of()));
             }
         }
-        group.members().forEach(node -> missing.remove(node.known().nodeName()));
+        views.forEach(view -> missing.remove(view.nodeName()));
         return missing;
     }
 }

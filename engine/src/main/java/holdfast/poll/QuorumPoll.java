@@ -13,7 +13,6 @@ import holdfast.quorum.ClusterState.MemberView;
 import holdfast.quorum.ClusterState.QueryFailure;
 import holdfast.quorum.MemberState;
 import holdfast.result.NodeResult;
-import holdfast.run.Alias;
 import holdfast.run.Clusters;
 import holdfast.run.Machine;
 import holdfast.run.NodeReader;
@@ -24,7 +23,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -135,7 +133,8 @@ public final class QuorumPoll {
             Reading<MemberState> state,
             Reading<MemberLoad> load,
             Optional<Machine> machine,
-            QueryFailure failure) {
+            QueryFailure failure)
+            implements Placement.Queried {
 
         static QueriedNode of(NodeReader.NodeReading reading) {
             return new QueriedNode(
@@ -161,63 +160,29 @@ public final class QuorumPoll {
             return new MemberView(name(), Optional.of(member), state, failure, List.of());
         }
 
-        String name() {
-            return assignment.target().name();
-        }
-
-        boolean standalone() {
-            return state.matches(known -> !known.clustered());
+        @Override
+        public boolean isClustered() {
+            return state.matches(MemberState::clustered);
         }
 
         /** Returns the membership from the node's file, or from its running corosync if there is no file. */
-        Membership membership() {
-            if (state instanceof Reading.Known<MemberState>(var known)) {
+        @Override
+        public Reading<Membership> membership() {
+            return state.map(known -> {
                 Membership own = known.membership();
                 return own.corosync().isEmpty()
                                 && known.settings() instanceof Reading.Known<RunningCorosync.Settings>(var settings)
                         ? new Membership(
                                 own.nodeName(), own.corosyncText(), Optional.of(settings.conf()), own.members())
                         : own;
-            }
-            throw new IllegalStateException(name() + " did not respond");
+            });
         }
 
-        Optional<String> authority() {
-            return state instanceof Reading.Known<MemberState>(var known)
-                            && known.files().then(files -> files.authority()) instanceof Reading.Known<String>(var id)
-                    ? Optional.of(id)
-                    : Optional.empty();
-        }
-    }
-
-    /**
-     * The grouping of nodes into clusters, according to the responding nodes.
-     *
-     * @param groups the clusters
-     * @param responding each cluster's responding members, in the same order
-     * @param unreachable the unreachable nodes
-     */
-    private record Placing(
-            List<Clusters.Group<QueriedNode>> groups, List<ClusterState> responding, UnreachableMembers unreachable) {
-
-        static Placing of(List<QueriedNode> queried) {
-            List<Clusters.Group<QueriedNode>> groups = Clusters.group(
-                    queried.stream()
-                            .filter(node -> node.state().isKnown() && !node.standalone())
-                            .toList(),
-                    QueriedNode::membership,
-                    QueriedNode::authority);
-            List<ClusterState> responding = groups.stream()
-                    .map(group -> new ClusterState(
-                            group.members().stream().map(QueriedNode::view).toList()))
-                    .toList();
-            UnreachableMembers unreachable = UnreachableMembers.of(
-                    queried.stream()
-                            .filter(node -> node.state() instanceof Reading.Unknown<MemberState>)
-                            .map(node -> node.assignment().target())
-                            .toList(),
-                    responding.stream().map(QuorumPoll::missing).toList());
-            return new Placing(groups, responding, unreachable);
+        @Override
+        public Optional<String> authority() {
+            return state.then(MemberState::files)
+                    .then(files -> files.authority())
+                    .toOptional();
         }
     }
 
@@ -229,26 +194,12 @@ public final class QuorumPoll {
      */
     public Result query(List<Assignment> assignments) throws InterruptedException {
         List<QueriedNode> all = results(assignments);
-        Map<String, List<String>> aliases = new HashMap<>();
-        Set<String> repeated = new HashSet<>();
-        Alias.among(all.stream()
-                        .filter(node -> node.state().isKnown())
-                        .flatMap(node -> node.machine().stream())
-                        .toList())
-                .forEach(alias -> {
-                    repeated.add(alias.name());
-                    aliases.computeIfAbsent(alias.of(), name -> new ArrayList<>())
-                            .add(alias.name());
-                });
-        List<QueriedNode> queried =
-                all.stream().filter(node -> !repeated.contains(node.name())).toList();
-        Placing placing = Placing.of(queried);
-        UnreachableMembers unreachable = placing.unreachable();
+        Placement<QueriedNode> placement = Placement.of(all, QuorumPoll::missing);
         List<Unplaced> unplaced = new ArrayList<>();
-        for (QueriedNode node : queried) {
-            if (node.state() instanceof Reading.Unknown<MemberState>(var why)
-                    && !unreachable.placed().containsKey(node.name())) {
-                UnreachableMembers.MemberMatch match = unreachable.disputed().get(node.name());
+        for (QueriedNode node : placement.unplaced()) {
+            if (node.state() instanceof Reading.Unknown<MemberState>(var why)) {
+                UnreachableMembers.MemberMatch match =
+                        placement.unreachable().disputed().get(node.name());
                 unplaced.add(new Unplaced(
                         node.name(),
                         match == null
@@ -256,36 +207,34 @@ public final class QuorumPoll {
                                 : "%s; another unreachable host could also be %s".formatted(why, match.member())));
             }
         }
-        List<Polled> clusters = new ArrayList<>();
-        for (int i = 0; i < placing.groups().size(); i++) {
-            Clusters.Group<QueriedNode> group = placing.groups().get(i);
-            int index = i;
-            // In inventory order, including unreachable members.
-            List<MemberView> views = queried.stream()
-                    .filter(node -> group.members().contains(node) || unreachable.isIn(index, node.name()))
-                    .map(node -> Optional.ofNullable(unreachable.placed().get(node.name()))
-                            .map(match -> node.view(match.member()))
-                            .orElseGet(() -> node.view().withAliases(aliases.getOrDefault(node.name(), List.of()))))
-                    .toList();
-            ClusterState state = new ClusterState(views);
-            Map<Integer, Reading<MemberLoad>> carried = new HashMap<>();
-            queried.stream()
-                    .filter(node -> group.members().contains(node) || unreachable.isIn(index, node.name()))
-                    .forEach(node -> state.idOf(node.name()).ifPresent(id -> carried.put(id, node.load())));
-            clusters.add(new Polled(
-                    group.name(),
-                    group.id(),
-                    group.members().get(0).assignment().policy(),
-                    state,
-                    carried));
-        }
         return new Result(
-                clusters,
+                placement.clusters().stream()
+                        .filter(cluster -> !cluster.isStandalone())
+                        .map(cluster -> polled(cluster, placement))
+                        .toList(),
                 all.stream()
-                        .filter(QueriedNode::standalone)
+                        .filter(node -> node.state().isKnown() && !node.isClustered())
                         .map(QueriedNode::name)
                         .toList(),
                 unplaced);
+    }
+
+    private static Polled polled(Placement.Cluster<QueriedNode> cluster, Placement<QueriedNode> placement) {
+        ClusterState state = new ClusterState(cluster.nodes().stream()
+                .map(node -> Optional.ofNullable(
+                                placement.unreachable().placed().get(node.name()))
+                        .map(match -> node.view(match.member()))
+                        .orElseGet(() -> node.view().withAliases(placement.aliasesOf(node.name()))))
+                .toList());
+        Map<Integer, Reading<MemberLoad>> loads = new HashMap<>();
+        cluster.nodes().forEach(node -> state.idOf(node.name()).ifPresent(id -> loads.put(id, node.load())));
+        Clusters.Group<QueriedNode> group = cluster.group();
+        return new Polled(
+                group.name(),
+                group.id(),
+                group.members().getFirst().assignment().policy(),
+                state,
+                loads);
     }
 
     private List<QueriedNode> results(List<Assignment> assignments) throws InterruptedException {
@@ -301,8 +250,10 @@ public final class QuorumPoll {
                 .toList();
         Stragglers stragglers = new Stragglers(sessions.connector());
         Queue<NodeReader.NodeReading> done = new ConcurrentLinkedQueue<>();
-        Thread watchdog =
-                Thread.ofPlatform().daemon().name("impatience").start(() -> abandonSlowNodes(due, done, stragglers));
+        Thread watchdog = Thread.ofPlatform()
+                .daemon()
+                .name("quorum-stragglers")
+                .start(() -> abandonSlowNodes(due, done, stragglers));
         try {
             NodeReader reader = new NodeReader(sessions.through(stragglers), forks, progress);
             for (NodeReader.NodeReading reading : reader.readAll(due, assignment -> commands, reading -> {
@@ -375,7 +326,7 @@ public final class QuorumPoll {
     private static List<String> dispensable(List<Assignment> due, List<NodeReader.NodeReading> responses) {
         Map<String, QueriedNode> results = new HashMap<>();
         responses.forEach(reading -> results.put(reading.assignment().target().name(), QueriedNode.of(reading)));
-        Placing placing = Placing.of(due.stream()
+        List<QueriedNode> all = due.stream()
                 .map(assignment -> results.getOrDefault(
                         assignment.target().name(),
                         new QueriedNode(
@@ -384,16 +335,23 @@ public final class QuorumPoll {
                                 Reading.unknown("no response yet"),
                                 Optional.empty(),
                                 QueryFailure.UNREACHABLE)))
-                .toList());
-        return placing.unreachable().placed().entrySet().stream()
-                .filter(seated -> !results.containsKey(seated.getKey())
-                        && placing.responding().get(seated.getValue().cluster()).responded())
-                .map(Map.Entry::getKey)
+                .toList();
+        return Placement.of(all, QuorumPoll::missing).clusters().stream()
+                .filter(cluster -> !cluster.isStandalone()
+                        && state(cluster.group().members()).responded())
+                .flatMap(cluster -> cluster.nodes().stream())
+                .map(QueriedNode::name)
+                .filter(name -> !results.containsKey(name))
                 .toList();
     }
 
+    private static ClusterState state(List<QueriedNode> responding) {
+        return new ClusterState(responding.stream().map(QueriedNode::view).toList());
+    }
+
     /** Returns the members that did not respond, with the addresses that the others know them by. */
-    private static Map<String, Collection<String>> missing(ClusterState cluster) {
+    private static Map<String, Collection<String>> missing(List<QueriedNode> responding) {
+        ClusterState cluster = state(responding);
         Map<String, Collection<String>> missing = new LinkedHashMap<>();
         cluster.names().forEach((id, member) -> {
             if (cluster.queried(id).isEmpty()) {

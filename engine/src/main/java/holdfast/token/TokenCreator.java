@@ -13,7 +13,7 @@ import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.problem.Problems;
 import holdfast.token.TokenOperator.Member;
-import holdfast.token.TokenOperator.WritableMember;
+import holdfast.token.TokenOperator.Writer;
 import holdfast.yaml.Json;
 import holdfast.yaml.Value;
 import java.io.IOException;
@@ -89,7 +89,7 @@ public final class TokenCreator {
     /** Also prepares the token's user first. A rollback or undo reverts that too. */
     public CreatedToken create(AccountFactory prepared, RequestFactory requested, int port, Sink sink)
             throws TokenException, InterruptedException {
-        WritableMember state = operator.findWritableMember();
+        Writer state = operator.findWritableMember();
         TokenAccount account = prepared.from(state.files());
         TokenRequest request = requested.from(state.files().config());
         Permissions permissions = new Permissions(account.after());
@@ -243,7 +243,7 @@ public final class TokenCreator {
     }
 
     /** Makes one request that must succeed and one that must be denied, on every reachable member. */
-    private List<String> verify(WritableMember state, Principal token, Secret secret, TokenRequest request, int port)
+    private List<String> verify(Writer state, Principal token, Secret secret, TokenRequest request, int port)
             throws TokenException, NodeException, InterruptedException {
         Member executor = state.executor();
         Source source = executor.session().read(AccessFiles.PROBE.commands().toList());

@@ -11,10 +11,8 @@ import holdfast.journal.JournalException;
 import holdfast.node.NodeException;
 import holdfast.node.Phase;
 import holdfast.node.Secret;
+import holdfast.poll.WritableMember;
 import holdfast.probe.Reading;
-import holdfast.probe.Source;
-import holdfast.quorum.MemberState;
-import holdfast.quorum.QuorumAssessment;
 import holdfast.run.Progress;
 import holdfast.session.Parallel;
 import holdfast.session.RootSession;
@@ -29,12 +27,10 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Runs the commands of a token operation on one cluster: {@code pveum} on one writable member, recorded in the journal
@@ -137,7 +133,7 @@ public final class TokenOperator implements AutoCloseable {
     }
 
     /** The executing member's current access files and node name. */
-    record WritableMember(Member executor, AccessFiles files, String nodeName) {}
+    record Writer(Member executor, AccessFiles files, String nodeName) {}
 
     /**
      * Checks that a change could be made now.
@@ -149,30 +145,16 @@ public final class TokenOperator implements AutoCloseable {
     }
 
     /** Reads the first writable member, or fails with the reason for each member. */
-    WritableMember findWritableMember() throws TokenException {
+    Writer findWritableMember() throws TokenException {
         List<String> why = new ArrayList<>();
         for (Member member : members) {
             try {
-                Source source = member.session()
-                        .read(Stream.of(AccessFiles.PROBE, MemberState.PROBE)
-                                .flatMap(probe -> probe.commands())
-                                .distinct()
-                                .toList());
-                Reading<MemberState> state = MemberState.PROBE.read(source);
-                Reading<AccessFiles> files = AccessFiles.PROBE.read(source);
-                if (state instanceof Reading.Unknown<MemberState>(var reason)) {
-                    why.add(member.name() + ": " + reason);
-                } else if (files instanceof Reading.Unknown<AccessFiles>(var reason)) {
-                    why.add(member.name() + ": " + reason);
-                } else if (state instanceof Reading.Known<MemberState>(var known)
-                        && files instanceof Reading.Known<AccessFiles>(var access)) {
-                    Optional<String> readOnlyReason =
-                            known.clustered() ? QuorumAssessment.againstWriting(known) : Optional.empty();
-                    if (readOnlyReason.isEmpty()) {
-                        return new WritableMember(
-                                member, access, known.membership().nodeName());
+                switch (WritableMember.of(member.session().read(WritableMember.commands()))) {
+                    case Reading.Known<WritableMember>(var found) -> {
+                        return new Writer(
+                                member, found.files(), found.membership().nodeName());
                     }
-                    why.add(member.name() + ": " + readOnlyReason.get());
+                    case Reading.Unknown<WritableMember>(var reason) -> why.add(member.name() + ": " + reason);
                 }
             } catch (NodeException e) {
                 why.add(member.name() + ": " + e.why());
@@ -292,14 +274,14 @@ public final class TokenOperator implements AutoCloseable {
 
     /** Changes the comment of a token. */
     public void comment(Principal token, String comment) throws TokenException {
-        WritableMember findWritableMember = findWritableMember();
-        String command = Pveum.comment(findWritableMember.files().config().nativeForm(token), comment);
+        Writer writer = findWritableMember();
+        String command = Pveum.comment(writer.files().config().nativeForm(token), comment);
         record(
                 "token.comment",
-                findWritableMember.executor(),
+                writer.executor(),
                 List.of(new Entry.CommandChange(command, "update the token's comment", "", List.of())));
         try {
-            run(findWritableMember.executor(), command);
+            run(writer.executor(), command);
             finished(Entry.State.APPLIED, "updated the comment of " + token.id());
         } catch (NodeException e) {
             finished(Entry.State.UNCONFIRMED, e.why());

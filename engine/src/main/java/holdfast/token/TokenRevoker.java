@@ -11,7 +11,7 @@ import holdfast.probe.Source;
 import holdfast.proxmox.Membership;
 import holdfast.session.RootSession;
 import holdfast.token.TokenOperator.Member;
-import holdfast.token.TokenOperator.WritableMember;
+import holdfast.token.TokenOperator.Writer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -56,7 +56,7 @@ public final class TokenRevoker {
      * @param purpose the operation's name in the journal
      */
     public Revoked revoke(Principal token, String purpose) throws TokenException, InterruptedException {
-        WritableMember fresh = operator.findWritableMember();
+        Writer fresh = operator.findWritableMember();
         Token before = fresh.files()
                 .config()
                 .token(token.id())
