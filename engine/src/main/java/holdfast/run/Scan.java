@@ -148,7 +148,7 @@ public final class Scan {
     private final class Pass {
         private final List<Assignment> assignments;
         private final Spool spool;
-        private final EvaluationQueue queue;
+        private final ExecutorService evaluators;
         private final Arrivals arrivals;
         private final Interner interner = new Interner();
         private final Assessor assessor;
@@ -162,7 +162,7 @@ public final class Scan {
         Pass(List<Assignment> assignments, Spool spool, ExecutorService evaluators) {
             this.assignments = assignments;
             this.spool = spool;
-            this.queue = new EvaluationQueue(evaluators, assignments.size());
+            this.evaluators = evaluators;
             this.arrivals = new Arrivals(assignments);
             Map<Policy, ProbePlan> distinct = new HashMap<>();
             for (Assignment assignment : assignments) {
@@ -179,9 +179,8 @@ public final class Scan {
 
         private Evaluated startEvaluation(NodeReader.NodeReading reading) {
             ScannedNode node = new ScannedNode(reading, probePlans(reading.assignment()), spool, interner);
-            Future<List<Finding>> findings = queue.add(() -> assessor.assessNode(node));
+            Future<List<Finding>> findings = evaluators.submit(() -> assessor.assessNode(node));
             Datacenter.among(arrivals.completedBy(node)).forEach(this::assess);
-            queue.nodeRead();
             return new Evaluated(node, findings);
         }
 
@@ -189,7 +188,7 @@ public final class Scan {
             if (!assessed.containsKey(datacenter)) {
                 assessed.put(
                         datacenter,
-                        queue.add(() -> assessor.assessDatacenter(
+                        evaluators.submit(() -> assessor.assessDatacenter(
                                 datacenter,
                                 memory(datacenter),
                                 // A fix must not fail for the differences that it makes itself.
@@ -216,7 +215,6 @@ public final class Scan {
             List<ScannedNode> scanned = all.stream().map(Evaluated::node).toList();
             List<Datacenter> datacenters = Datacenter.among(scanned);
             datacenters.forEach(this::assess);
-            queue.startAll();
             // Store only now, so that no login waits for a lock on the history. Data read for a fix is about to change.
             if (!isForFix) {
                 scanned.forEach(node -> node.saveTo(past));

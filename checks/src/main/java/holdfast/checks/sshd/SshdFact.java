@@ -9,7 +9,6 @@ import holdfast.fact.Observation;
 import holdfast.fact.Query;
 import holdfast.fact.ValueType;
 import holdfast.policy.Policy;
-import holdfast.probe.Memo;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.ProbeCommand;
@@ -101,44 +100,13 @@ public final class SshdFact implements Fact<SshdFact.State> {
     }
 
     private static Probe.Command<State> command(List<String> arguments) {
-        // Equal settings give the same instance, so that nodes share their findings.
-        Memo<Sshd, State> states = new Memo<>();
         return new Probe.Command<>(
                 new ProbeCommand(
                         "fact.sshd", Perl.command(SCRIPT, arguments.toArray(String[]::new)), Duration.ofSeconds(25)),
                 output -> output.ok()
                         ? Sshd.parse(Sections.withClocks(output), sections -> NO_KEYS)
-                                .then(sshd -> {
-                                    Sshd relevant = withoutUnusedAddresses(sshd);
-                                    return Reading.known(states.get(relevant, () -> new State(relevant)));
-                                })
+                                .map(State::new)
                         : Reading.unknown("sshd could not be queried: %s", output.errorMessage()));
-    }
-
-    /** An address affects this fact only if a Match block lists it or sets one of the keywords, perhaps by an alias. */
-    private static Sshd withoutUnusedAddresses(Sshd sshd) {
-        if (sshd.written().lines().stream().anyMatch(line -> !line.match().isEmpty())
-                || sshd.callers().stream()
-                        .anyMatch(one ->
-                                !one.settings().equals(sshd.callers().getFirst().settings()))) {
-            return sshd;
-        }
-        return new Sshd(
-                sshd.callers().stream()
-                        .map(one -> one.kind() == Sshd.Kind.MATCH
-                                ? one
-                                : new Sshd.Caller(one.user(), "", "", one.kind(), one.settings(), one.rootGroups()))
-                        .distinct()
-                        .toList(),
-                sshd.algorithms(),
-                sshd.written(),
-                sshd.missingPeers(),
-                List.of(),
-                sshd.otherServer(),
-                sshd.staleReason(),
-                sshd.socketActivated(),
-                sshd.login(),
-                sshd.keys());
     }
 
     @Override

@@ -100,19 +100,6 @@ final class SshdFactTest {
     }
 
     @Test
-    void nodesHaveTheSameStateIfOnlyUnusedAddressesDiffer() {
-        Query query = Query.of("X11Forwarding");
-        SshdFact.State first = state(node().admin("10.0.0.1").setting("x11forwarding", "no"), query);
-
-        assertThat(state(node().admin("10.0.0.2").setting("x11forwarding", "no"), query))
-                .isSameAs(first);
-        assertThat(state(node().admin("10.0.0.1").setting("x11forwarding", "yes"), query))
-                .isNotEqualTo(first);
-        assertThat(state(node().admin("10.0.0.1").setting("x11forwarding", "no").clustered(), query))
-                .isNotEqualTo(first);
-    }
-
-    @Test
     void addressSelectsTheMatchBlockThatSetsTheKeyword() {
         SshdNode node = node().admin("10.0.0.1")
                 .setting("x11forwarding", "no")
