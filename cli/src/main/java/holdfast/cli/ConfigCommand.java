@@ -157,7 +157,7 @@ final class ConfigCommand implements Callable<Integer> {
     }
 
     private static String json(Settings settings) {
-        JsonMapper mapper = JsonMapper.builder().build();
+        JsonMapper mapper = JsonMapper.shared();
         ObjectNode root = mapper.createObjectNode().put("schema", "holdfast.config/1");
         ArrayNode all = root.putArray("settings");
         for (SettingKey key : SettingKey.values()) {

@@ -24,7 +24,7 @@ public final class CheckSchema {
     private static final String ITEM = "item";
     private static final String ITEMS = "items";
 
-    private final JsonMapper mapper = JsonMapper.builder().build();
+    private final JsonMapper mapper = JsonMapper.shared();
     private final ObjectNode root = mapper.createObjectNode();
     private final ObjectNode definitions = mapper.createObjectNode();
 

@@ -1,10 +1,7 @@
 package holdfast.inventory;
 
 import holdfast.memory.KnownClusters;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import holdfast.text.Digests;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -96,13 +93,8 @@ public record ShardAssignment(int count, Map<String, Integer> shards) {
 
     /** A cluster that gains or loses a member stays in its shard, unless that member is the first by name. */
     private static long seed(List<String> unit) {
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256")
-                            .digest(unit.getFirst().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8)))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
+        return Long.parseUnsignedLong(
+                Digests.sha256(unit.getFirst().toLowerCase(Locale.ROOT)).substring(0, 16), 16);
     }
 
     // ------------------------------------------------------------------ units that stay together

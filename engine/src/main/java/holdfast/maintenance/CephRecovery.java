@@ -23,8 +23,6 @@ record CephRecovery(List<String> faults, Set<String> noout) {
 
     static final CephRecovery ABSENT = new CephRecovery(List.of(), Set.of());
 
-    private static final JsonMapper JSON = JsonMapper.builder().build();
-
     /** The states that do not reduce redundancy or availability (Ceph, "Placement Group States"). */
     private static final Set<String> HARMLESS =
             Set.of("active", "clean", "scrubbing", "deep", "snaptrim", "snaptrim_wait");
@@ -41,7 +39,7 @@ record CephRecovery(List<String> faults, Set<String> noout) {
     /** A destroyed OSD has no UUID after its state (Ceph, OSDMap.cc). */
     static final String OSD_COLUMNS = "awk '/^osd\\./ { print $1, $2, $3, ($NF ~ /exists/ ? $NF : $(NF - 1)) }'";
 
-    /** The JSON form of the OSD map is too large for big clusters. */
+    /** The JsonMapper.shared() form of the OSD map is too large for big clusters. */
     static final Probe<CephRecovery> PROBE = Probe.both(
             Probe.command(
                     "maintenance.ceph",
@@ -58,9 +56,9 @@ record CephRecovery(List<String> faults, Set<String> noout) {
     static CephRecovery parse(String statusJson, String osdLines) {
         JsonNode status;
         try {
-            status = JSON.readTree(statusJson);
+            status = JsonMapper.shared().readTree(statusJson);
         } catch (JacksonException e) {
-            throw new IllegalArgumentException("ceph status is not valid JSON", e);
+            throw new IllegalArgumentException("ceph status is not valid JsonMapper.shared()", e);
         }
         List<String> faults = new ArrayList<>();
         String health = status.path("health").path("status").asString("no health status");

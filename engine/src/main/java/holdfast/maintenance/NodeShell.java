@@ -22,7 +22,6 @@ record NodeShell(Sessions sessions, ClusterReader clusters, String origin) {
     static final Duration LIMIT = Duration.ofMinutes(1);
 
     private static final String SCRIPT = ScriptFile.beside(NodeShell.class, "maintain.sh");
-    private static final JsonMapper JSON = JsonMapper.builder().build();
 
     /** Returns the output of a command that must succeed. */
     String call(String node, String command) throws NodeException {
@@ -33,16 +32,18 @@ record NodeShell(Sessions sessions, ClusterReader clusters, String origin) {
     JsonNode list(String node, String path, String options) throws NodeException {
         JsonNode list = json(node, call(node, "list %s %s".formatted(Shell.quote(path), options)));
         if (!list.isArray()) {
-            throw new NodeException(Phase.PROBE, "on %s: the result of %s is not a JSON array", node, path);
+            throw new NodeException(
+                    Phase.PROBE, "on %s: the result of %s is not a JsonMapper.shared() array", node, path);
         }
         return list;
     }
 
     static JsonNode json(String node, String text) throws NodeException {
         try {
-            return JSON.readTree(text);
+            return JsonMapper.shared().readTree(text);
         } catch (JacksonException e) {
-            throw new NodeException(e, Phase.PROBE, "on %s: the output of pvesh is not valid JSON", node);
+            throw new NodeException(
+                    e, Phase.PROBE, "on %s: the output of pvesh is not valid JsonMapper.shared()", node);
         }
     }
 

@@ -54,7 +54,6 @@ public record Notice(
     private static final int MANY_CHECKS = 20;
 
     private static final int MAX_GROUPS = 15;
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     public Notice {
         events = List.copyOf(events);
@@ -198,7 +197,7 @@ public record Notice(
 
     /** Returns the JSON on one line, without a trailing newline. */
     public String json() {
-        ObjectNode root = MAPPER.createObjectNode();
+        ObjectNode root = JsonMapper.shared().createObjectNode();
         root.put("schema", SCHEMA);
         root.put("id", id);
         root.put("at", at.truncatedTo(ChronoUnit.MILLIS).toString());
@@ -232,6 +231,6 @@ public record Notice(
             json.put("message", Clean.line(event.message(), 1200));
         });
         root.put("eventsLeftOut", Math.max(0, events.size() - MAX_JSON_EVENTS));
-        return MAPPER.writeValueAsString(root);
+        return JsonMapper.shared().writeValueAsString(root);
     }
 }

@@ -34,8 +34,6 @@ public final class AccessReport {
     /** The class path location of the JSON Schema. */
     public static final String SCHEMA_RESOURCE = "/holdfast/report/access-1.schema.json";
 
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
-
     private AccessReport() {}
 
     /** Renders the results of one permission query, pretty-printed with a trailing newline. */
@@ -95,7 +93,7 @@ public final class AccessReport {
                 ObjectNode each = rows.addObject();
                 row(each, row);
                 each.set("privileges", privileges.computeIfAbsent(row.privileges(), held -> {
-                    ArrayNode array = MAPPER.createArrayNode();
+                    ArrayNode array = JsonMapper.shared().createArrayNode();
                     strings(array, List.copyOf(held));
                     return array;
                 }));
@@ -214,7 +212,7 @@ public final class AccessReport {
         Map<String, Object> policy = Map.of(
                 "access", Map.of("lists", lists.stream().map(PolicyKeys::plain).toList()));
         if (json) {
-            return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(policy) + "\n";
+            return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(policy) + "\n";
         }
         return """
                 # Access configuration exported by holdfast access export at %s.
@@ -228,7 +226,7 @@ public final class AccessReport {
     }
 
     private static ObjectNode root(AccessRun run, String command) {
-        ObjectNode root = MAPPER.createObjectNode();
+        ObjectNode root = JsonMapper.shared().createObjectNode();
         root.put("schema", SCHEMA);
         root.put("command", command);
         root.put("askedAt", run.queriedAt().truncatedTo(ChronoUnit.MILLIS).toString());
@@ -262,6 +260,6 @@ public final class AccessReport {
     }
 
     private static String rendered(ObjectNode root) {
-        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
+        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
     }
 }

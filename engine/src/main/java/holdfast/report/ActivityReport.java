@@ -25,8 +25,6 @@ public final class ActivityReport {
 
     public static final String CSV_START = Csv.text(FIELDS);
 
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
-
     private ActivityReport() {}
 
     public static String csv(String cluster, Activity entry) {
@@ -35,12 +33,12 @@ public final class ActivityReport {
 
     /** Returns one element of {@code events}, on its own line. */
     public static String json(String cluster, Activity entry, boolean first) {
-        ObjectNode json = MAPPER.createObjectNode();
+        ObjectNode json = JsonMapper.shared().createObjectNode();
         List<String> values = values(cluster, entry);
         for (int i = 0; i < FIELDS.size(); i++) {
             json.put(FIELDS.get(i), values.get(i).isEmpty() ? null : Clean.line(values.get(i), 1000));
         }
-        return (first ? "\n" : ",\n") + MAPPER.writeValueAsString(json);
+        return (first ? "\n" : ",\n") + JsonMapper.shared().writeValueAsString(json);
     }
 
     public static String jsonEnd(Collection<String> gaps, Collection<String> notes) {
@@ -48,8 +46,9 @@ public final class ActivityReport {
     }
 
     private static String array(Collection<String> texts) {
-        return MAPPER.writeValueAsString(
-                texts.stream().map(text -> Clean.line(text, 1000)).toList());
+        return JsonMapper.shared()
+                .writeValueAsString(
+                        texts.stream().map(text -> Clean.line(text, 1000)).toList());
     }
 
     private static List<String> values(String cluster, Activity entry) {

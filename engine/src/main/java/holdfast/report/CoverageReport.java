@@ -2,8 +2,8 @@ package holdfast.report;
 
 import holdfast.framework.Control;
 import holdfast.framework.Framework;
-import holdfast.report.json.JsonReader;
 import java.util.List;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -20,10 +20,10 @@ public final class CoverageReport {
 
     /** Renders the frameworks, pretty-printed with a trailing newline. */
     public static String render(List<Framework> frameworks) {
-        ObjectNode root = JsonReader.MAPPER.createObjectNode().put("schema", SCHEMA);
+        ObjectNode root = JsonMapper.shared().createObjectNode().put("schema", SCHEMA);
         ArrayNode array = root.putArray("frameworks");
         frameworks.forEach(framework -> framework(array.addObject(), framework));
-        return JsonReader.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
+        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
     }
 
     private static void framework(ObjectNode json, Framework framework) {

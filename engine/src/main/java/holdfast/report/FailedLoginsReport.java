@@ -23,13 +23,11 @@ public final class FailedLoginsReport {
     /** The class path location of the JSON Schema. */
     public static final String SCHEMA_RESOURCE = "/holdfast/report/failures-1.schema.json";
 
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
-
     private FailedLoginsReport() {}
 
     /** Renders the report, pretty-printed with a trailing newline. */
     public static String of(List<FailedLoginsPoll.OfNode> nodes) {
-        ObjectNode root = MAPPER.createObjectNode();
+        ObjectNode root = JsonMapper.shared().createObjectNode();
         root.put("schema", SCHEMA);
         ArrayNode all = root.putArray("nodes");
         for (FailedLoginsPoll.OfNode one : nodes) {
@@ -40,7 +38,7 @@ public final class FailedLoginsReport {
                 case Reading.Known<FailedLogins>(var logins) -> add(node, logins);
             }
         }
-        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
+        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
     }
 
     private static void add(ObjectNode node, FailedLogins logins) {

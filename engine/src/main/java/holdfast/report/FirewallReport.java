@@ -20,13 +20,11 @@ public final class FirewallReport {
     /** The class path location of the JSON Schema. */
     public static final String SCHEMA_RESOURCE = "/holdfast/report/firewall-1.schema.json";
 
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
-
     private FirewallReport() {}
 
     /** Renders the results of one query, pretty-printed with a trailing newline. */
     public static String can(FirewallPoll.FirewallQuery query, List<FirewallPoll.FirewallResult> results) {
-        ObjectNode root = MAPPER.createObjectNode();
+        ObjectNode root = JsonMapper.shared().createObjectNode();
         root.put("schema", SCHEMA);
         ObjectNode queryJson = root.putObject("question");
         queryJson.put("address", query.caller().getHostAddress());
@@ -41,7 +39,7 @@ public final class FirewallReport {
             node.put("because", Clean.line(result.because(), 1000));
             node.put("rule", result.rule().map(rule -> Clean.line(rule, 1000)).orElse(null));
         });
-        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
+        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
     }
 
     private static String word(FirewallPoll.Decision decision) {

@@ -1,6 +1,5 @@
 package holdfast.report;
 
-import holdfast.report.json.JsonReader;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.stream.Stream;
@@ -9,6 +8,7 @@ import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.JacksonSerializable;
 import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -24,7 +24,7 @@ final class LazyArray extends JacksonSerializable.Base {
     /** Writes a tree with line breaks and a trailing newline. The writer stays open. */
     static void write(ObjectNode document, Writer out) throws IOException {
         try {
-            JsonReader.MAPPER
+            JsonMapper.shared()
                     .writerWithDefaultPrettyPrinter()
                     .without(StreamWriteFeature.AUTO_CLOSE_TARGET)
                     .writeValue(out, document);

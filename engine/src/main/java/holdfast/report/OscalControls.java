@@ -5,7 +5,6 @@ import static holdfast.report.OscalReport.property;
 
 import holdfast.framework.Control;
 import holdfast.framework.Framework;
-import holdfast.report.json.JsonReader;
 import holdfast.result.Assessment;
 import holdfast.result.Compliance;
 import holdfast.result.ControlStatus;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -81,7 +81,7 @@ final class OscalControls {
 
     /** Returns the properties of a node. */
     ArrayNode scoresOf(String node) {
-        return nodeScores.computeIfAbsent(node, key -> JsonReader.MAPPER.createArrayNode());
+        return nodeScores.computeIfAbsent(node, key -> JsonMapper.shared().createArrayNode());
     }
 
     /** Adds the properties of the result. */
@@ -139,7 +139,7 @@ final class OscalControls {
 
     private ObjectNode risk(Framework framework, ControlStatus status, Compliance.Accepted accepted) {
         String id = id(framework, accepted.control());
-        ObjectNode risk = JsonReader.MAPPER.createObjectNode();
+        ObjectNode risk = JsonMapper.shared().createObjectNode();
         risk.put("uuid", Uuids.of("risk", run, id, status.label(), accepted.reason()));
         risk.put("title", markup("%s: %s".formatted(id, status.displayName())));
         risk.put(
@@ -170,7 +170,7 @@ final class OscalControls {
     private ObjectNode finding(Row row, Function<String, List<String>> observations) {
         Control control = row.result().control();
         ControlStatus worst = row.result().score().worst();
-        ObjectNode finding = JsonReader.MAPPER.createObjectNode();
+        ObjectNode finding = JsonMapper.shared().createObjectNode();
         finding.put("uuid", Uuids.of("control", run, row.id()));
         finding.put("title", markup(control.number() + " " + control.title()));
         List<String> results = row.result().score().statuses().stream()

@@ -2,7 +2,6 @@ package holdfast.report;
 
 import holdfast.policy.Waiver;
 import holdfast.proxmox.NodeFacts;
-import holdfast.report.json.JsonReader;
 import holdfast.result.ClusterResult;
 import holdfast.result.Counts;
 import holdfast.result.Finding;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -75,7 +75,7 @@ final class OscalReport {
     private record SubjectFinding(Scope subject, Finding finding) {}
 
     private ObjectNode document() {
-        ObjectNode document = JsonReader.MAPPER.createObjectNode();
+        ObjectNode document = JsonMapper.shared().createObjectNode();
         ObjectNode results = document.putObject("assessment-results");
         results.put("uuid", Uuids.of("results", run.id()));
         metadata(results.putObject("metadata"));
@@ -371,7 +371,7 @@ final class OscalReport {
     private ObjectNode finding(String check, List<SubjectFinding> all) {
         List<String> seen = observations.getOrDefault(check, List.of());
         List<String> risky = risks.getOrDefault(check, List.of());
-        ObjectNode finding = JsonReader.MAPPER.createObjectNode();
+        ObjectNode finding = JsonMapper.shared().createObjectNode();
         finding.put("uuid", Uuids.of("finding", run.id(), check));
         finding.put("title", markup(title(check, all)));
         finding.put("description", summary(all));
@@ -414,7 +414,7 @@ final class OscalReport {
     /** Returns a single observation for all passed, or all skipped, results of a check. */
     private ObjectNode sharedObservation(String check, Finding.Status status, List<SubjectFinding> sameStatus) {
         String uuid = Uuids.of("observation", run.id(), check, status.label());
-        ObjectNode observation = JsonReader.MAPPER.createObjectNode();
+        ObjectNode observation = JsonMapper.shared().createObjectNode();
         observation.put("uuid", uuid);
         observation.put("title", markup(check) + ": " + status.label());
         observation.put(
@@ -434,7 +434,7 @@ final class OscalReport {
     private ObjectNode observation(Problem problem) {
         Finding finding = problem.first().finding();
         String uuid = uuid("observation", problem);
-        ObjectNode observation = JsonReader.MAPPER.createObjectNode();
+        ObjectNode observation = JsonMapper.shared().createObjectNode();
         observation.put("uuid", uuid);
         observation.put(
                 "title",
@@ -485,7 +485,7 @@ final class OscalReport {
         Finding finding = problem.first().finding();
         String uuid = uuid("risk", problem);
         risks.computeIfAbsent(finding.check(), check -> new ArrayList<>()).add(uuid);
-        ObjectNode risk = JsonReader.MAPPER.createObjectNode();
+        ObjectNode risk = JsonMapper.shared().createObjectNode();
         risk.put("uuid", uuid);
         risk.put("title", "%s: %s".formatted(problem.where(), markup(finding.title())));
         risk.put("description", markup(finding.message()));

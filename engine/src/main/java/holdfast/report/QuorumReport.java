@@ -29,17 +29,15 @@ public final class QuorumReport {
     /** The class path location of the JSON Schema. */
     public static final String SCHEMA_RESOURCE = "/holdfast/report/quorum-1.schema.json";
 
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
-
     private QuorumReport() {}
 
     /** Renders the report, pretty-printed with a trailing newline. */
     public static String render(QuorumRun run) {
-        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(toJson(run)) + "\n";
+        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(toJson(run)) + "\n";
     }
 
     static ObjectNode toJson(QuorumRun run) {
-        ObjectNode root = MAPPER.createObjectNode();
+        ObjectNode root = JsonMapper.shared().createObjectNode();
         root.put("schema", SCHEMA);
         root.put("askedAt", run.queriedAt().truncatedTo(ChronoUnit.MILLIS).toString());
         root.put("durationMs", run.millis());

@@ -3,7 +3,6 @@ package holdfast.report;
 import holdfast.check.Severity;
 import holdfast.drift.Difference;
 import holdfast.policy.Waiver;
-import holdfast.report.json.JsonReader;
 import holdfast.result.Finding;
 import holdfast.result.NodeResult;
 import holdfast.result.Run;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -73,7 +73,7 @@ final class SarifReport {
     }
 
     private ObjectNode log() {
-        ObjectNode log = JsonReader.MAPPER.createObjectNode();
+        ObjectNode log = JsonMapper.shared().createObjectNode();
         log.put("$schema", SCHEMA);
         log.put("version", "2.1.0");
         ObjectNode json = log.putArray("runs").addObject();
@@ -274,7 +274,7 @@ final class SarifReport {
     // ------------------------------------------------------------------ results
 
     private ObjectNode result(Scope subject, Finding finding) {
-        ObjectNode result = JsonReader.MAPPER.createObjectNode();
+        ObjectNode result = JsonMapper.shared().createObjectNode();
         boolean unknown = finding.status() == Finding.Status.UNKNOWN;
         result.put("ruleId", plain(finding.check()));
         result.put("ruleIndex", rules.getOrDefault(finding.check(), -1));

@@ -28,8 +28,6 @@ public final class TokenReport {
     /** The class path location of the JSON Schema. */
     public static final String SCHEMA_RESOURCE = "/holdfast/report/token-1.schema.json";
 
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
-
     private TokenReport() {}
 
     /**
@@ -147,7 +145,7 @@ public final class TokenReport {
     }
 
     private static ObjectNode root(String command) {
-        ObjectNode root = MAPPER.createObjectNode();
+        ObjectNode root = JsonMapper.shared().createObjectNode();
         root.put("schema", SCHEMA);
         root.put("command", command);
         return root;
@@ -179,6 +177,6 @@ public final class TokenReport {
     }
 
     private static String rendered(ObjectNode root) {
-        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
+        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(root) + "\n";
     }
 }

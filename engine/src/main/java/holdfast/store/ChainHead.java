@@ -1,15 +1,14 @@
 package holdfast.store;
 
+import holdfast.text.AtomicFile;
 import holdfast.text.Digests;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
@@ -80,7 +79,7 @@ final class ChainHead {
                             file.resolveSibling(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                     FileLock held = lock(channel)) {
                 if (held.isValid() && seq > recordedSequence()) {
-                    replace(directory, seq, digest);
+                    replace(seq, digest);
                 }
             }
         } catch (IOException e) {
@@ -128,15 +127,8 @@ final class ChainHead {
         }
     }
 
-    private void replace(Path directory, long seq, String digest) throws IOException {
-        Path temporary = Files.createTempFile(directory, ".head-", ".part");
-        try {
-            Files.write(
-                    temporary,
-                    "%s %d %s\n".formatted(digest, seq, address.text()).getBytes(StandardCharsets.UTF_8));
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
+    private void replace(long seq, String digest) throws IOException {
+        AtomicFile.replace(
+                file, temporary -> Files.writeString(temporary, "%s %d %s\n".formatted(digest, seq, address.text())));
     }
 }

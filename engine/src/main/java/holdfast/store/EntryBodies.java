@@ -13,16 +13,14 @@ import tools.jackson.databind.node.ObjectNode;
 /** Reads and writes the bodies of approval and pruning entries. */
 final class EntryBodies {
 
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
-
     private EntryBodies() {}
 
     static String approval(String who, String why, Optional<Instant> until) {
-        ObjectNode json = MAPPER.createObjectNode();
+        ObjectNode json = JsonMapper.shared().createObjectNode();
         json.put("who", who);
         json.put("why", why);
         until.ifPresent(end -> json.put("until", end.toEpochMilli()));
-        return MAPPER.writeValueAsString(json);
+        return JsonMapper.shared().writeValueAsString(json);
     }
 
     static Approval approval(ChainEntry link) throws StoreException {
@@ -46,12 +44,12 @@ final class EntryBodies {
     record Removed(long seq, String digest, String run) {}
 
     static String pruning(String who, String keep, List<Removed> removed) {
-        ObjectNode json = MAPPER.createObjectNode();
+        ObjectNode json = JsonMapper.shared().createObjectNode();
         json.put("who", who);
         json.put("kept", keep);
         ArrayNode all = json.putArray("removed");
         removed.forEach(one -> all.addArray().add(one.seq()).add(one.digest()).add(one.run()));
-        return MAPPER.writeValueAsString(json);
+        return JsonMapper.shared().writeValueAsString(json);
     }
 
     static List<Removed> removed(ChainEntry link) throws StoreException {
@@ -65,7 +63,7 @@ final class EntryBodies {
 
     private static JsonNode read(ChainEntry link) throws StoreException {
         try {
-            return MAPPER.readTree(link.body());
+            return JsonMapper.shared().readTree(link.body());
         } catch (JacksonException e) {
             throw new StoreException(
                     e,

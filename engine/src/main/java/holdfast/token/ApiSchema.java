@@ -17,7 +17,6 @@ import tools.jackson.databind.json.JsonMapper;
 public final class ApiSchema {
 
     private static final String SCRIPT = ScriptFile.beside(ApiSchema.class, "schema.pl");
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private ApiSchema() {}
 
@@ -42,7 +41,7 @@ public final class ApiSchema {
             // Perl's warnings are in the same output.
             List<CallNeeds> needs = output.lines()
                     .filter(line -> line.startsWith("{"))
-                    .map(line -> CallNeeds.of(MAPPER.readTree(line)))
+                    .map(line -> CallNeeds.of(JsonMapper.shared().readTree(line)))
                     .toList();
             return needs.stream().map(CallNeeds::call).toList().equals(List.copyOf(calls))
                     ? Reading.known(needs)

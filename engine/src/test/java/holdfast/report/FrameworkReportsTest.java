@@ -6,7 +6,6 @@ import static holdfast.report.FrameworkSamples.unreachable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import holdfast.report.json.JsonReader;
 import holdfast.result.Finding.Status;
 import holdfast.result.Run;
 import java.io.IOException;
@@ -24,6 +23,7 @@ import org.jsoup.Jsoup;
 import org.jsoup.nodes.Document;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The results by control in each report format. */
 final class FrameworkReportsTest {
@@ -35,7 +35,7 @@ final class FrameworkReportsTest {
     }
 
     private static JsonNode json(ReportFormat format, Run run) {
-        return JsonReader.MAPPER.readTree(format.render(report(run)));
+        return JsonMapper.shared().readTree(format.render(report(run)));
     }
 
     @Test

@@ -2,7 +2,6 @@ package holdfast.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.report.json.JsonReader;
 import holdfast.testkit.Property;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +16,7 @@ import org.commonmark.node.Text;
 import org.commonmark.parser.Parser;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Validates the OSCAL assessment results against the schema published by NIST. */
 final class OscalReportTest {
@@ -76,7 +76,7 @@ final class OscalReportTest {
 
     @Test
     void everyReferencedUuidIsDefinedOnce() {
-        JsonNode root = JsonReader.MAPPER.readTree(ReportFormat.OSCAL.render(ReportSamples.reported()));
+        JsonNode root = JsonMapper.shared().readTree(ReportFormat.OSCAL.render(ReportSamples.reported()));
         Set<String> defined = new HashSet<>();
         Set<String> used = new HashSet<>();
         collect(root, defined, used);
@@ -104,7 +104,7 @@ final class OscalReportTest {
     @Test
     void arbitraryTextIsEscapedInMarkdown() {
         Property.tries(300).forAll(Hostile.texts(), evil -> {
-            JsonNode metadata = JsonReader.MAPPER
+            JsonNode metadata = JsonMapper.shared()
                     .readTree(ReportFormat.OSCAL.render(ReportSamples.withText(evil.text())))
                     .at("/assessment-results/metadata/title");
             Parser.builder().build().parse(metadata.asString()).accept(new AbstractVisitor() {
@@ -134,7 +134,7 @@ final class OscalReportTest {
     }
 
     private static JsonNode result(ReportModel reported) {
-        return JsonReader.MAPPER.readTree(ReportFormat.OSCAL.render(reported)).at("/assessment-results/results/0");
+        return JsonMapper.shared().readTree(ReportFormat.OSCAL.render(reported)).at("/assessment-results/results/0");
     }
 
     private static JsonNode finding(JsonNode result, String check) {

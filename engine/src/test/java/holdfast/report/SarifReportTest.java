@@ -2,7 +2,6 @@ package holdfast.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.report.json.JsonReader;
 import holdfast.result.Finding;
 import holdfast.testkit.Property;
 import java.util.HashSet;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Validates the SARIF log against the schema published by OASIS. */
 final class SarifReportTest {
@@ -145,6 +145,6 @@ final class SarifReportTest {
     }
 
     private static JsonNode run(ReportModel reported) {
-        return JsonReader.MAPPER.readTree(ReportFormat.SARIF.render(reported)).at("/runs/0");
+        return JsonMapper.shared().readTree(ReportFormat.SARIF.render(reported)).at("/runs/0");
     }
 }

@@ -1,15 +1,12 @@
 package holdfast.cli.console;
 
+import holdfast.text.AtomicFile;
+import holdfast.text.Digests;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 
 /** Tracks the notes that this user has already seen, by digest. */
@@ -32,9 +29,10 @@ final class SeenNotes {
             Files.createDirectories(
                     file.getParent(),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            Path written = Files.createTempFile(file.getParent(), "notes", ".new");
-            Files.write(written, known.subList(Math.max(0, known.size() - MAX_ENTRIES), known.size()));
-            Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.replace(
+                    file,
+                    written ->
+                            Files.write(written, known.subList(Math.max(0, known.size() - MAX_ENTRIES), known.size())));
         } catch (IOException | UsageError e) {
             return true;
         }
@@ -42,11 +40,6 @@ final class SeenNotes {
     }
 
     private static String digest(String notice) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(notice.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest, 0, 8);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is required on every Java platform", e);
-        }
+        return Digests.sha256(notice).substring(0, 16);
     }
 }

@@ -19,13 +19,11 @@ import tools.jackson.databind.node.ObjectNode;
 /** Renders recorded runs as JSON. Text is sanitized because the output may go to a terminal. */
 final class HistoryJson {
 
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
-
     private HistoryJson() {}
 
     /** Returns an array with one object per run. */
     static String list(List<HistoryEntry> runs) {
-        ArrayNode array = MAPPER.createArrayNode();
+        ArrayNode array = JsonMapper.shared().createArrayNode();
         runs.forEach(run -> {
             ObjectNode json = array.addObject();
             run.recorded()
@@ -34,23 +32,23 @@ final class HistoryJson {
                             () -> run.stored().ifPresent(stored -> unrecorded(json, stored)));
             run.stored().ifPresent(stored -> stored(json, stored));
         });
-        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(array) + "\n";
+        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(array) + "\n";
     }
 
     /** Returns the summary fields of a run that has no local journal. */
     static String one(StoredRun run) {
-        ObjectNode json = MAPPER.createObjectNode();
+        ObjectNode json = JsonMapper.shared().createObjectNode();
         unrecorded(json, run);
         stored(json, run);
-        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(json) + "\n";
+        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(json) + "\n";
     }
 
     /** Returns the summary fields on one line, followed by a newline. */
     static String line(StoredRun run) {
-        ObjectNode json = MAPPER.createObjectNode();
+        ObjectNode json = JsonMapper.shared().createObjectNode();
         unrecorded(json, run);
         stored(json, run);
-        return MAPPER.writeValueAsString(json) + "\n";
+        return JsonMapper.shared().writeValueAsString(json) + "\n";
     }
 
     private static void unrecorded(ObjectNode json, StoredRun run) {
@@ -101,7 +99,7 @@ final class HistoryJson {
 
     /** Returns the summary fields and all details of one run. */
     static String one(RecordedRun run, Optional<StoredRun> stored) {
-        ObjectNode json = MAPPER.createObjectNode();
+        ObjectNode json = JsonMapper.shared().createObjectNode();
         Entry.Started started = run.started();
         summary(json, run.summary());
         json.put("finishedAt", run.ended().map(ended -> time(ended.at())).orElse(null));
@@ -118,7 +116,7 @@ final class HistoryJson {
         json.put("undo", run.canBeUndone() ? RunOptions.program() + " undo " + line(run.id()) : null);
         ArrayNode targets = json.putArray("targets");
         run.targets().forEach(target -> target(targets.addObject(), run, target));
-        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(json) + "\n";
+        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(json) + "\n";
     }
 
     private static void summary(ObjectNode json, RecordedRun.Summary run) {

@@ -19,12 +19,11 @@ import tools.jackson.databind.node.ObjectNode;
 /** Renders {@code holdfast.maintenance/1}. */
 final class MaintainJson {
 
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
-
     private MaintainJson() {}
 
     static String render(Optional<String> run, List<NodePlan> plans, List<NodeOutcome> outcomes, int exitCode) {
-        ObjectNode root = MAPPER.createObjectNode()
+        ObjectNode root = JsonMapper.shared()
+                .createObjectNode()
                 .put("schema", "holdfast.maintenance/1")
                 .put("run", run.orElse(null))
                 .put("exitCode", exitCode);
@@ -62,7 +61,7 @@ final class MaintainJson {
             texts(json, "stillSet", outcome.stillSet());
             new TreeMap<>(outcome.remarks()).forEach((kind, all) -> texts(json, name(kind), all));
         }
-        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(root);
+        return JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(root);
     }
 
     private static String name(Remark kind) {

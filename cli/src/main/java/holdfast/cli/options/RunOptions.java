@@ -15,6 +15,7 @@ import holdfast.problem.Problems;
 import holdfast.report.ReportFormat;
 import holdfast.report.ReportModel;
 import holdfast.result.Run;
+import holdfast.text.AtomicFile;
 import holdfast.text.Reasons;
 import holdfast.text.Shell;
 import java.io.IOException;
@@ -277,24 +278,16 @@ public final class RunOptions {
     public static void write(List<ReportFile> files, Function<ReportFormat, ReportModel> reported) {
         for (ReportFile report : files) {
             try {
-                Path temporary = Files.createTempFile(
-                        Optional.ofNullable(report.file().toAbsolutePath().getParent())
-                                .orElseThrow(),
-                        ".holdfast-",
-                        ".tmp");
-                try (Writer out = Files.newBufferedWriter(temporary)) {
-                    report.format().write(reported.apply(report.format()), out);
-                }
-                Files.setPosixFilePermissions(
-                        temporary,
-                        Files.exists(report.file())
-                                ? Files.getPosixFilePermissions(report.file())
-                                : PosixFilePermissions.fromString("rw-r--r--"));
-                Files.move(
-                        temporary,
-                        report.file(),
-                        java.nio.file.StandardCopyOption.REPLACE_EXISTING,
-                        java.nio.file.StandardCopyOption.ATOMIC_MOVE);
+                AtomicFile.replace(report.file(), temporary -> {
+                    try (Writer out = Files.newBufferedWriter(temporary)) {
+                        report.format().write(reported.apply(report.format()), out);
+                    }
+                    Files.setPosixFilePermissions(
+                            temporary,
+                            Files.exists(report.file())
+                                    ? Files.getPosixFilePermissions(report.file())
+                                    : PosixFilePermissions.fromString("rw-r--r--"));
+                });
             } catch (IOException | UncheckedIOException e) {
                 throw new UsageError("failed to write report %s: %s".formatted(report.file(), Reasons.of(e)));
             }

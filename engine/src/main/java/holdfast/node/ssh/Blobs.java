@@ -1,8 +1,7 @@
 package holdfast.node.ssh;
 
+import holdfast.text.Digests;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.PublicKey;
 import java.util.Base64;
 import org.apache.sshd.common.config.keys.OpenSshCertificate;
@@ -28,12 +27,10 @@ final class Blobs {
 
     /** {@code SHA256:…} as {@code ssh-keygen -l} prints it. */
     static String fingerprint(byte[] blob) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(blob);
-            return "SHA256:" + Base64.getEncoder().withoutPadding().encodeToString(digest);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return "SHA256:"
+                + Base64.getEncoder()
+                        .withoutPadding()
+                        .encodeToString(Digests.newSha256().digest(blob));
     }
 
     /** Returns a key's fingerprint; for a certificate, that of the certified key. */

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -160,7 +161,7 @@ public final class JsonParts {
     private static <T> T read(String text, String what, Function<JsonReader.Value, T> reader)
             throws JsonReader.InvalidReportException {
         try {
-            JsonReader.Value root = new JsonReader.Value(JsonReader.MAPPER.readTree(text), "");
+            JsonReader.Value root = new JsonReader.Value(JsonMapper.shared().readTree(text), "");
             if (!root.json().isObject()) {
                 throw new JsonReader.InvalidReportException("not %s: expected a JSON object".formatted(what));
             }

@@ -49,10 +49,10 @@ import tools.jackson.databind.node.StringNode;
 public final class JsonReader {
 
     /** A mapper with default settings. */
-    public static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     /** Reads one value from the middle of a stream. */
-    private static final ObjectReader VALUES = MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectReader VALUES =
+            JsonMapper.shared().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     private JsonReader() {}
 
@@ -82,11 +82,11 @@ public final class JsonReader {
          * @throws IOException if reading fails
          */
         public Run run(Reader text) throws InvalidReportException, IOException {
-            ObjectNode head = MAPPER.createObjectNode();
+            ObjectNode head = JsonMapper.shared().createObjectNode();
             List<NodeResult> nodes = new ArrayList<>();
             List<ClusterResult> clusters = new ArrayList<>();
             Optional<InvalidFieldException> missing = Optional.empty();
-            try (JsonParser parser = MAPPER.createParser(text)) {
+            try (JsonParser parser = JsonMapper.shared().createParser(text)) {
                 if (parser.nextToken() == JsonToken.START_OBJECT) {
                     for (String field = parser.nextName(); field != null; field = parser.nextName()) {
                         boolean list = parser.nextToken() == JsonToken.START_ARRAY;
@@ -202,7 +202,7 @@ public final class JsonReader {
     /** Parses a finding as written by {@link JsonReport}. */
     public static Finding finding(String text) throws InvalidReportException {
         try {
-            return finding(new Value(MAPPER.readTree(text), ""));
+            return finding(new Value(JsonMapper.shared().readTree(text), ""));
         } catch (JacksonException | InvalidFieldException e) {
             throw new InvalidReportException("not a valid finding: " + e.getMessage());
         }

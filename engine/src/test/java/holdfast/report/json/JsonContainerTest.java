@@ -8,6 +8,7 @@ import holdfast.testkit.Property;
 import java.io.StringWriter;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -24,15 +25,15 @@ final class JsonContainerTest {
     @Test
     void outputMatchesJacksonMapper() {
         Property.tries(200).forAll(Gen.longs(), seed -> {
-            ObjectNode tree = JsonReader.MAPPER.createObjectNode();
+            ObjectNode tree = JsonMapper.shared().createObjectNode();
             fill(tree, new Random(seed), 0);
             assertThat(JsonContainer.text(json -> fill(json, new Random(seed), 0)))
-                    .isEqualTo(JsonReader.MAPPER.writeValueAsString(tree));
+                    .isEqualTo(JsonMapper.shared().writeValueAsString(tree));
             StringWriter broken = new StringWriter();
             JsonContainer.write(broken, true, json -> fill(json, new Random(seed), 0));
             assertThat(broken)
                     .hasToString(
-                            JsonReader.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(tree));
+                            JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(tree));
         });
     }
 
