@@ -52,16 +52,7 @@ final class DemoCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         System.setProperty(Settings.PROPERTY, "none");
         String program = RunOptions.program();
-        if (!SimulatedCluster.hasPerlLibrary()) {
-            throw new UsageError(
-                    "cannot start the demo: the simulated nodes require Perl's standard library (real scans do not). On Debian: apt install perl");
-        }
-        try {
-            // The simulated nodes' commands are scripts in a temporary directory.
-            System.setProperty("java.io.tmpdir", ExecutableDirectory.temporary().toString());
-        } catch (IOException e) {
-            throw new UsageError("cannot start the demo: " + e.getMessage());
-        }
+        prepare();
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.closeAtExit();
             terminal.out()
@@ -92,41 +83,61 @@ final class DemoCommand implements Callable<Integer> {
                 return code;
             }
             if (keep) {
-                terminal.out().println("The nodes keep running until you press Ctrl-C. Try these in another terminal:");
-                terminal.out().println("  %s -v".formatted(scanCommand));
-                // Log in as ops: as root, the plan would refuse the changes that lock root out.
-                String fix = "%s fix %s -u ops -b".formatted(program, String.join(" ", where));
-                terminal.out().println("  %s --check --diff     # preview the changes".formatted(fix));
-                terminal.out().println("  %s                    # apply them after confirmation".formatted(fix));
-                terminal.out()
-                        .println("  %s quorum %s --without pve2    # is it safe to take pve2 down?"
-                                .formatted(program, String.join(" ", where)));
-                terminal.out()
-                        .println("  %s access matrix %s    # effective permissions and their ACL entries"
-                                .formatted(program, String.join(" ", where)));
-                terminal.out()
-                        .println("  %s token list %s    # API tokens with owner, purpose and age"
-                                .formatted(program, String.join(" ", where)));
-                terminal.out()
-                        .println("  %s inventory discover pve1 -F %s    # discover the cluster from one node"
-                                .formatted(program, cluster.sshConfig()));
-                terminal.out().println("  %s --since last    # run twice to see what changed".formatted(scanCommand));
-                terminal.out().println("  %s report show last --format html -o demo.html".formatted(program));
-                terminal.out()
-                        .println("  %s history                    # list the runs; to undo one:".formatted(program));
-                terminal.out().println("  %s undo RUN -F %s".formatted(program, cluster.sshConfig()));
+                suggest(program, scanCommand, where, cluster);
                 terminal.out().flush();
                 Thread.currentThread().join();
             }
-            terminal.out()
-                    .println("To try fixing these problems, keep the nodes running: %s demo --keep".formatted(program));
-            terminal.out().println("To scan your own nodes (uses your SSH key; nothing is changed or installed):");
-            terminal.out().println("  %s scan -i root@pve1.example.com,".formatted(program));
-            terminal.out()
-                    .println(
-                            "  %s inventory discover root@pve1.example.com -o lab.yml     # inventory for the entire cluster"
-                                    .formatted(program));
+            nextSteps(program);
             return 0;
         }
+    }
+
+    private static void prepare() throws InterruptedException {
+        if (!SimulatedCluster.hasPerlLibrary()) {
+            throw new UsageError(
+                    "cannot start the demo: the simulated nodes require Perl's standard library (real scans do not). On Debian: apt install perl");
+        }
+        try {
+            // The simulated nodes' commands are scripts in a temporary directory.
+            System.setProperty("java.io.tmpdir", ExecutableDirectory.temporary().toString());
+        } catch (IOException e) {
+            throw new UsageError("cannot start the demo: " + e.getMessage());
+        }
+    }
+
+    private void nextSteps(String program) {
+        terminal.out()
+                .println("To try fixing these problems, keep the nodes running: %s demo --keep".formatted(program));
+        terminal.out().println("To scan your own nodes (uses your SSH key; nothing is changed or installed):");
+        terminal.out().println("  %s scan -i root@pve1.example.com,".formatted(program));
+        terminal.out()
+                .println(
+                        "  %s inventory discover root@pve1.example.com -o lab.yml     # inventory for the entire cluster"
+                                .formatted(program));
+    }
+
+    private void suggest(String program, String scanCommand, List<String> where, SimulatedCluster cluster) {
+        terminal.out().println("The nodes keep running until you press Ctrl-C. Try these in another terminal:");
+        terminal.out().println("  %s -v".formatted(scanCommand));
+        // Log in as ops: as root, the plan would refuse the changes that lock root out.
+        String fix = "%s fix %s -u ops -b".formatted(program, String.join(" ", where));
+        terminal.out().println("  %s --check --diff     # preview the changes".formatted(fix));
+        terminal.out().println("  %s                    # apply them after confirmation".formatted(fix));
+        terminal.out()
+                .println("  %s quorum %s --without pve2    # is it safe to take pve2 down?"
+                        .formatted(program, String.join(" ", where)));
+        terminal.out()
+                .println("  %s access matrix %s    # effective permissions and their ACL entries"
+                        .formatted(program, String.join(" ", where)));
+        terminal.out()
+                .println("  %s token list %s    # API tokens with owner, purpose and age"
+                        .formatted(program, String.join(" ", where)));
+        terminal.out()
+                .println("  %s inventory discover pve1 -F %s    # discover the cluster from one node"
+                        .formatted(program, cluster.sshConfig()));
+        terminal.out().println("  %s --since last    # run twice to see what changed".formatted(scanCommand));
+        terminal.out().println("  %s report show last --format html -o demo.html".formatted(program));
+        terminal.out().println("  %s history                    # list the runs; to undo one:".formatted(program));
+        terminal.out().println("  %s undo RUN -F %s".formatted(program, cluster.sshConfig()));
     }
 }

@@ -171,6 +171,16 @@ final class InitCommand implements Callable<Integer> {
         if (continues) {
             kept(project.inventory());
         }
+        return configureAndScan(project, prompts, baseline, approved, found);
+    }
+
+    /**
+     * Writes the remaining files, and scans unless a baseline is already approved.
+     *
+     * @param found the exit code of the discovery
+     */
+    private int configureAndScan(Project project, Prompts prompts, Baseline baseline, boolean approved, int found)
+            throws IOException, InterruptedException {
         // Settings that were already there may come from another person.
         boolean ownSettings = !project.hasForeignSettings() && (force || !Files.exists(project.settings()));
         writeFiles(project, prompts);

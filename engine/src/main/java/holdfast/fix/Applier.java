@@ -295,6 +295,14 @@ final class Applier {
         attempt.windowEnds = System.nanoTime() + preparation.toNanos();
         watcher.armed(plan.target(), preparation);
         Attempt.checkInterrupted();
+        writeFirst(attempt, session);
+        Attempt.checkInterrupted();
+    }
+
+    /** Writes the files that the commands of the plan need. */
+    private void writeFirst(Attempt attempt, RootSession session)
+            throws NodeException, StepFailedException, InterruptedException {
+        TargetPlan plan = attempt.plan;
         if (plan.files().stream().anyMatch(PlannedFile::writtenFirst)) {
             attempt.step("write");
             NodeScript writes = attempt.script();
@@ -306,7 +314,6 @@ final class Applier {
             }
             write(attempt, session, writes);
         }
-        Attempt.checkInterrupted();
     }
 
     private static void write(Attempt attempt, RootSession session, NodeScript writes)

@@ -185,27 +185,7 @@ public final class Planner {
             }
         }
         touched.removeAll(ofPath.keySet());
-        Map<String, RemoteFile> looks = RemoteFiles.inspect(session, ofPath.keySet(), touched);
-        List<PlannedFile> files = new ArrayList<>();
-        for (Map.Entry<String, List<Change>> entry : ofPath.entrySet()) {
-            try {
-                files.add(file(entry.getKey(), entry.getValue(), found(looks, entry.getKey())));
-            } catch (PlanException e) {
-                throw e.about(entry.getKey());
-            }
-        }
-        for (String path : touched) {
-            RemoteFile look = found(looks, path);
-            files.add(new PlannedFile(
-                    look.real(),
-                    path,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    look.digest(),
-                    "0644",
-                    true));
-        }
+        List<PlannedFile> files = files(session, ofPath, touched);
         List<String> planned = Stream.concat(
                         files.stream().flatMap(file -> file.after().stream()),
                         commands.stream().map(PlannedCommand::purpose))
@@ -233,6 +213,33 @@ public final class Planner {
                 List.copyOf(notes),
                 Optional.empty(),
                 false);
+    }
+
+    /** Plans the files that are written or edited, and those that commands change. */
+    private List<PlannedFile> files(RootSession session, Map<String, List<Change>> ofPath, Set<String> touched)
+            throws NodeException, PlanException {
+        Map<String, RemoteFile> looks = RemoteFiles.inspect(session, ofPath.keySet(), touched);
+        List<PlannedFile> files = new ArrayList<>();
+        for (Map.Entry<String, List<Change>> entry : ofPath.entrySet()) {
+            try {
+                files.add(file(entry.getKey(), entry.getValue(), found(looks, entry.getKey())));
+            } catch (PlanException e) {
+                throw e.about(entry.getKey());
+            }
+        }
+        for (String path : touched) {
+            RemoteFile look = found(looks, path);
+            files.add(new PlannedFile(
+                    look.real(),
+                    path,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    look.digest(),
+                    "0644",
+                    true));
+        }
+        return files;
     }
 
     private PlannedCheck planned(Proposal proposal) {

@@ -136,13 +136,7 @@ public final class Undoer {
         if (stage(entry) == Stage.INVENTORY) {
             return HandoverUndo.inventory(entry, executor, inventory);
         }
-        List<Assignment> verified = new ArrayList<>();
-        if (entry.members().isEmpty()) {
-            verified.add(executor);
-        }
-        for (String member : entry.members()) {
-            verified.add(named(nodes, member));
-        }
+        List<Assignment> verified = verifiedOn(entry, nodes);
         try (RootSession session = sessions.open(executor.target())) {
             boolean left = false;
             String kept = NodeScript.state(run.id(), stage(entry));
@@ -160,17 +154,7 @@ public final class Undoer {
                         || (outcome.equals("undone") && (later.isPresent() || !isInPlace(entry, status.output())))) {
                     return Optional.empty();
                 }
-                if (later.isPresent() && !outcome.equals("confirmed")) {
-                    throw new PlanException(
-                            "run %s has since changed %s, and its verified changes will not be overwritten"
-                                    .formatted(Clean.line(later.get(), 70), entry.node()),
-                            "undo the later run first if you no longer need its changes");
-                }
-                if (!status.ok() || outcome.isEmpty()) {
-                    throw new PlanException(
-                            "%s did not report the outcome of run %s".formatted(entry.node(), run.id()),
-                            "inspect %s/%s on the node".formatted(NodeScript.BASE, kept));
-                }
+                requireUndoable(run, entry, status, outcome);
                 // If the node confirmed the run and only the response was lost, this is a normal undo.
                 left = !outcome.equals("confirmed");
             }
@@ -204,15 +188,7 @@ public final class Undoer {
                     List.of(),
                     files,
                     commands,
-                    entry.validations().stream()
-                            .filter(one -> !LegacyFail2ban.replaces(one.command()))
-                            // Skip validations of a file that the undo removes.
-                            .filter(one -> files.stream()
-                                    .noneMatch(file -> !file.keptOnNode()
-                                            && file.after().isEmpty()
-                                            && one.command().contains(file.named())))
-                            .map(one -> new Change.Validate(one.command(), one.purpose()))
-                            .toList(),
+                    validations(entry, files),
                     left
                             ? List.of()
                             : entry.reloads().stream()
@@ -223,6 +199,48 @@ public final class Undoer {
                     notes,
                     left ? Optional.of(kept) : Optional.empty(),
                     true));
+        }
+    }
+
+    private static List<Assignment> verifiedOn(Entry.Planned entry, Map<String, Assignment> nodes)
+            throws PlanException {
+        List<Assignment> verified = new ArrayList<>();
+        if (entry.members().isEmpty()) {
+            verified.add(named(nodes, entry.node()));
+        }
+        for (String member : entry.members()) {
+            verified.add(named(nodes, member));
+        }
+        return verified;
+    }
+
+    private static List<Change.Validate> validations(Entry.Planned entry, List<PlannedFile> files) {
+        return entry.validations().stream()
+                .filter(one -> !LegacyFail2ban.replaces(one.command()))
+                // Skip validations of a file that the undo removes.
+                .filter(one -> files.stream()
+                        .noneMatch(file -> !file.keptOnNode()
+                                && file.after().isEmpty()
+                                && one.command().contains(file.named())))
+                .map(one -> new Change.Validate(one.command(), one.purpose()))
+                .toList();
+    }
+
+    /** Refuses to undo an interrupted run that a later one has built on, or whose outcome is not known. */
+    private static void requireUndoable(
+            RecordedRun run, Entry.Planned entry, RootSession.ScriptResult status, String outcome)
+            throws PlanException {
+        Optional<String> later = NodeScript.value(status.output(), "later");
+        if (later.isPresent() && !outcome.equals("confirmed")) {
+            throw new PlanException(
+                    "run %s has since changed %s, and its verified changes will not be overwritten"
+                            .formatted(Clean.line(later.get(), 70), entry.node()),
+                    "undo the later run first if you no longer need its changes");
+        }
+        if (!status.ok() || outcome.isEmpty()) {
+            throw new PlanException(
+                    "%s did not report the outcome of run %s".formatted(entry.node(), run.id()),
+                    "inspect %s/%s on the node".formatted(NodeScript.BASE, NodeScript.state(run.id(), stage(entry))));
         }
     }
 

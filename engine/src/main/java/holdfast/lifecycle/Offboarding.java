@@ -126,23 +126,7 @@ public record Offboarding(Principal user, LinuxRemoval linux, NextCommands next,
                 .map(name -> Principal.user(name + "@pam"))
                 .filter(pam -> !pam.equals(user))
                 .toList();
-        pamUsers.stream()
-                .filter(pam ->
-                        config.user(pam.id()).filter(UserConfig.User::enabled).isPresent())
-                .forEach(pam -> plan.followUps()
-                        .add(FollowUp.step(
-                                "%s stays enabled in cluster %s and keeps its tokens. Offboard it too:"
-                                        .formatted(pam, cluster.name()),
-                                next.offboard(pam.id()))));
-        config.users().values().stream()
-                .filter(account -> account.isActive(now) && !account.id().equals(UserConfig.ROOT))
-                .map(account -> Principal.user(account.id()))
-                .filter(one -> !one.equals(user) && !pamUsers.contains(one))
-                .filter(one -> LinuxRemoval.name(one).equalsIgnoreCase(LinuxRemoval.name(user)))
-                .forEach(one -> plan.followUps()
-                        .add(FollowUp.review(
-                                "%s has the same name and stays enabled. If it is the same person:".formatted(one),
-                                next.offboard(one.id()))));
+        relatedUsers(cluster, pamUsers, now, plan);
         List<Principal> leaving =
                 Stream.concat(Stream.of(user), pamUsers.stream()).toList();
         // An administrator whose grant is temporary cannot replace this one.
@@ -180,6 +164,28 @@ public record Offboarding(Principal user, LinuxRemoval linux, NextCommands next,
                 found,
                 keys,
                 config.user(user.id()).map(UserConfig.User::email).orElse(""));
+    }
+
+    /** Lists the other users that may belong to the same person. */
+    private void relatedUsers(WritableCluster cluster, List<Principal> pamUsers, long now, AccessPlan plan) {
+        UserConfig config = cluster.access().files().config();
+        pamUsers.stream()
+                .filter(pam ->
+                        config.user(pam.id()).filter(UserConfig.User::enabled).isPresent())
+                .forEach(pam -> plan.followUps()
+                        .add(FollowUp.step(
+                                "%s stays enabled in cluster %s and keeps its tokens. Offboard it too:"
+                                        .formatted(pam, cluster.name()),
+                                next.offboard(pam.id()))));
+        config.users().values().stream()
+                .filter(account -> account.isActive(now) && !account.id().equals(UserConfig.ROOT))
+                .map(account -> Principal.user(account.id()))
+                .filter(one -> !one.equals(user) && !pamUsers.contains(one))
+                .filter(one -> LinuxRemoval.name(one).equalsIgnoreCase(LinuxRemoval.name(user)))
+                .forEach(one -> plan.followUps()
+                        .add(FollowUp.review(
+                                "%s has the same name and stays enabled. If it is the same person:".formatted(one),
+                                next.offboard(one.id()))));
     }
 
     /** The accounts are expired even if the keys cannot be read. */

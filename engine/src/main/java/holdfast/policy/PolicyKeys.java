@@ -798,37 +798,7 @@ public final class PolicyKeys {
                             return entry;
                         })
                         .toList());
-        map.put(
-                "tokens",
-                list.tokens().stream()
-                        .map(token -> {
-                            Map<String, Object> entry = new LinkedHashMap<>();
-                            entry.put("id", token.id());
-                            token.owner().ifPresent(owner -> entry.put("owner", owner));
-                            token.purpose().ifPresent(purpose -> entry.put("purpose", purpose));
-                            if (!token.scope().isEmpty()) {
-                                entry.put("scope", token.scope());
-                            }
-                            token.created().ifPresent(day -> entry.put("created", day.toString()));
-                            token.rotated().ifPresent(day -> entry.put("rotated", day.toString()));
-                            token.expires().ifPresent(day -> entry.put("expires", day.toString()));
-                            if (!token.separated()) {
-                                entry.put("privilege_separation", false);
-                            }
-                            token.rotateDays().ifPresent(days -> entry.put("rotate_days", days));
-                            if (token.inUse()) {
-                                entry.put("in_use", true);
-                            }
-                            if (!token.from().isEmpty()) {
-                                entry.put(
-                                        "from",
-                                        token.from().stream()
-                                                .map(Cidr::toString)
-                                                .toList());
-                            }
-                            return entry;
-                        })
-                        .toList());
+        map.put("tokens", list.tokens().stream().map(PolicyKeys::plainToken).toList());
         map.put(
                 "roles",
                 list.roles().stream()
@@ -864,5 +834,29 @@ public final class PolicyKeys {
         map.put("owner", waiver.owner());
         map.put("expires", waiver.expires().toString());
         return map;
+    }
+
+    private static Map<String, Object> plainToken(AccessList.TokenEntry token) {
+        Map<String, Object> entry = new LinkedHashMap<>();
+        entry.put("id", token.id());
+        token.owner().ifPresent(owner -> entry.put("owner", owner));
+        token.purpose().ifPresent(purpose -> entry.put("purpose", purpose));
+        if (!token.scope().isEmpty()) {
+            entry.put("scope", token.scope());
+        }
+        token.created().ifPresent(day -> entry.put("created", day.toString()));
+        token.rotated().ifPresent(day -> entry.put("rotated", day.toString()));
+        token.expires().ifPresent(day -> entry.put("expires", day.toString()));
+        if (!token.separated()) {
+            entry.put("privilege_separation", false);
+        }
+        token.rotateDays().ifPresent(days -> entry.put("rotate_days", days));
+        if (token.inUse()) {
+            entry.put("in_use", true);
+        }
+        if (!token.from().isEmpty()) {
+            entry.put("from", token.from().stream().map(Cidr::toString).toList());
+        }
+        return entry;
     }
 }

@@ -96,17 +96,8 @@ public record CephLoss(
                         next.add(
                                 "wait for these daemons or start them; on their nodes: systemctl list-units --all 'ceph*'");
                     }
-                    List<CephStatus.Pool> tight = pools.stream()
-                            .filter(pool -> pool.size() <= pool.minSize())
-                            .toList();
-                    for (CephStatus.Pool pool : tight) {
-                        against.add("Ceph pool %s has size %d and min_size %d: I/O stops when one of its OSDs is down"
-                                .formatted(pool.name(), pool.size(), pool.minSize()));
-                        next.add(
-                                "if the pool is replicated and has enough space, add a replica by running this on %s: pveceph pool set %s --size %d"
-                                        .formatted(queriedOn, Shell.quote(pool.name()), pool.minSize() + 1));
-                    }
-                    if (!status.healthy() || (others.isEmpty() && tight.isEmpty())) {
+                    boolean isTight = tightPools(pools, queriedOn, against, next);
+                    if (!status.healthy() || (others.isEmpty() && !isTight)) {
                         next.add("check Ceph's health on %s: ceph health detail".formatted(queriedOn));
                     }
                 }
@@ -116,13 +107,7 @@ public record CephLoss(
         Set<String> unlisted = new TreeSet<>(running);
         unlisted.removeAll(Set.copyOf(listed.names()));
         if (!unlisted.isEmpty()) {
-            unknown.add(
-                    "%s %s on the nodes to take down, but Ceph does not list %s there, so the check did not cover %s"
-                            .formatted(
-                                    QuorumAssessment.listed(List.copyOf(unlisted)),
-                                    Plural.of(unlisted.size(), "runs", "run"),
-                                    Plural.of(unlisted.size(), "it", "them"),
-                                    Plural.of(unlisted.size(), "it", "them")));
+            unknown.add(notCovered(unlisted));
             next.add("on %s: ceph node ls".formatted(queriedOn));
         }
         if (against.isEmpty() && unknown.isEmpty()) {
@@ -143,5 +128,29 @@ public record CephLoss(
                 reasons,
                 List.copyOf(next),
                 notes);
+    }
+
+    private static String notCovered(Set<String> unlisted) {
+        return "%s %s on the nodes to take down, but Ceph does not list %s there, so the check did not cover %s"
+                .formatted(
+                        QuorumAssessment.listed(List.copyOf(unlisted)),
+                        Plural.of(unlisted.size(), "runs", "run"),
+                        Plural.of(unlisted.size(), "it", "them"),
+                        Plural.of(unlisted.size(), "it", "them"));
+    }
+
+    /** Adds the pools that stop without one OSD, and returns whether there are any. */
+    private static boolean tightPools(
+            List<CephStatus.Pool> pools, String queriedOn, List<String> against, Set<String> next) {
+        List<CephStatus.Pool> tight =
+                pools.stream().filter(pool -> pool.size() <= pool.minSize()).toList();
+        for (CephStatus.Pool pool : tight) {
+            against.add("Ceph pool %s has size %d and min_size %d: I/O stops when one of its OSDs is down"
+                    .formatted(pool.name(), pool.size(), pool.minSize()));
+            next.add(
+                    "if the pool is replicated and has enough space, add a replica by running this on %s: pveceph pool set %s --size %d"
+                            .formatted(queriedOn, Shell.quote(pool.name()), pool.minSize() + 1));
+        }
+        return !tight.isEmpty();
     }
 }

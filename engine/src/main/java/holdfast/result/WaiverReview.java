@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -107,19 +108,7 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
             List<ClusterResult> clusters,
             KnownNames known,
             LocalDate today) {
-        List<Finding> findings = new ArrayList<>();
-        for (NodeResult node : nodes) {
-            if (holders.contains(node.name()) && waiver.names(List.of(node.name()))) {
-                findings.addAll(node.findings());
-            }
-        }
-        for (ClusterResult cluster : clusters) {
-            if (cluster.members().stream().anyMatch(holders::contains)
-                    && waiver.namesCluster(cluster.name(), cluster.members())) {
-                findings.addAll(cluster.findings());
-            }
-        }
-        findings.removeIf(finding -> !waiver.isAbout(finding.check()));
+        List<Finding> findings = covered(waiver, holders, nodes, clusters);
         int failing = Math.toIntExact(findings.stream().filter(Finding::failing).count());
         boolean unknown =
                 findings.isEmpty() || findings.stream().anyMatch(finding -> finding.status() == Finding.Status.UNKNOWN);
@@ -135,23 +124,7 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                     "expired after %s and is superseded by another waiver: remove it".formatted(waiver.expires()));
         }
         if (waiver.expiredOn(today) && !findings.isEmpty()) {
-            return new WaiverReview(
-                    waiver,
-                    State.EXPIRED,
-                    failing,
-                    "expired after %s; %s"
-                            .formatted(
-                                    waiver.expires(),
-                                    failing > 0
-                                            ? "%d %s: apply a fix, or have %s renew the waiver"
-                                                    .formatted(
-                                                            failing,
-                                                            Plural.of(
-                                                                    failing, "check still fails", "checks still fail"),
-                                                            waiver.owner())
-                                            : unknown
-                                                    ? "the result of the waived check is unknown"
-                                                    : "the waived check no longer fails: remove the waiver"));
+            return expired(waiver, failing, unknown);
         }
         if (failing > 0) {
             return new WaiverReview(
@@ -168,32 +141,9 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
                     "matches nothing: no check is named '%s'%s"
                             .formatted(waiver.check(), Problems.hint(waiver.check(), known.checks())));
         }
-        for (ClusterResult cluster : clusters) {
-            boolean namesCluster = waiver.namesCluster(cluster.name(), cluster.members());
-            if (findings.isEmpty()
-                    && !namesCluster
-                    && waiver.names(cluster.members())
-                    && isAboutAny(waiver, cluster.findings())) {
-                return new WaiverReview(
-                        waiver,
-                        State.UNMATCHED,
-                        0,
-                        "matches nothing: the check applies to the entire cluster; write nodes: [%s]"
-                                .formatted(cluster.name()));
-            }
-            if (findings.isEmpty()
-                    && namesCluster
-                    && !waiver.names(cluster.members())
-                    && nodes.stream()
-                            .anyMatch(node ->
-                                    cluster.members().contains(node.name()) && isAboutAny(waiver, node.findings()))) {
-                return new WaiverReview(
-                        waiver,
-                        State.UNMATCHED,
-                        0,
-                        "matches nothing: the check applies to each node; write nodes: [%s]"
-                                .formatted(String.join(", ", cluster.members())));
-            }
+        Optional<WaiverReview> misplaced = findings.isEmpty() ? misplaced(waiver, nodes, clusters) : Optional.empty();
+        if (misplaced.isPresent()) {
+            return misplaced.get();
         }
         boolean noSuchNode = none(known.hosts(), host -> waiver.names(List.of(host)))
                 && clusters.stream().noneMatch(cluster -> waiver.names(List.of(cluster.name())));
@@ -219,6 +169,74 @@ public record WaiverReview(Waiver waiver, State state, int findings, String mess
         return unknown
                 ? new WaiverReview(waiver, State.UNTOLD, 0, "the waived check was not run, or its result is unknown")
                 : new WaiverReview(waiver, State.UNNEEDED, 0, "not needed: the waived check does not fail");
+    }
+
+    /** Returns the findings that the waiver is about. */
+    private static List<Finding> covered(
+            Waiver waiver, Set<String> holders, List<NodeResult> nodes, List<ClusterResult> clusters) {
+        List<Finding> findings = new ArrayList<>();
+        for (NodeResult node : nodes) {
+            if (holders.contains(node.name()) && waiver.names(List.of(node.name()))) {
+                findings.addAll(node.findings());
+            }
+        }
+        for (ClusterResult cluster : clusters) {
+            if (cluster.members().stream().anyMatch(holders::contains)
+                    && waiver.namesCluster(cluster.name(), cluster.members())) {
+                findings.addAll(cluster.findings());
+            }
+        }
+        findings.removeIf(finding -> !waiver.isAbout(finding.check()));
+        return findings;
+    }
+
+    /** Finds a waiver that names nodes for a check of their cluster, or the reverse. */
+    private static Optional<WaiverReview> misplaced(
+            Waiver waiver, List<NodeResult> nodes, List<ClusterResult> clusters) {
+        for (ClusterResult cluster : clusters) {
+            boolean namesCluster = waiver.namesCluster(cluster.name(), cluster.members());
+            if (!namesCluster && waiver.names(cluster.members()) && isAboutAny(waiver, cluster.findings())) {
+                return Optional.of(new WaiverReview(
+                        waiver,
+                        State.UNMATCHED,
+                        0,
+                        "matches nothing: the check applies to the entire cluster; write nodes: [%s]"
+                                .formatted(cluster.name())));
+            }
+            if (namesCluster
+                    && !waiver.names(cluster.members())
+                    && nodes.stream()
+                            .anyMatch(node ->
+                                    cluster.members().contains(node.name()) && isAboutAny(waiver, node.findings()))) {
+                return Optional.of(new WaiverReview(
+                        waiver,
+                        State.UNMATCHED,
+                        0,
+                        "matches nothing: the check applies to each node; write nodes: [%s]"
+                                .formatted(String.join(", ", cluster.members()))));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static WaiverReview expired(Waiver waiver, int failing, boolean unknown) {
+
+        return new WaiverReview(
+                waiver,
+                State.EXPIRED,
+                failing,
+                "expired after %s; %s"
+                        .formatted(
+                                waiver.expires(),
+                                failing > 0
+                                        ? "%d %s: apply a fix, or have %s renew the waiver"
+                                                .formatted(
+                                                        failing,
+                                                        Plural.of(failing, "check still fails", "checks still fail"),
+                                                        waiver.owner())
+                                        : unknown
+                                                ? "the result of the waived check is unknown"
+                                                : "the waived check no longer fails: remove the waiver"));
     }
 
     private static boolean isAboutAny(Waiver waiver, List<Finding> findings) {

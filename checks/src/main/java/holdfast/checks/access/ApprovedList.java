@@ -95,35 +95,9 @@ public final class ApprovedList implements AccessCheck {
         UserConfig config = access.config();
         PermissionSimulation simulation = new PermissionSimulation(config);
         FixBlockers blockers = new FixBlockers();
-        for (Difference difference : differences) {
-            if (difference.what() != AccessDiff.ObjectType.ACL) {
-                Optional<Token> unseparated = config.token(difference.id()).filter(token -> !token.separated());
-                if (difference.what() == AccessDiff.ObjectType.ROLE && TemporaryRole.isOne(difference.id())) {
-                    blockers.add(
-                            "role %s belongs to a temporary grant, which the fix neither ends nor recreates"
-                                    .formatted(difference.id()),
-                            "wait until the grant has ended, and keep its role out of the access list");
-                } else if (difference.what() == AccessDiff.ObjectType.ROLE
-                        && difference.kind() != AccessDiff.Kind.MORE) {
-                    role(config, list, difference.id(), simulation, blockers);
-                } else if (difference.what() == AccessDiff.ObjectType.TOKEN
-                        && difference.kind() == AccessDiff.Kind.OTHERWISE
-                        && unseparated.isPresent()
-                        && !ListedPermissions.of(list, Principal.token(difference.id()))
-                                .isEmpty()) {
-                    simulation.separate(unseparated.get());
-                } else {
-                    blockers.add(
-                            "%s %s requires a manual change: %s"
-                                    .formatted(difference.what().label(), difference.id(), describe(difference)),
-                            removalCommand(config, difference)
-                                    .map("if this is not intended, run: "::concat)
-                                    .orElse("change %s %s to match the access list"
-                                            .formatted(difference.what().label(), difference.id())),
-                            "approve intended changes by updating the access list: holdfast access export");
-                }
-            }
-        }
+        differences.stream()
+                .filter(difference -> difference.what() != AccessDiff.ObjectType.ACL)
+                .forEach(difference -> planObject(config, list, difference, simulation, blockers));
         // An entry may refer to a role that this same fix creates.
         UserConfig withRoles = simulation.after();
         Map<EntryKey, AclEntry> wanted = new LinkedHashMap<>();
@@ -188,6 +162,38 @@ public final class ApprovedList implements AccessCheck {
         extra.forEach(grant -> notes.add("%s will be removed: the access list does not grant it to %s"
                 .formatted(grant.description(), grant.subject())));
         return simulation.toRemedy(access, notes).ending(Losses.of(access, after));
+    }
+
+    /** Plans the change to a user, group, token or role, or records why it is manual. */
+    private static void planObject(
+            UserConfig config,
+            AccessList list,
+            Difference difference,
+            PermissionSimulation simulation,
+            FixBlockers blockers) {
+        Optional<Token> unseparated = config.token(difference.id()).filter(token -> !token.separated());
+        if (difference.what() == AccessDiff.ObjectType.ROLE && TemporaryRole.isOne(difference.id())) {
+            blockers.add(
+                    "role %s belongs to a temporary grant, which the fix neither ends nor recreates"
+                            .formatted(difference.id()),
+                    "wait until the grant has ended, and keep its role out of the access list");
+        } else if (difference.what() == AccessDiff.ObjectType.ROLE && difference.kind() != AccessDiff.Kind.MORE) {
+            role(config, list, difference.id(), simulation, blockers);
+        } else if (difference.what() == AccessDiff.ObjectType.TOKEN
+                && difference.kind() == AccessDiff.Kind.OTHERWISE
+                && unseparated.isPresent()
+                && !ListedPermissions.of(list, Principal.token(difference.id())).isEmpty()) {
+            simulation.separate(unseparated.get());
+        } else {
+            blockers.add(
+                    "%s %s requires a manual change: %s"
+                            .formatted(difference.what().label(), difference.id(), describe(difference)),
+                    removalCommand(config, difference)
+                            .map("if this is not intended, run: "::concat)
+                            .orElse("change %s %s to match the access list"
+                                    .formatted(difference.what().label(), difference.id())),
+                    "approve intended changes by updating the access list: holdfast access export");
+        }
     }
 
     private record EntryKey(String path, Principal subject, String role) {}

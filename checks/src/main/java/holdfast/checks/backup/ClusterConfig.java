@@ -81,7 +81,11 @@ public final class ClusterConfig implements Check.OfNode<ClusterConfig.Facts> {
         if (copies.last().isEmpty()) {
             return withoutBackup(facts, policy);
         }
-        ConfigBackups.ConfigBackup last = copies.last().get();
+        return withBackup(facts, policy, copies.last().get());
+    }
+
+    private Verdict withBackup(Facts facts, Policy policy, ConfigBackups.ConfigBackup last) {
+        ConfigBackups copies = facts.copies();
         Duration age = Duration.between(last.made(), facts.now());
         String where = Clean.line(last.to(), 200);
         if (!last.damage().isEmpty()) {

@@ -141,15 +141,14 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
                         "cannot determine whether the backups on %s are encrypted: %s",
                         unlisted.get(),
                         Clean.line(unreachable.getOrDefault(unlisted.get(), "the backups could not be listed"), 300))
-                : pass(
-                                "the backups on %s are encrypted, and each key has a master key or is listed in backup.kept_keys",
-                                String.join(
-                                        ", ",
-                                        offSite.stream().map(Storage::name).toList()))
-                        .evidence(
-                                "off-site storages with an encryption key",
-                                offSite.stream().map(Storage::name).toList(),
-                                "/etc/pve/storage.cfg");
+                : passed(offSite.stream().map(Storage::name).toList());
+    }
+
+    private static Verdict passed(List<String> offSite) {
+        return pass(
+                        "the backups on %s are encrypted, and each key has a master key or is listed in backup.kept_keys",
+                        String.join(", ", offSite))
+                .evidence("off-site storages with an encryption key", offSite, "/etc/pve/storage.cfg");
     }
 
     private static Verdict unresolved(Storage storage) {

@@ -158,12 +158,17 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
             return notApplicable("no guest is older than %s", Plural.count(days, "day"))
                     .exempting("backup.guests_without", exempted);
         }
+        return passed(all, lacking, days).exempting("backup.guests_without", exempted);
+    }
+
+    private static Verdict.Pass passed(List<Coverage> all, List<Coverage> lacking, int days) {
         List<String> excluded = all.stream()
                 .flatMap(one -> one.excluded().stream().map(disk -> one.guest().serviceId() + " " + disk.disk()))
                 .toList();
+        int count = all.size() - lacking.size();
         return pass(
                         "%s from the last %s on another machine%s%s",
-                        covered == 1 ? "the guest has a backup" : "all %d guests have a backup".formatted(covered),
+                        count == 1 ? "the guest has a backup" : "all %d guests have a backup".formatted(count),
                         Plural.count(days, "day"),
                         lacking.isEmpty() ? "" : "; new guests that do not need one yet: %d".formatted(lacking.size()),
                         excluded.isEmpty()
@@ -175,8 +180,7 @@ public final class Guests implements Check.OfCluster<Guests.Facts> {
                                 .filter(one -> !lacking.contains(one))
                                 .map(one -> one.guest().serviceId())
                                 .toList(),
-                        "pvesm list STORAGE --content backup")
-                .exempting("backup.guests_without", exempted);
+                        "pvesm list STORAGE --content backup");
     }
 
     /** Whether the guest was created after {@code oldest}, or after the backups were listed. */

@@ -69,15 +69,7 @@ final class DisableOpenRules {
                 .reach(facts.configured());
         List<Rule> inCluster = new ArrayList<>();
         List<Rule> inHost = new ArrayList<>();
-        for (OpenPort openPort : openPorts) {
-            if (openPort.through().isPresent()) {
-                throw new Refusal(
-                        "a NAT rule redirects port %d to this service, and holdfast does not edit NAT rules"
-                                .formatted(openPort.through().get()),
-                        "limit this rule to approved source addresses, or remove it: "
-                                + Clean.line(openPort.rule().orElse("see holdfast firewall can"), 200));
-            }
-        }
+        refuseRedirects(openPorts);
         for (int port : new TreeSet<>(
                 openPorts.stream().map(openPort -> openPort.port()).toList())) {
             boolean tcp = openPorts.stream()
@@ -135,9 +127,17 @@ final class DisableOpenRules {
                                 .distinct()
                                 .toList()))
                 .given(ManagementClients.ending(callers, callers.reach(facts.configured())));
+        steps = withSourceAdvice(
+                steps,
+                Stream.concat(inHost.stream(), inCluster.stream()).distinct().toList());
+        return additions.isEmpty() && inCluster.isEmpty() ? steps : steps.needing(Remedy.Need.EVERY_MEMBER);
+    }
+
+    /** A rule with a source may be intended, so the advice first says how to keep it. */
+    private static Remedy.Steps withSourceAdvice(Remedy.Steps planned, List<Rule> disabled) {
+        Remedy.Steps steps = planned;
         List<String> advice = new ArrayList<>();
-        for (Rule rule :
-                Stream.concat(inHost.stream(), inCluster.stream()).distinct().toList()) {
+        for (Rule rule : disabled) {
             if (rule.parameter("source").isPresent()) {
                 advice.add(
                         "%s allows this access: if that is intended, add its source to firewall.admin_networks and skip the steps below"
@@ -148,8 +148,19 @@ final class DisableOpenRules {
             }
         }
         advice.addAll(steps.advice());
-        steps = steps.advising(advice);
-        return additions.isEmpty() && inCluster.isEmpty() ? steps : steps.needing(Remedy.Need.EVERY_MEMBER);
+        return steps.advising(advice);
+    }
+
+    private static void refuseRedirects(List<OpenPort> openPorts) throws Refusal {
+        for (OpenPort openPort : openPorts) {
+            if (openPort.through().isPresent()) {
+                throw new Refusal(
+                        "a NAT rule redirects port %d to this service, and holdfast does not edit NAT rules"
+                                .formatted(openPort.through().get()),
+                        "limit this rule to approved source addresses, or remove it: "
+                                + Clean.line(openPort.rule().orElse("see holdfast firewall can"), 200));
+            }
+        }
     }
 
     private static List<String> texts(List<Rule> rules) {

@@ -146,17 +146,12 @@ final class EnableFirewall {
 
     private Remedy.Steps steps() throws Refusal {
         boolean on = facts.isClusterEnabled();
-        boolean hostOff = host.number("enable").orElse(1L) == 0;
+        boolean hostOff = isHostDisabled();
         InputPolicy wanted = policy.firewall().inputPolicy();
         boolean tooWeak = Enabled.weaker(facts.configured(), wanted);
         InputPolicy targetPolicy = tooWeak ? wanted : facts.configured();
         refuseBypass();
-        if (facts.traffic() instanceof Reading.Unknown<Traffic>(var why)) {
-            throw new Refusal(
-                    "the established connections could not be listed: " + why,
-                    "check that this works on the node: ss -tn state established");
-        }
-        Traffic traffic = value(facts.traffic());
+        Traffic traffic = traffic();
         // Where the firewall filters already, a closed port stays closed.
         boolean filters = on
                 && !hostOff
@@ -181,38 +176,7 @@ final class EnableFirewall {
                 traffic, services.map(ServiceRules::undecidedPorts).orElse(Set.of()));
         refuseOutputPolicy();
 
-        List<Change> changes = new ArrayList<>();
-        // If the firewall is already enabled, a change to cluster.fw takes effect within ten seconds.
-        boolean live = facts.clusterLive();
-        if (!additions.isEmpty()) {
-            changes.add(new Change.EditFile(CLUSTER_FILE, new AddManagement(additions), live));
-        }
-        if (!rules.isEmpty()) {
-            changes.add(new Change.EditFile(CLUSTER_FILE, new AddRules(Kind.CLUSTER, rules), live));
-        }
-        if (!hostRules.isEmpty()) {
-            changes.add(new Change.EditFile(hostFile(membership), new AddRules(Kind.HOST, hostRules), live));
-        }
-        boolean ignoredEnable = !on && !live && ignoredOption("enable");
-        if (ignoredEnable) {
-            // Rewrite the value in valid syntax, so that validation does not fail on a line that is about to be
-            // replaced.
-            changes.add(new Change.EditFile(CLUSTER_FILE, new SetOption(Kind.CLUSTER, "enable", "0"), false));
-        }
-        if (tooWeak || (!live && ignoredOption("policy_in"))) {
-            changes.add(new Change.EditFile(
-                    CLUSTER_FILE, new SetOption(Kind.CLUSTER, "policy_in", targetPolicy.name()), live));
-        }
-        if (hostOff) {
-            changes.add(new Change.EditFile(hostFile(membership), new SetOption(Kind.HOST, "enable", "1"), true));
-        }
-        if (!on) {
-            changes.add(new Change.EditFile(CLUSTER_FILE, new SetOption(Kind.CLUSTER, "enable", "1"), true)
-                    .manual(
-                            nftables
-                                    ? "keep a console open, because nftables has no trial mode: %s 1".formatted(ENABLE)
-                                    : TRIAL));
-        }
+        List<Change> changes = edits(additions, rules, hostRules, targetPolicy);
         dryRun(changes);
         if (!changes.isEmpty()) {
             changes.add(COMPILES);
@@ -255,6 +219,59 @@ final class EnableFirewall {
                         KnownClient.QUERY,
                         "the firewall would block the services of " + nodeName(membership),
                         new ForClients(facts, policy)));
+    }
+
+    private Traffic traffic() throws Refusal {
+        if (facts.traffic() instanceof Reading.Unknown<Traffic>(var why)) {
+            throw new Refusal(
+                    "the established connections could not be listed: " + why,
+                    "check that this works on the node: ss -tn state established");
+        }
+        return value(facts.traffic());
+    }
+
+    private boolean isHostDisabled() {
+        return host.number("enable").orElse(1L) == 0;
+    }
+
+    /** Returns the edits of the firewall's files. Enabling it comes last. */
+    private List<Change> edits(
+            List<Entry> additions, List<String> rules, List<String> hostRules, InputPolicy targetPolicy)
+            throws Refusal {
+        boolean on = facts.isClusterEnabled();
+        List<Change> changes = new ArrayList<>();
+        // If the firewall is already enabled, a change to cluster.fw takes effect within ten seconds.
+        boolean live = facts.clusterLive();
+        if (!additions.isEmpty()) {
+            changes.add(new Change.EditFile(CLUSTER_FILE, new AddManagement(additions), live));
+        }
+        if (!rules.isEmpty()) {
+            changes.add(new Change.EditFile(CLUSTER_FILE, new AddRules(Kind.CLUSTER, rules), live));
+        }
+        if (!hostRules.isEmpty()) {
+            changes.add(new Change.EditFile(hostFile(membership), new AddRules(Kind.HOST, hostRules), live));
+        }
+        boolean ignoredEnable = !on && !live && ignoredOption("enable");
+        if (ignoredEnable) {
+            // Rewrite the value in valid syntax, so that validation does not fail on a line that is about to be
+            // replaced.
+            changes.add(new Change.EditFile(CLUSTER_FILE, new SetOption(Kind.CLUSTER, "enable", "0"), false));
+        }
+        if (targetPolicy != facts.configured() || (!live && ignoredOption("policy_in"))) {
+            changes.add(new Change.EditFile(
+                    CLUSTER_FILE, new SetOption(Kind.CLUSTER, "policy_in", targetPolicy.name()), live));
+        }
+        if (isHostDisabled()) {
+            changes.add(new Change.EditFile(hostFile(membership), new SetOption(Kind.HOST, "enable", "1"), true));
+        }
+        if (!on) {
+            changes.add(new Change.EditFile(CLUSTER_FILE, new SetOption(Kind.CLUSTER, "enable", "1"), true)
+                    .manual(
+                            nftables
+                                    ? "keep a console open, because nftables has no trial mode: %s 1".formatted(ENABLE)
+                                    : TRIAL));
+        }
+        return changes;
     }
 
     /** A record, so that equal facts give equal remedies. */

@@ -128,22 +128,24 @@ public final class AuthFailures implements Check.OfCluster<AuthFailures.Facts> {
                             "block brute-force attempts: see host.brute-force");
         }
         return unread.isEmpty()
-                ? pass(
-                                "%s per address or user in the last 24 hours (limit: %d)",
-                                all.isEmpty()
-                                        ? "no failed logins"
-                                        : "at most %s"
-                                                .formatted(Plural.count(
-                                                        all.stream()
-                                                                .mapToLong(Group::count)
-                                                                .max()
-                                                                .orElse(0),
-                                                        "failed login")),
-                                limit)
-                        .evidence(
-                                "no address or user with more than %d failed logins".formatted(limit),
-                                FailedLogins.SOURCE)
+                ? passed(all, limit)
                 : unknown("the failed logins could not be read on every member: %s", unread.getFirst());
+    }
+
+    private static Verdict passed(List<Group> all, int limit) {
+        return pass(
+                        "%s per address or user in the last 24 hours (limit: %d)",
+                        all.isEmpty()
+                                ? "no failed logins"
+                                : "at most %s"
+                                        .formatted(Plural.count(
+                                                all.stream()
+                                                        .mapToLong(Group::count)
+                                                        .max()
+                                                        .orElse(0),
+                                                "failed login")),
+                        limit)
+                .evidence("no address or user with more than %d failed logins".formatted(limit), FailedLogins.SOURCE);
     }
 
     private static String describe(String member, Breach breach) {

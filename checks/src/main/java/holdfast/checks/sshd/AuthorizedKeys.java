@@ -334,29 +334,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .distinct()
                 .toList();
         if (!needDecision.isEmpty()) {
-            return failingKeys.stream()
-                            .anyMatch(failing ->
-                                    !failing.isRemovable() && failing.kind().equals(WEAK))
-                    ? refused(
-                            "a weak key may still be needed until it has been replaced",
-                            "have the key's owner generate a new key: ssh-keygen -t ed25519",
-                            "replace the weak key with the new one, and add the new one to sshd.authorized_keys in the policy")
-                    : refused(
-                            "holdfast cannot determine which of these keys are legitimate",
-                            "list the legitimate keys in the policy: sshd: { authorized_keys: [%s] }"
-                                    .formatted(Stream.concat(listed.stream(), needDecision.stream())
-                                            .map("'%s'"::formatted)
-                                            .collect(Collectors.joining(", "))),
-                            "then remove the other keys from "
-                                    + Clean.line(
-                                            String.join(
-                                                    ", ",
-                                                    failingKeys.stream()
-                                                            .map(one ->
-                                                                    one.file().path())
-                                                            .distinct()
-                                                            .toList()),
-                                            400));
+            return undecided(failingKeys, listed, needDecision);
         }
         Map<KeyFile, List<FailingKey>> byFile = failingKeys.stream()
                 .collect(Collectors.groupingBy(FailingKey::file, LinkedHashMap::new, Collectors.toList()));
@@ -411,5 +389,30 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         Remedy.Steps steps =
                 Remedy.steps(changes.toArray(Change[]::new)).guarded().needing(Remedy.Need.BREAK_GLASS);
         return byFile.keySet().stream().anyMatch(KeyFile::isShared) ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps;
+    }
+
+    private static Remedy undecided(List<FailingKey> failingKeys, List<String> listed, List<String> needDecision) {
+        return failingKeys.stream()
+                        .anyMatch(failing ->
+                                !failing.isRemovable() && failing.kind().equals(WEAK))
+                ? refused(
+                        "a weak key may still be needed until it has been replaced",
+                        "have the key's owner generate a new key: ssh-keygen -t ed25519",
+                        "replace the weak key with the new one, and add the new one to sshd.authorized_keys in the policy")
+                : refused(
+                        "holdfast cannot determine which of these keys are legitimate",
+                        "list the legitimate keys in the policy: sshd: { authorized_keys: [%s] }"
+                                .formatted(Stream.concat(listed.stream(), needDecision.stream())
+                                        .map("'%s'"::formatted)
+                                        .collect(Collectors.joining(", "))),
+                        "then remove the other keys from "
+                                + Clean.line(
+                                        String.join(
+                                                ", ",
+                                                failingKeys.stream()
+                                                        .map(one -> one.file().path())
+                                                        .distinct()
+                                                        .toList()),
+                                        400));
     }
 }

@@ -270,36 +270,7 @@ record Sshd(
                 return Reading.unknown("invalid source address in the sshd probe output: %s", entry);
             }
         }
-        List<String> rootGroups = sections.section("root-groups")
-                .map(section -> List.of(section.text().strip().split("\\s+")))
-                .orElse(List.of("root"));
-        String here =
-                sections.section("local").map(section -> section.text().strip()).orElse("");
-        List<Caller> callers = new ArrayList<>();
-        sections.all().forEach((name, section) -> {
-            String[] description = name.split(" ");
-            if (description.length < 3 || !description[0].equals("ask")) {
-                return;
-            }
-            Map<String, String> settings = Settings.parse(settingsText(sections, section.text()));
-            String to = description.length < 4 || description[3].equals(here)
-                    ? ""
-                    : description[3].replaceFirst("/(\\d+)$", " port $1");
-            if (match) {
-                Kind kind = Objects.requireNonNull(addresses.get(description[2]), "settings for an unlisted address");
-                callers.add(new Caller(description[1], description[2], to, kind, settings, rootGroups));
-            } else {
-                // Without Match blocks, the settings for one connection apply to all.
-                addresses.forEach((address, kind) -> {
-                    callers.add(new Caller("root", address, "", kind, settings, rootGroups));
-                    callers.add(new Caller("nobody", address, "", kind, settings, rootGroups));
-                });
-            }
-        });
-        List<String> order = List.copyOf(addresses.keySet());
-        callers.sort(Comparator.comparing(Caller::user)
-                .thenComparingInt(caller -> order.indexOf(caller.address()))
-                .thenComparing(Caller::to));
+        List<Caller> callers = callers(sections, addresses, match);
         if (callers.isEmpty()) {
             return Reading.unknown("sshd reported no settings");
         }
@@ -333,6 +304,41 @@ record Sshd(
                         .isPresent(),
                 new LoginUsed("", false),
                 keys.apply(sections)));
+    }
+
+    /** Returns the settings for each kind of connection, in a stable order. */
+    private static List<Caller> callers(Sections sections, Map<String, Kind> addresses, boolean match) {
+        List<String> rootGroups = sections.section("root-groups")
+                .map(section -> List.of(section.text().strip().split("\\s+")))
+                .orElse(List.of("root"));
+        String here =
+                sections.section("local").map(section -> section.text().strip()).orElse("");
+        List<Caller> callers = new ArrayList<>();
+        sections.all().forEach((name, section) -> {
+            String[] description = name.split(" ");
+            if (description.length < 3 || !description[0].equals("ask")) {
+                return;
+            }
+            Map<String, String> settings = Settings.parse(settingsText(sections, section.text()));
+            String to = description.length < 4 || description[3].equals(here)
+                    ? ""
+                    : description[3].replaceFirst("/(\\d+)$", " port $1");
+            if (match) {
+                Kind kind = Objects.requireNonNull(addresses.get(description[2]), "settings for an unlisted address");
+                callers.add(new Caller(description[1], description[2], to, kind, settings, rootGroups));
+            } else {
+                // Without Match blocks, the settings for one connection apply to all.
+                addresses.forEach((address, kind) -> {
+                    callers.add(new Caller("root", address, "", kind, settings, rootGroups));
+                    callers.add(new Caller("nobody", address, "", kind, settings, rootGroups));
+                });
+            }
+        });
+        List<String> order = List.copyOf(addresses.keySet());
+        callers.sort(Comparator.comparing(Caller::user)
+                .thenComparingInt(caller -> order.indexOf(caller.address()))
+                .thenComparing(Caller::to));
+        return callers;
     }
 
     /** Connections that no Match block distinguishes share one section, and the others refer to it. */

@@ -88,41 +88,45 @@ public final class ApproveCommand implements Callable<Integer> {
             }
             Optional<Instant> until = Optional.ofNullable(valid).map(environment.now()::plus);
             archive.store().approve(run.id(), name, why, environment.now(), until);
-            Counts counts = run.counts();
-            terminal.out()
-                    .println("approved run %s (started %s) by %s: %s"
-                            .formatted(
-                                    run.id(),
-                                    run.startedAt().truncatedTo(ChronoUnit.SECONDS),
-                                    Clean.line(name, 80),
-                                    Clean.line(why, 300)));
-            until.ifPresent(end -> terminal.out()
-                    .println("  access.review fails from %s on".formatted(end.truncatedTo(ChronoUnit.SECONDS))));
-            String fullSeries = RunOptions.fullSeriesOf(run.context().series());
-            boolean partial = !fullSeries.equals(run.context().series());
-            terminal.out().println("  " + Clean.line(run.context().series(), 300));
-            terminal.out()
-                    .println("  %s; %d passed, %d failed, %d unknown, %d waived"
-                            .formatted(
-                                    Plural.count(counts.nodes(), "node"),
-                                    counts.of(Finding.Status.PASS),
-                                    counts.of(Finding.Status.FAIL),
-                                    counts.of(Finding.Status.UNKNOWN),
-                                    counts.of(Finding.Status.WAIVED)));
-            terminal.out()
-                    .println(
-                            partial
-                                    ? "  partial scan (%s): only scans with the same selection are compared with it"
-                                            .formatted(Clean.line(
-                                                    run.context()
-                                                            .series()
-                                                            .substring(fullSeries.length())
-                                                            .strip(),
-                                                    200))
-                                    : "  use --since approved to compare later scans with this run");
+            show(run, name, until);
             return 0;
         } catch (StoreException e) {
             throw new UsageError(e.why());
         }
+    }
+
+    private void show(Run run, String name, Optional<Instant> until) {
+        Counts counts = run.counts();
+        terminal.out()
+                .println("approved run %s (started %s) by %s: %s"
+                        .formatted(
+                                run.id(),
+                                run.startedAt().truncatedTo(ChronoUnit.SECONDS),
+                                Clean.line(name, 80),
+                                Clean.line(why, 300)));
+        until.ifPresent(end -> terminal.out()
+                .println("  access.review fails from %s on".formatted(end.truncatedTo(ChronoUnit.SECONDS))));
+        String fullSeries = RunOptions.fullSeriesOf(run.context().series());
+        boolean partial = !fullSeries.equals(run.context().series());
+        terminal.out().println("  " + Clean.line(run.context().series(), 300));
+        terminal.out()
+                .println("  %s; %d passed, %d failed, %d unknown, %d waived"
+                        .formatted(
+                                Plural.count(counts.nodes(), "node"),
+                                counts.of(Finding.Status.PASS),
+                                counts.of(Finding.Status.FAIL),
+                                counts.of(Finding.Status.UNKNOWN),
+                                counts.of(Finding.Status.WAIVED)));
+        terminal.out()
+                .println(
+                        partial
+                                ? "  partial scan (%s): only scans with the same selection are compared with it"
+                                        .formatted(Clean.line(
+                                                run.context()
+                                                        .series()
+                                                        .substring(fullSeries.length())
+                                                        .strip(),
+                                                200))
+                                : "  use --since approved to compare later scans with this run");
     }
 }

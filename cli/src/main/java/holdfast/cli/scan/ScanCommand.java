@@ -199,26 +199,8 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             Run run = scanned.run();
             Optional<Drift> drift = reference.map(found -> Drift.between(found.run(), run, found.what()));
             // Look up the last run before this one is stored.
-            Optional<Drift> compared = drift.or(() ->
-                    Stream.concat(files.stream().map(RunOptions.ReportFile::format), options.printed().stream())
-                                    .anyMatch(format -> format != ReportFormat.JSON)
-                            ? archive.runs()
-                                    .lastOf(context.series())
-                                    .map(last -> shard.isEmpty() ? last : last.only(hosts))
-                                    .map(last -> Drift.between(last.run(), run, last.what()))
-                            : Optional.empty());
-            ShardedRun.StoreResult stored;
-            if (shard.isPresent()) {
-                stored = archive.shards()
-                        .storeShard(
-                                shards.round(shard.get(), context.series()),
-                                shard.get(),
-                                run,
-                                ShardOptions.checks(registry));
-            } else {
-                archive.save(run, Optional.empty());
-                stored = new ShardedRun.StoreResult(Optional.of(run), Optional.empty());
-            }
+            Optional<Drift> compared = drift.or(() -> sinceLastRun(archive, run, files, shard.map(part -> hosts)));
+            ShardedRun.StoreResult stored = store(archive, run, shard, registry);
             archive.saveApiUsage(scanned.uses());
             Function<ReportFormat, ReportModel> reported = format -> options.heading.on(
                     ReportData.of(registry, archive, run, format == ReportFormat.JSON ? drift : compared, format)
@@ -252,6 +234,35 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                     .allMatch(assessment -> assessment.unassessed().isEmpty());
             return notified && isAssessed && !archive.broken() ? code : Math.max(code, 3);
         }
+    }
+
+    private ShardedRun.StoreResult store(Archive archive, Run run, Optional<Shard> shard, CheckRegistry registry) {
+        if (shard.isPresent()) {
+            return archive.shards()
+                    .storeShard(
+                            shards.round(shard.get(), run.context().series()),
+                            shard.get(),
+                            run,
+                            ShardOptions.checks(registry));
+        }
+        archive.save(run, Optional.empty());
+        return new ShardedRun.StoreResult(Optional.of(run), Optional.empty());
+    }
+
+    /**
+     * Returns the changes since the last run, if a report shows them.
+     *
+     * @param ofShard the hosts, if the run is a shard
+     */
+    private Optional<Drift> sinceLastRun(
+            Archive archive, Run run, List<RunOptions.ReportFile> files, Optional<List<Host>> ofShard) {
+        return Stream.concat(files.stream().map(RunOptions.ReportFile::format), options.printed().stream())
+                        .anyMatch(format -> format != ReportFormat.JSON)
+                ? archive.runs()
+                        .lastOf(run.context().series())
+                        .map(last -> ofShard.map(last::only).orElse(last))
+                        .map(last -> Drift.between(last.run(), run, last.what()))
+                : Optional.empty();
     }
 
     /** The run, the API usage of its clusters, and the members that it left out. */
