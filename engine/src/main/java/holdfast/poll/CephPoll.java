@@ -81,7 +81,7 @@ public final class CephPoll {
     }
 
     private static Optional<MemberLoad> load(QuorumRun.ClusterQuorum result, int id) {
-        return result.cluster().loads().get(id).toOptional();
+        return Optional.ofNullable(result.cluster().loads().get(id)).flatMap(Reading::toOptional);
     }
 
     /**

@@ -296,6 +296,9 @@ public final class ChronyFix {
     }
 
     private boolean isSynchronized() {
-        return facts.statuses().get("chrony").matches(TimeState.DaemonStatus::isSynchronized);
+        return Optional.ofNullable(facts.statuses().get("chrony"))
+                .flatMap(Reading::toOptional)
+                .filter(TimeState.DaemonStatus::isSynchronized)
+                .isPresent();
     }
 }
