@@ -2,6 +2,7 @@ package holdfast.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.probe.SourceReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -87,7 +88,9 @@ final class PerlScriptsTest {
         // keys.pl continues effective.pl, so it is sent after it.
         String before = script.endsWith("sshd/keys.pl") ? read(script.resolveSibling("effective.pl")) : "";
         String rows = script.endsWith("rows.pl") || !read(script).contains("subject(") ? "" : read(ROWS);
-        String text = read(COMMON) + read(FILES) + rows + before + "#line 1 \"" + script + "\"\n" + read(script);
+        String readers = script.getParent().endsWith("readers") ? "" : SourceReader.code(SourceReader.values());
+        String text =
+                read(COMMON) + read(FILES) + readers + rows + before + "#line 1 \"" + script + "\"\n" + read(script);
         return Files.writeString(directory.resolve(assembledName(script)), text).toString();
     }
 

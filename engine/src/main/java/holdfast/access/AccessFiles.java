@@ -5,6 +5,7 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
+import holdfast.probe.SourceReader;
 import holdfast.proxmox.ClusterFiles;
 import holdfast.proxmox.Guest;
 import java.time.Duration;
@@ -75,7 +76,9 @@ public record AccessFiles(
     public static final Probe<AccessFiles> PROBE = Probe.any(
             "access.files",
             Perl.command(
-                    ClusterFiles.COMMON + ScriptFile.beside(AccessFiles.class, "files.pl"),
+                    ClusterFiles.COMMON
+                            + SourceReader.code(SourceReader.DATACENTER)
+                            + ScriptFile.beside(AccessFiles.class, "files.pl"),
                     String.join(" ", Realm.COLLECTED_OPTIONS),
                     String.join(" ", Realm.TYPES)),
             Duration.ofSeconds(8),

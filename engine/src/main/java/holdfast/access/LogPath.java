@@ -6,6 +6,7 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
+import holdfast.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,8 @@ public record LogPath(Map<String, List<String>> rows, String login, boolean disc
     public static final Probe<LogPath> PROBE = ExpectedLines.of(
             Probe.command(
                     NAME,
-                    Perl.command(ScriptFile.beside(LogPath.class, "log-path.pl")),
+                    Perl.command(SourceReader.code(SourceReader.SYSTEMD_SETTINGS)
+                            + ScriptFile.beside(LogPath.class, "log-path.pl")),
                     Duration.ofSeconds(20),
                     output -> parse(Sections.parse(output.stdout()).finished())),
             NAME,

@@ -1,26 +1,9 @@
 # Reads whether logins and API requests are recorded, and where. No log line leaves the node. Requires sections.pl.
-sub entries {
-    my ($directory) = @_;
-    return unless -d $directory;
-    opendir(my $all, $directory) or give_up("$directory: $!");
-    return grep { !/^[.]/ } readdir $all;
-}
 
-# Returns journald's settings, and the file of each. A file hides those of the same name in the directories before it.
+# Returns journald's settings, and the file of each.
 sub settings {
-    my (%drop_in, %setting, $base);
-    for my $directory ("/usr/lib/systemd", "/usr/local/lib/systemd", "/run/systemd", "/etc/systemd") {
-        $base = "$directory/journald.conf" if -e "$directory/journald.conf";
-        $drop_in{$_} = "$directory/journald.conf.d/$_" for grep { /[.]conf$/ } entries("$directory/journald.conf.d");
-    }
-    for my $file ($base // (), @drop_in{sort keys %drop_in}) {
-        my %own = join("\n", needed($file) =~ /^\s*\[Journal\](.*?)(?=^\s*\[|\z)/msg) =~ /^[ \t]*(\w+)[ \t]*=(.*)/mg;
-        $setting{$_} = [$own{$_} =~ s/\s//gr, $file =~ s/\s/?/gr] for keys %own;
-    }
-    for my $option (split " ", needed("/proc/cmdline")) {
-        my ($key, $value) = $option =~ /^systemd[.]journald[.]([\w-]+)(?:=(\S+))?$/ or next;
-        $setting{join "", map { ucfirst } split /[_-]/, $key} = [$value // "yes", "/proc/cmdline"];
-    }
+    my %setting = map { $_->[0] => [$_->[5] =~ s/\s//gr, $_->[2] =~ s/\s/?/gr] }
+        grep { defined $_->[0] } systemd_settings("/etc/systemd/journald.conf", "Journal");
     # Up to release 12, Debian builds journald with another default.
     $setting{ForwardToSyslog} = [needed("/etc/debian_version") =~ /^1[012]\b/ ? "yes" : "no", "default"]
         if ($setting{ForwardToSyslog}[0] // "") eq "";
@@ -72,7 +55,7 @@ push @lines, (map { "journal-memory $_" } memory("/var/log/journal")),
 section("state", join "\n", @lines);
 
 my ($proxy) = -e $access ? () : needed("/run/pveproxy/pveproxy.pid") =~ /^(\d+)/;
-my $deleted = $proxy && grep { (readlink("/proc/$proxy/fd/$_") // "") eq "$access (deleted)" } entries("/proc/$proxy/fd");
+my $deleted = $proxy && grep { (readlink("/proc/$proxy/fd/$_") // "") eq "$access (deleted)" } names_in("/proc/$proxy/fd");
 section("access-log", $deleted || (-e $access && !-f $access) ? "discarded" : "kept");
 section("login", own_login());
 section("finished");

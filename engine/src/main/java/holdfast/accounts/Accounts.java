@@ -7,6 +7,7 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
+import holdfast.probe.SourceReader;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -32,8 +33,9 @@ public record Accounts(
         List<String> nologin,
         SudoRules sudo) {
 
-    private static final String SCRIPT =
-            ScriptFile.beside(Accounts.class, "pam.pl") + ScriptFile.beside(Accounts.class, "accounts.pl");
+    private static final String SCRIPT = SourceReader.code(SourceReader.ACCOUNT_FILES, SourceReader.PAM)
+            + ScriptFile.beside(Accounts.class, "pam.pl")
+            + ScriptFile.beside(Accounts.class, "accounts.pl");
 
     /**
      * A PAM module that may refuse a user.

@@ -6,6 +6,7 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
+import holdfast.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
  */
 public record SudoRules(Set<String> listed, List<Rule> rules) {
 
-    private static final String SCRIPT = ScriptFile.beside(SudoRules.class, "sudo.pl");
+    private static final String SCRIPT =
+            SourceReader.code(SourceReader.SUDOERS) + ScriptFile.beside(SudoRules.class, "sudo.pl");
     private static final String HARMLESS = ScriptFile.beside(SudoRules.class, "harmless-commands.txt");
 
     private static final CacheMode DAILY =

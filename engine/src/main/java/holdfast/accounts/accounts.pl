@@ -26,17 +26,17 @@ for (split /\n/, $groups) {
     $powers{$_}{$group} = 1 for split(/,/, $members // ""), grep { (split /:/, $rows{$_})[3] eq $gid } keys %rows;
 }
 
-my %shadow = map { my @fields = split /:/, $_, -1; ($fields[0] => \@fields) } split /\n/, slurp("/etc/shadow") // give_up("/etc/shadow: $!");
+my %shadow = by_account(account_entries("/etc/shadow"));
 my %hashes;
-push @{$hashes{$shadow{$_}[1]}}, $_ for grep { ($shadow{$_}[1] // "") =~ /^[^!*]../ } sort keys %shadow;
+push @{$hashes{$shadow{$_}[2]}}, $_ for grep { ($shadow{$_}[2] // "") =~ /^[^!*]../ } sort keys %shadow;
 my $today = int(time / 86400);
-my %range = (slurp("/etc/login.defs") // "") =~ /^UID_(MIN|MAX)\s+(\d+)/mg;
+my ($first_uid, $last_uid) = (login_number("UID_MIN", 1000), login_number("UID_MAX", 60_000));
 my @lines;
 for my $user (sort keys %rows) {
     my (undef, $password, $uid, undef, undef, undef, $shell) = split /:/, $rows{$user}, -1;
     $shell = "/bin/sh" if ($shell // "") eq "";
     my $opens = -x $shell && $shell !~ m{/(?:nologin|false|sync)$} ? 1 : 0;
-    my (undef, $hash, $changed, undef, $lasts, undef, undef, $expires) = map { $_ // "" } @{$shadow{$user} // []};
+    my (undef, undef, $hash, $changed, undef, $lasts, undef, undef, $expires) = map { $_ // "" } @{$shadow{$user} // []};
     # The password of an account that is stored elsewhere is unknown.
     $password = $hash if $shadow{$user};
     my $kind = !$shadow{$user} && $password =~ /^[x*]$/ ? "unknown" : $password eq "" ? "empty" : $password =~ /^!/ ? "locked" : $password =~ /^\*/ ? "none" : "set";
@@ -46,7 +46,7 @@ for my $user (sort keys %rows) {
     my $old = ($changed // "") eq "0" || (($changed // "") =~ /^\d+$/ && ($lasts // "") =~ /^\d+$/ && $today - $changed > $lasts) ? 1 : 0;
     # Warnings precede the groups.
     my $member = $queried{$user} ? (split /\n/, (output("id", "-Gn", "--", $user))[0])[-1] // "" : "";
-    my $system = !$opens || $uid < ($range{MIN} // 1000) || $uid > ($range{MAX} // 60000) ? 1 : 0;
+    my $system = !$opens || $uid < $first_uid || $uid > $last_uid ? 1 : 0;
     push @lines, join "\t", $user, $uid, $opens ? $shell : "", $kind, $over, $old, $system, "@same", join(" ", sort keys %{$powers{$user} // {}}), $member, ($expires // "") eq "" ? -1 : $expires;
     last if @lines > 500;
 }

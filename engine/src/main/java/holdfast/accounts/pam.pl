@@ -3,17 +3,17 @@
 # "SERVICE TYPE MODULE" for each PAM module that can refuse a user and is not part of Debian's default configuration.
 sub pam_modules {
     my ($service, $file, $only, $depth) = @_;
-    my $text = $depth < 8 ? slurp($file =~ m{^/} ? $file : "/etc/pam.d/$file") : undef;
-    return $depth ? "$service account $file" : $file eq "other" ? () : pam_modules($service, "other", "", 0) if !defined $text;
+    my $path = $depth < 8 ? pam_file($file) : undef;
+    return $depth ? "$service account $file" : $file eq "other" ? () : pam_modules($service, "other", "", 0) if !defined $path;
     my @found;
-    for my $line (grep { /\S/ } split /\n/, $text =~ s/#.*//gr =~ s/\\\n/ /gr) {
-        if ($line =~ /^\s*\@include\s+(\S+)/) { push @found, pam_modules($service, "$1", $only, $depth + 1); next }
-        my ($type, $control, $module, $arguments) = $line =~ /^\s*-?([a-z]+)\s+(\[.*?\]|\S+)\s+(\S+)(.*)/;
-        if (!defined $type) { push @found, "$service account $file"; next }
+    for my $rule (pam_rules($path)) {
+        my (undef, $type, $control, $module, @arguments) = @$rule;
+        if (!is_pam_rule($type, $control, $module)) { push @found, "$service account $file"; next }
+        if ($type eq "\@include") { push @found, pam_modules($service, $module, $only, $depth + 1); next }
         next if $type eq "password" || ($only && $type ne $only) || $control =~ /^(?:optional|sufficient)$/;
         if ($control =~ /^(?:include|substack)$/) { push @found, pam_modules($service, $module, $type, $depth + 1); next }
         my $name = $module =~ s{.*/|\.so$}{}gr;
-        push @found, "$service $type $name" if pam_may_refuse($name, $control, $arguments, $file);
+        push @found, "$service $type $name" if pam_may_refuse($name, $control, "@arguments", $file);
     }
     return @found;
 }

@@ -46,14 +46,13 @@ sub read_sudoers {
     return if exists $sudoers{$path};
     $sudoers{$path} = "";
     if (opendir(my $directory, $path)) {
-        read_sudoers("$path/$_") for grep { !/\.|~$/ } readdir $directory;
+        read_sudoers("$path/$_") for sudoers_names(readdir $directory);
         return;
     }
     $sudoers{$path} = slurp($path) // "";
-    my $host = (slurp("/proc/sys/kernel/hostname") // "") =~ s/[.\n].*//sr;
-    for my $included ($sudoers{$path} =~ /^\s*[\@#]include(?:dir)?\s+(.*\S)/mg) {
-        my $name = $included =~ s/^"|"$|\\//gr =~ s/%h/$host/gr;
-        read_sudoers($name =~ m{^/} ? $name : $path =~ s{[^/]*$}{}r . $name);
+    for my $line (split /\n/, $sudoers{$path}) {
+        my ($included) = sudoers_included($path, $line) or next;
+        read_sudoers($included);
     }
     return;
 }

@@ -4,6 +4,7 @@ import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
+import holdfast.probe.SourceReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -19,7 +20,8 @@ import java.util.stream.Stream;
  */
 record Traces(List<Account> accounts, List<Use> uses, List<Running> processes, List<String> consoles) {
 
-    private static final String SCRIPT = ScriptFile.beside(Traces.class, "traces.pl");
+    private static final String SCRIPT =
+            SourceReader.code(SourceReader.ACCOUNT_FILES) + ScriptFile.beside(Traces.class, "traces.pl");
     private static final int FIRST_PERSONAL_UID = 1000;
 
     /**

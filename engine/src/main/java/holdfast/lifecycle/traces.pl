@@ -2,7 +2,7 @@
 # Arguments: the Proxmox VE user, and the Linux accounts (space-separated).
 my ($pve_user, $accounts) = @ARGV;
 $time_limit = 10;
-my %expiry = map { (split /:/, $_, -1)[0, 7] } grep { tr/:// >= 8 } split /\n/, needed("/etc/shadow");
+my %expiry = map { @$_[1, 8] } grep { @$_ > 9 } reverse -e "/etc/shadow" ? account_entries("/etc/shadow") : ();
 my ($found, $uses, $running, $consoles) = ("") x 4;
 my %name_of;
 

@@ -5,9 +5,7 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.Sections;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -54,24 +52,17 @@ public record AcmeOrders(ServiceUnit timer, String next, Optional<Order> last, L
         return sections.text("timer")
                 .then(timer -> sections.text("order")
                         .then(order -> sections.text("missing").then(missing -> {
-                            Map<String, String> values = new HashMap<>();
-                            timer.lines()
-                                    .map(line -> line.split("=", 2))
-                                    .filter(pair -> pair.length == 2)
-                                    .forEach(pair -> values.put(pair[0], pair[1].strip()));
-                            if (!values.containsKey("ActiveState")) {
+                            UnitProperties unit = UnitProperties.of(timer);
+                            if (unit.get("ActiveState").isEmpty()) {
                                 return Reading.unknown("systemd reported no state for pve-daily-update.timer");
                             }
                             return Reading.known(Optional.of(new AcmeOrders(
-                                    new ServiceUnit(
+                                    unit.unit(
                                             "pve-daily-update.timer",
-                                            values.getOrDefault("LoadState", ""),
-                                            values.getOrDefault("ActiveState", ""),
-                                            values.getOrDefault("UnitFileState", ""),
                                             sections.section("wanted")
                                                     .filter(Sections.Section::ok)
                                                     .isPresent()),
-                                    values.getOrDefault("NextElapseUSecRealtime", ""),
+                                    unit.get("NextElapseUSecRealtime"),
                                     order(order.lines().toList()),
                                     missing.lines().toList())));
                         })));

@@ -5,6 +5,7 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
+import holdfast.probe.SourceReader;
 import holdfast.text.Cidr;
 import holdfast.text.Digests;
 import java.io.ByteArrayInputStream;
@@ -54,8 +55,9 @@ public record Certificates(
     /** Shared with {@link AcmeOrders}, so that the command runs once for both. */
     static final String NAME = "proxmox.certificates";
 
-    static final String COMMAND =
-            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(Certificates.class, "certificates.pl"));
+    static final String COMMAND = Perl.command(ClusterFiles.COMMON
+            + SourceReader.code(SourceReader.UNITS)
+            + ScriptFile.beside(Certificates.class, "certificates.pl"));
     static final Duration LIMIT = Duration.ofSeconds(8);
 
     /** {@code /etc/pve/local} is missing while pmxcfs is not mounted; the result is then unknown. */

@@ -2,7 +2,6 @@ package holdfast.proxmox;
 
 import holdfast.change.ServiceUnit;
 import holdfast.probe.Probe;
-import holdfast.probe.Reading;
 import holdfast.probe.Sections;
 import java.time.Duration;
 import java.util.HashMap;
@@ -45,44 +44,29 @@ public record ServiceState(
             output -> parse(Sections.parse(output.stdout())));
 
     static Map<String, ServiceState> parse(Sections sections) {
-        double uptime = Double.parseDouble(required(sections, "uptime").strip().split(" ")[0]);
+        double uptime =
+                Double.parseDouble(sections.text("uptime").orThrow().strip().split(" ")[0]);
         List<String> wanted = sections.section("wanted").stream()
                 .flatMap(section -> section.text().lines())
                 .map(String::strip)
                 .toList();
         Map<String, ServiceState> states = new HashMap<>();
-        for (String unit : required(sections, "units").split("\n\n")) {
-            Map<String, String> values = new HashMap<>();
-            unit.lines().forEach(line -> {
-                String[] pair = line.split("=", 2);
-                if (pair.length == 2) {
-                    values.put(pair[0].strip(), pair[1].strip());
-                }
-            });
-            String started = values.getOrDefault("ExecMainStartTimestampMonotonic", "0");
+        for (UnitProperties unit : UnitProperties.all(sections.text("units").orThrow())) {
+            String started = unit.get("ExecMainStartTimestampMonotonic");
             ServiceState state = new ServiceState(
-                    values.getOrDefault("Id", ""),
-                    values.getOrDefault("LoadState", ""),
-                    values.getOrDefault("ActiveState", ""),
-                    values.getOrDefault("SubState", ""),
-                    values.getOrDefault("UnitFileState", ""),
-                    wanted.contains(values.getOrDefault("Id", "")),
-                    values.getOrDefault("NRestarts", "0").matches("\\d{1,9}")
-                            ? Integer.parseInt(values.getOrDefault("NRestarts", "0"))
-                            : 0,
+                    unit.get("Id"),
+                    unit.get("LoadState"),
+                    unit.get("ActiveState"),
+                    unit.get("SubState"),
+                    unit.get("UnitFileState"),
+                    wanted.contains(unit.get("Id")),
+                    unit.get("NRestarts").matches("\\d{1,9}") ? Integer.parseInt(unit.get("NRestarts")) : 0,
                     started.matches("[1-9]\\d{0,17}")
                             ? Optional.of(uptime - Long.parseLong(started) / 1e6)
                             : Optional.empty());
             states.put(state.id(), state);
         }
         return Map.copyOf(states);
-    }
-
-    private static String required(Sections sections, String name) {
-        return switch (sections.text(name)) {
-            case Reading.Known<String>(var text) -> text;
-            case Reading.Unknown<String>(var why) -> throw new IllegalArgumentException(why);
-        };
     }
 
     /**

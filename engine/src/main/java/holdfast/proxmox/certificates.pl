@@ -12,7 +12,7 @@ contents("pve-root-ca.pem", "/etc/pve/pve-root-ca.pem", \&certificates);
 # one starts; its log has it earlier (pve-common, PVE::UPID).
 if ($acme) {
     local $time_limit = 3;
-    command_section("timer", "systemctl", "show", "-p", "LoadState,ActiveState,UnitFileState,NextElapseUSecRealtime", "pve-daily-update.timer");
+    section("timer", show_units("LoadState,ActiveState,UnitFileState,NextElapseUSecRealtime", "pve-daily-update.timer"));
     section("wanted", "", -l "/etc/systemd/system/timers.target.wants/pve-daily-update.timer" ? 0 : 1);
     # Without these, a renewal ends before it starts a task (pve-manager, PVE/NodeConfig.pm, get_acme_conf).
     my %plugins = map { $_ => 1 } "standalone", needed("/etc/pve/priv/acme/plugins.cfg") =~ /^[a-z]+:\s*(\S+)\s*$/mg;

@@ -16,6 +16,7 @@ import holdfast.probe.Reading;
 import holdfast.probe.Source;
 import holdfast.proxmox.ApiEndpoint;
 import holdfast.proxmox.Certificates;
+import holdfast.proxmox.ServiceState;
 import holdfast.text.Clean;
 import holdfast.text.Plural;
 import holdfast.text.Shell;
@@ -107,7 +108,7 @@ public final class Diagnosis {
     public static List<Probe<?>> probes(Query query, int port) {
         return List.of(
                 ApiEndpoint.probe(port),
-                Services.PROBE,
+                ServiceState.PROBE,
                 AuthenticationLog.PROBE,
                 Trace.probe(query.token()),
                 new Probe.Clock());
@@ -197,12 +198,19 @@ public final class Diagnosis {
     private Step services() {
         Findings findings = new Findings();
         members.forEach((node, data) -> {
-            switch (read(data, Services.PROBE)) {
-                case Reading.Unknown<Services>(var why) -> findings.unknown.add(node + ": " + why);
-                case Reading.Known<Services>(var services) ->
-                    services.states()
-                            .forEach((unit, state) -> (state.equals("active") ? findings.passed : findings.failed)
-                                    .add("%s: %s is %s".formatted(node, unit, state)));
+            switch (read(data, ServiceState.PROBE)) {
+                case Reading.Unknown<Map<String, ServiceState>>(var why) -> findings.unknown.add(node + ": " + why);
+                case Reading.Known<Map<String, ServiceState>>(var states) -> {
+                    for (String unit : List.of("pveproxy.service", "pvedaemon.service", "pve-cluster.service")) {
+                        ServiceState state = states.get(unit);
+                        if (state == null) {
+                            findings.unknown.add("%s: systemctl did not report %s".formatted(node, unit));
+                        } else {
+                            (state.isActive() ? findings.passed : findings.failed)
+                                    .add("%s: %s is %s".formatted(node, unit, state.active()));
+                        }
+                    }
+                }
             }
         });
         return findings.step(

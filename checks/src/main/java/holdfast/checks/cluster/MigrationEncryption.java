@@ -13,6 +13,7 @@ import holdfast.probe.ExpectedLines;
 import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.Sections;
+import holdfast.probe.SourceReader;
 import holdfast.proxmox.ClusterFiles;
 import holdfast.proxmox.Membership;
 import holdfast.text.Cidr;
@@ -54,9 +55,9 @@ public final class MigrationEncryption implements Check.OfCluster<MigrationEncry
             ExpectedLines.of(
                     Probe.command(
                             NAME,
-                            Perl.command(ClusterFiles.COMMON + """
+                            Perl.command(ClusterFiles.COMMON + SourceReader.code(SourceReader.DATACENTER) + """
                                     mounted();
-                                    section("settings", join "", grep { /^\\s*migration/ } split /^/, needed("/etc/pve/datacenter.cfg"));
+                                    section("settings", datacenter_lines(needed("/etc/pve/datacenter.cfg"), qr/^migration/));
                                     """),
                             Duration.ofSeconds(4),
                             output -> options(Sections.parse(output.stdout())
@@ -71,7 +72,7 @@ public final class MigrationEncryption implements Check.OfCluster<MigrationEncry
                             .flatMap(node -> node.ip().flatMap(Cidr::parse).stream())
                             .toList()));
 
-    /** The last line counts, and {@code migration_unsecure} only without a type (pve-cluster, PVE/DataCenterConfig.pm). */
+    /** {@code migration_unsecure} counts only without a type (pve-cluster, PVE/DataCenterConfig.pm). */
     private static List<String> options(String lines) {
         Map<String, String> settings = new HashMap<>();
         lines.lines()

@@ -18,6 +18,7 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
+import holdfast.probe.SourceReader;
 import holdfast.proxmox.ClusterFiles;
 import holdfast.proxmox.Membership;
 import holdfast.proxmox.ServiceState;
@@ -151,7 +152,9 @@ public final class Enabled implements Check.OfNode<Enabled.Facts> {
             Probe.both(
                     Probe.any(
                             "firewall.state",
-                            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(Enabled.class, "state.pl")),
+                            Perl.command(ClusterFiles.COMMON
+                                    + SourceReader.code(SourceReader.DATACENTER)
+                                    + ScriptFile.beside(Enabled.class, "state.pl")),
                             Duration.ofSeconds(10),
                             output -> output.ok()
                                     ? Reading.known(Sections.withClocks(output))

@@ -9,8 +9,7 @@ section("back-end", "", -x "/usr/libexec/proxmox/proxmox-firewall" ? 0 : 1);
 section("connection", $ENV{SSH_CONNECTION});
 my ($me) = (slurp("/proc/sys/kernel/hostname") // "") =~ /^([^.\n]+)/;
 command_section("self", "getent", "ahosts", $me // "localhost");
-# datacenter.cfg may contain a proxy password, so only two of its lines are read.
-section("networks", join "", map { /^(?:migration|replication):/ ? "$_\n" : () } split /\n/, needed("/etc/pve/datacenter.cfg"));
+section("networks", datacenter_lines(needed("/etc/pve/datacenter.cfg"), qr/^(?:migration|replication)$/));
 # The networks of Ceph's servers and clients.
 section("storage", join "", map { /^\s*(?:public|cluster)[ _]network\s*=\s*([0-9a-fA-F.:\/, ]+)/ ? "$1\n" : () } split /\n/, needed("/etc/pve/ceph.conf"));
 my $names = "";

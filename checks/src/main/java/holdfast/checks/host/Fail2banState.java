@@ -6,6 +6,8 @@ import holdfast.probe.Perl;
 import holdfast.probe.Probe;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
+import holdfast.probe.SourceReader;
+import holdfast.proxmox.UnitProperties;
 import holdfast.text.Cidr;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,7 +72,8 @@ record Fail2banState(
     private static final Probe<Optional<Fail2banState>> STATE = Probe.command(
             "host.fail2ban",
             Perl.command(
-                    ScriptFile.beside(Fail2banState.class, "fail2ban.pl"),
+                    SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER)
+                            + ScriptFile.beside(Fail2banState.class, "fail2ban.pl"),
                     Stream.concat(Stream.of(Fail2ban.JAIL), OUTDATED.stream()).toArray(String[]::new)),
             Duration.ofSeconds(40),
             output -> parse(Sections.parse(output.stdout()).finished()));
@@ -97,12 +100,7 @@ record Fail2banState(
         }
         String unit = text(sections, "unit");
         return Optional.of(new Fail2banState(
-                new ServiceUnit(
-                        "fail2ban.service",
-                        property(unit, "LoadState"),
-                        property(unit, "ActiveState"),
-                        property(unit, "UnitFileState"),
-                        unit.contains("Linked=yes")),
+                UnitProperties.of(unit).unit("fail2ban.service", unit.contains("Linked=yes")),
                 words(text(sections, "started"))
                         .findFirst()
                         .map(seconds -> Instant.ofEpochSecond(Long.parseLong(seconds))),
@@ -142,14 +140,6 @@ record Fail2banState(
 
     private static Stream<String> words(String text) {
         return Stream.of(text.split("[\\s,]+")).filter(word -> !word.isEmpty());
-    }
-
-    private static String property(String unit, String name) {
-        Matcher value = Pattern.compile("(?m)^" + name + "=([a-z-]*)$").matcher(unit);
-        if (!value.find()) {
-            throw new IllegalArgumentException("systemd did not report the %s of fail2ban.service".formatted(name));
-        }
-        return value.group(1);
     }
 
     private static String text(Sections sections, String name) {

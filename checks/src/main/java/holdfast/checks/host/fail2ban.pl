@@ -2,11 +2,11 @@
 # Only jail names, exemptions and ports leave the node: the configuration can contain API keys.
 my ($file, @outdated) = @ARGV;
 if (!installed("fail2ban-client") || !-e "/etc/fail2ban/jail.conf") { absent("unit"); section("finished"); exit 0 }
-my ($unit, $failed) = output("systemctl", "show", "-p", "LoadState,ActiveState,UnitFileState,Listen", "fail2ban.service", "ssh.socket");
+my ($unit, $failed) = show_units("LoadState,ActiveState,UnitFileState,Listen", "fail2ban.service", "ssh.socket");
 give_up("systemctl show fail2ban.service failed: $unit") if $failed;
+my $active = ((unit_properties($unit))[0]{ActiveState} // "") eq "active";
 my $socket = $unit =~ s/\n\n(.*)/\n/s ? $1 : "";
 section("unit", $unit . (-l "/etc/systemd/system/multi-user.target.wants/fail2ban.service" ? "Linked=yes\n" : ""));
-my $active = $unit =~ /^ActiveState=active$/m;
 section("started", $active ? (stat "/run/fail2ban/fail2ban.pid")[9] : "");
 section("managed", -e $file ? "yes" : "");
 @outdated = grep { needed($_) =~ /holdfast/ } @outdated;
@@ -51,5 +51,5 @@ section("ssh-ports", "@ports");
 # Members also connect from the migration and replication networks. /etc/pve can hang.
 local $time_limit = 4;
 my ($datacenter, $unread) = output(sub { print needed("/etc/pve/datacenter.cfg") });
-section("networks", join(" ", $datacenter =~ /^(?:migration|replication):.*network=([0-9a-fA-F.:\/]+)/mg), $unread);
+section("networks", join(" ", datacenter_networks($datacenter)), $unread);
 section("finished");

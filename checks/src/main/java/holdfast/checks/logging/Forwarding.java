@@ -20,6 +20,7 @@ import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
+import holdfast.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,8 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
         }
     }
 
-    private static final String SCRIPT = ScriptFile.beside(Forwarding.class, "forwarding.pl");
+    private static final String SCRIPT =
+            SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(Forwarding.class, "forwarding.pl");
 
     private static final String LINES =
             "rsyslog [a-z-]+ [a-z-]+( [a-z-]+)?|linked|driver|through-syslog|drop-in (current|other)"

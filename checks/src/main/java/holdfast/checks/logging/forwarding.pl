@@ -15,9 +15,9 @@ sub entries {
 sub active_lines { my ($file) = @_; return needed($file) =~ s/^\s*#.*//mgr }
 
 my @names = qw(rsyslog syslog-ng systemd-journal-upload vector fluent-bit alloy promtail filebeat);
-my ($shown, $failed) = output("systemctl", "show", "-p", "Id,LoadState,ActiveState,UnitFileState,MainPID", map { "$_.service" } @names);
+my ($shown, $failed) = show_units("Id,LoadState,ActiveState,UnitFileState,MainPID", map { "$_.service" } @names);
 give_up("systemctl show failed: $shown") if $failed;
-my @units = map { +{/^(\w+)=(.*)/mg} } split /\n\n/, $shown;
+my @units = unit_properties($shown);
 my @running = grep { $_->{ActiveState} eq "active" && $_->{MainPID} } @units;
 
 sub open_files {

@@ -1,9 +1,9 @@
 package holdfast.checks.sshd;
 
 import holdfast.probe.Sections;
+import holdfast.proxmox.UnitProperties;
 import java.util.Optional;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -12,13 +12,8 @@ import java.util.regex.Pattern;
  */
 final class ReloadState {
 
-    private static final Pattern START = Pattern.compile("(?m)^ExecMainStartTimestampMonotonic=(\\d+)$");
     /** On Debian, a reload starts with "sshd -t". If that fails, no signal is sent and nothing is loaded. */
     private static final Pattern RELOAD = Pattern.compile("path=\\S*/kill ;[^}]*start_time=\\[@(\\d+)");
-
-    private static final Pattern RUNNING = Pattern.compile("(?m)^ActiveState=(active|reloading|refreshing)$");
-    private static final Pattern STOPPED =
-            Pattern.compile("(?m)^ActiveState=(inactive|failed|activating|deactivating)$");
 
     private static final Pattern FILE = Pattern.compile("(?m)^(\\d{1,12}) (/.*)$");
 
@@ -39,16 +34,18 @@ final class ReloadState {
                     : Optional.of("systemd did not report when sshd last loaded its configuration");
         }
         String unit = loaded.get().text();
-        Matcher start = START.matcher(unit);
+        UnitProperties properties = UnitProperties.of(unit);
+        String state = properties.get("ActiveState");
+        String start = properties.get("ExecMainStartTimestampMonotonic");
         Optional<Double> uptime = sections.section("uptime")
                 .flatMap(section -> number(section.text().split(" ")[0]));
         Optional<Double> now =
                 sections.section("now").flatMap(section -> number(section.text().strip()));
-        if (STOPPED.matcher(unit).find()) {
+        if (state.matches("inactive|failed|activating|deactivating")) {
             // A socket-activated sshd reads its files when it starts; an unmanaged one cannot be dated.
             return Optional.empty();
         }
-        if (!RUNNING.matcher(unit).find() || !start.find()) {
+        if (!state.matches("active|reloading|refreshing") || !start.matches("\\d+")) {
             return Optional.of("systemd did not report a recognized state and start time for ssh.service");
         }
         Optional<Sections.Section> changed = sections.section("changed")
@@ -61,7 +58,7 @@ final class ReloadState {
         }
         // The monotonic start time is unaffected by clock steps. Convert it with the node's current uptime and wall
         // clock.
-        double started = now.get() - (uptime.get() - Long.parseLong(start.group(1)) / 1e6);
+        double started = now.get() - (uptime.get() - Long.parseLong(start) / 1e6);
         // systemd discards the reload times at each daemon-reload, but the listener's PID file retains them.
         double read = Math.max(
                 RELOAD.matcher(unit)

@@ -11,6 +11,7 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
+import holdfast.probe.SourceReader;
 import holdfast.text.Cidr;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -215,9 +216,10 @@ record Sshd(
      * connection that those blocks distinguish. Without Match blocks, one query covers all. Finally, it reads the keys
      * that sshd accepts.
      */
-    private static final String SCRIPT = Stream.of("key-files.pl", "effective.pl", "keys.pl")
-            .map(name -> ScriptFile.beside(Sshd.class, name))
-            .collect(Collectors.joining());
+    private static final String SCRIPT = SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER)
+            + Stream.of("key-files.pl", "effective.pl", "keys.pl")
+                    .map(name -> ScriptFile.beside(Sshd.class, name))
+                    .collect(Collectors.joining());
 
     /** The settings that the checks need. The probe reads their effective values and their configuration lines. */
     static final List<String> KEYWORDS = List.of(

@@ -15,6 +15,7 @@ import holdfast.probe.ProbeCommand;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
+import holdfast.probe.SourceReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -52,6 +53,7 @@ public final class SshdFact implements Fact<SshdFact.State> {
 
     /** The subjects become the keywords of effective.pl. With UsePAM, no connection's settings are empty. */
     private static final String SCRIPT = "splice @ARGV, 3, @ARGV, join '|', 'usepam', @ARGV[3 .. $#ARGV];\n"
+            + SourceReader.code(SourceReader.UNITS, SourceReader.DATACENTER)
             + ScriptFile.beside(Sshd.class, "effective.pl")
             + "clocks();\nsection('finished');\n";
 

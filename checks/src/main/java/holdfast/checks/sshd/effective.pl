@@ -10,10 +10,11 @@ my $algorithms = "kexalgorithms|ciphers|macs|hostkeyalgorithms";
 installed("sshd") or give_up("sshd is not installed", 127);
 
 # The command-line options of the running daemon override its files.
-my ($unit, $unit_status) = output("systemctl", "show", "--timestamp=unix", "-p", "MainPID,ActiveState,ExecMainStartTimestampMonotonic,ExecReload", "ssh.service", "ssh.socket");
-my $socket = $unit =~ s/\n\n(.*)/\n/s ? $1 : "";
-section("socket", $socket =~ /^ActiveState=active$/m ? "yes" : "");
-my ($pid) = $unit =~ /^MainPID=([1-9]\d*)$/m;
+my ($unit, $unit_status) = show_units("MainPID,ActiveState,ExecMainStartTimestampMonotonic,ExecReload", "--timestamp=unix", "ssh.service", "ssh.socket");
+my ($service, $socket) = unit_properties($unit);
+$unit =~ s/\n\n.*/\n/s;
+section("socket", ($socket->{ActiveState} // "") eq "active" ? "yes" : "");
+my ($pid) = ($service->{MainPID} // "") =~ /^([1-9]\d*)$/;
 # The listener rewrites this file whenever it loads its configuration, including on a reload.
 my ($listener) = (slurp("/run/sshd.pid") // "") =~ /(\d+)/;
 $pid //= $listener;
@@ -133,7 +134,7 @@ if (-e "/usr/bin/pmxcfs" && defined(my $corosync = slurp("/etc/corosync/corosync
         elsif ($inside && ($key // "") eq "name:") { $name = $value // "" }
         elsif ($inside && ($key // "") =~ /^(?:ring|link)[0-7]_addr:$/) { push @rings, $value // "" }
     }
-    my ($members, $datacenter) = patiently("/etc/pve/.members", "/etc/pve/datacenter.cfg");
+    my ($members, $datacenter) = read_within_limit("/etc/pve/.members", "/etc/pve/datacenter.cfg");
     if (!defined $members || $members eq "") { $missing = "/etc/pve/.members could not be read" }
     else {
         for (split /\n/, $members) {
@@ -141,14 +142,14 @@ if (-e "/usr/bin/pmxcfs" && defined(my $corosync = slurp("/etc/corosync/corosync
             push @peers, [/^\s*"\Q$me\E":/ ? "SELF" : "PEER", $address];
         }
         # Migration and replication connect from the networks that datacenter.cfg sets for them.
-        if (defined $datacenter) { @networks = $datacenter =~ /^(?:migration|replication):.*network=([0-9a-fA-F.:\/]*)/mg }
+        if (defined $datacenter) { @networks = datacenter_networks($datacenter) }
         else { $missing = "/etc/pve/datacenter.cfg could not be read" }
     }
 }
 section("networks", "@networks");
 # Reads files in /etc/pve, treating a missing one as empty. A hung /etc/pve must not block the rest, so a child process
 # reads them and is abandoned after 4 seconds.
-sub patiently {
+sub read_within_limit {
     my @paths = @_;
     pipe(my $in, my $out) or return;
     my $reader = fork() // return;

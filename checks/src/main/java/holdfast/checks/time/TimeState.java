@@ -7,6 +7,8 @@ import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
 import holdfast.probe.Sections;
+import holdfast.probe.SourceReader;
+import holdfast.proxmox.UnitProperties;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +77,7 @@ record TimeState(
 
     private static final Probe<TimeState> STATE = Probe.command(
             "time.state",
-            Perl.command(ScriptFile.beside(TimeState.class, "state.pl")),
+            Perl.command(SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(TimeState.class, "state.pl")),
             Duration.ofSeconds(15),
             output -> parse(Sections.parse(output.stdout())));
 
@@ -112,25 +114,18 @@ record TimeState(
         String units = sections.section("units")
                 .map(Sections.Section::text)
                 .orElseThrow(() -> new IllegalArgumentException("systemctl show printed no output"));
-        for (String unit : units.split("\n\n")) {
-            String id = value(unit, "Id").orElse("");
+        for (UnitProperties unit : UnitProperties.all(units)) {
+            String id = unit.get("Id");
             String daemon = DAEMONS.get(id);
             if (daemon == null) {
                 continue;
             }
-            found.put(
-                    daemon,
-                    new ServiceUnit(
-                            id,
-                            value(unit, "LoadState").orElse(""),
-                            value(unit, "ActiveState").orElse(""),
-                            value(unit, "UnitFileState").orElse(""),
-                            wanted.contains(id)));
+            found.put(daemon, unit.unit(id, wanted.contains(id)));
             // ntp.service is an alias of ntpsec.service on Debian 12 and later, and the Id distinguishes them.
-            if (value(unit, "ActiveState").equals(Optional.of("active")) && !active.contains(daemon)) {
+            if (unit.get("ActiveState").equals("active") && !active.contains(daemon)) {
                 active.add(daemon);
             }
-            if (value(unit, "UnitFileState").orElse("").startsWith("masked")) {
+            if (unit.get("UnitFileState").startsWith("masked")) {
                 masked.add(daemon);
             }
         }

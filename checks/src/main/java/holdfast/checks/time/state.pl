@@ -16,10 +16,10 @@ for my $target (qw(multi-user sysinit)) {
     $wanted .= join "", map { "$_\n" } grep { /\.service$/ } readdir $units;
 }
 section("wanted", $wanted);
-my ($units, $failed) = output("systemctl", "show", "-p", "Id,LoadState,ActiveState,UnitFileState", map { "$_.service" } qw(chrony systemd-timesyncd ntpsec ntp openntpd));
+my ($units, $failed) = show_units("Id,LoadState,ActiveState,UnitFileState", map { "$_.service" } qw(chrony systemd-timesyncd ntpsec ntp openntpd));
 give_up($failed == 124 ? "systemctl show timed out" : $units) if $failed;
 section("units", $units);
-my %runs = map { my ($name) = /^Id=(.*)\.service$/m; /^ActiveState=active$/m ? ($name => 1) : () } split /\n\n/, $units;
+my %runs = map { ($_->{Id} // "") =~ s/\.service$//r => 1 } grep { ($_->{ActiveState} // "") eq "active" } unit_properties($units);
 section("now", time);
 if ($runs{chrony}) {
     command_section("chrony-tracking", "chronyc", "-c", "-n", "tracking");

@@ -29,6 +29,10 @@ import java.util.zip.GZIPInputStream;
 record CollectProtocol(String nonce, Map<String, String> keys) {
 
     private static final String BEGIN = "\nprobes() {\n:\n";
+
+    /** A script's first line follows its opening quote. */
+    private static final Pattern COMMENT = Pattern.compile("(?m)(^'*|-e ')[ \\t]*#(?: .*)?\\n");
+
     private static final Pattern WORD = Pattern.compile("(?:'[^']*+'|\\\\'|[^\\s'\\\\]++)++");
 
     /** Empty for any other command, such as a step of a fix. */
@@ -60,9 +64,13 @@ record CollectProtocol(String nonce, Map<String, String> keys) {
         return Optional.of(new CollectProtocol(input.substring(0, input.indexOf('\n')), keys));
     }
 
-    /** A probe's name and the digest of its command: when the command changes, the recorded output no longer applies. */
-    private static String key(String name, String command) {
-        return name + " " + Digests.sha256(command.getBytes(UTF_8)).substring(0, 12);
+    /**
+     * A probe's name and the digest of its command without comment lines: when the code changes, the recorded output no
+     * longer applies.
+     */
+    static String key(String name, String command) {
+        return name + " "
+                + Digests.sha256(COMMENT.matcher(command).replaceAll("$1")).substring(0, 12);
     }
 
     private static String decoded(List<byte[]> parts) {

@@ -87,4 +87,14 @@ final class RecordingsTest {
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContainingAll("old has no output for [time.state ", "lab/record");
     }
+
+    @Test
+    void changedCommentNeedsNoNewRecording() {
+        String key = CollectProtocol.key("probe", "'# Reads a file.\ncat /a\n'");
+
+        assertThat(CollectProtocol.key("probe", "'# It'\\''s new.\n#\n    # More.\ncat /a\n'"))
+                .isEqualTo(key);
+        assertThat(CollectProtocol.key("probe", "'# Reads a file.\ncat /b\n'")).isNotEqualTo(key);
+        assertThat(CollectProtocol.key("probe", "'#: section\ncat /a\n'")).isNotEqualTo(key);
+    }
 }

@@ -20,6 +20,7 @@ import holdfast.probe.CacheMode;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
+import holdfast.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +96,7 @@ public final class AccountsFact implements Fact<Reading<AccountTables>> {
 
     private static final FactProbe<Reading<AccountTables>> PROBE = new FactProbe<>(
             "accounts",
-            ScriptFile.beside(AccountsFact.class, "accounts.pl"),
+            SourceReader.code(SourceReader.ACCOUNT_FILES) + ScriptFile.beside(AccountsFact.class, "accounts.pl"),
             Duration.ofSeconds(10),
             CacheMode.NOTHING,
             AccountTables::parse);

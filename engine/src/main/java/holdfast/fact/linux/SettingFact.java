@@ -15,6 +15,7 @@ import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
+import holdfast.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,17 +43,29 @@ public final class SettingFact implements Fact<Rows> {
                     new FactSchema.Option("section", "A glob for the sections of a Proxmox VE file; default: all")),
             true);
 
-    static final FactProbe<Rows> LOCAL = probe("setting", "-files", "-pam", "-sudoers", "-proxmox", "");
+    static final FactProbe<Rows> LOCAL = probe(
+            "setting",
+            SourceReader.code(
+                    SourceReader.ACCOUNT_FILES,
+                    SourceReader.DATACENTER,
+                    SourceReader.PAM,
+                    SourceReader.SUDOERS,
+                    SourceReader.SYSTEMD_SETTINGS),
+            "-pam",
+            "-sudoers",
+            "-proxmox",
+            "");
 
     /** A separate process, so that a hung /etc/pve affects only these settings. */
-    private static final FactProbe<Rows> CLUSTER = probe("setting-pve", "-proxmox", "");
+    private static final FactProbe<Rows> CLUSTER =
+            probe("setting-pve", SourceReader.code(SourceReader.LINES, SourceReader.DATACENTER), "-proxmox", "");
 
-    private static FactProbe<Rows> probe(String name, String... scripts) {
+    private static FactProbe<Rows> probe(String name, String readers, String... scripts) {
         return FactProbe.bySubject(
                 name,
                 Stream.of(scripts)
                         .map(part -> ScriptFile.beside(SettingFact.class, "setting" + part + ".pl"))
-                        .collect(Collectors.joining()),
+                        .collect(Collectors.joining("", readers, "")),
                 Duration.ofSeconds(10));
     }
 

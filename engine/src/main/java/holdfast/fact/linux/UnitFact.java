@@ -14,6 +14,7 @@ import holdfast.policy.Policy;
 import holdfast.probe.Probe;
 import holdfast.probe.Reading;
 import holdfast.probe.ScriptFile;
+import holdfast.probe.SourceReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +42,10 @@ public final class UnitFact implements Fact<Rows> {
             List.of(),
             true);
 
-    private static final FactProbe<Rows> PROBE =
-            FactProbe.bySubject("unit", ScriptFile.beside(UnitFact.class, "unit.pl"), Duration.ofSeconds(20));
+    private static final FactProbe<Rows> PROBE = FactProbe.bySubject(
+            "unit",
+            SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(UnitFact.class, "unit.pl"),
+            Duration.ofSeconds(20));
 
     /**
      * The properties of a unit (systemctl(1)).

@@ -10,17 +10,13 @@ my %formats = (
     "/etc/gshadow" => qr/^$account_name(?::[^:]*){3}\z/,
 );
 
-# The entries of a file, each as its line number and fields.
+# The entries of a file, which must all be valid.
 sub table {
     my ($file) = @_;
     return if $file =~ /shadow\z/ && !-e $file;
-    my ($number, @entries) = (0);
-    for my $line (split /\n/, slurp($file) // die "$file: $!\n") {
-        $number++;
-        next if $line =~ /^\s*(?:#|\z)/;
-        die "$file:$number is not a valid local entry: check it with pwck -r or grpck -r\n" if $line !~ $formats{$file};
-        push @entries, [$number, split /:/, $line, -1];
-    }
+    my @entries = account_entries($file);
+    my ($invalid) = grep { join(":", @$_[1 .. $#$_]) !~ $formats{$file} } @entries;
+    die "$file:$invalid->[0] is not a valid local entry: check it with pwck -r or grpck -r\n" if $invalid;
     return @entries;
 }
 
@@ -35,19 +31,10 @@ sub password {
     return ($is_shadowed ? "true" : "false", $state, $hash eq "" ? "none" : $algorithm // "other");
 }
 
-sub first_id {
-    my ($key) = @_;
-    my $text = -e "/etc/login.defs" ? slurp("/etc/login.defs") // die "/etc/login.defs: $!\n" : "";
-    my $value = (1000, $text =~ /^[ \t]*$key[ \t]+"?(.*?)"?[ \t\r]*$/mg)[-1];
-    die "$key in /etc/login.defs is not a number\n" if $value !~ /^(?:\d{1,10}|0x[0-9a-f]{1,8})\z/i;
-    return $value =~ /^0/ ? oct $value : $value;
-}
-
 sub print_tables {
-    # The first entry of a name applies.
-    my %shadow = map { $_->[1] => $_ } reverse table("/etc/shadow");
-    my %group_shadow = map { $_->[1] => $_ } reverse table("/etc/gshadow");
-    row("limits", first_id("UID_MIN"), first_id("GID_MIN"), int(time / 86_400));
+    my %shadow = by_account(table("/etc/shadow"));
+    my %group_shadow = by_account(table("/etc/gshadow"));
+    row("limits", login_number("UID_MIN", 1000), login_number("GID_MIN", 1000), int(time / 86_400));
     for my $user (table("/etc/passwd")) {
         my $secret = $shadow{ $user->[1] };
         row("user", @$user[0, 1, 3], password($user->[2], $secret), @$user[4, 6, 7], $secret ? @$secret[3 .. 8] : ("") x 6);

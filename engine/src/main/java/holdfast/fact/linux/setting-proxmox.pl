@@ -6,10 +6,13 @@ sub proxmox_lines {
     return grep { $_->[1] !~ /^\s*#/ } numbered_lines($file);
 }
 
-# "key: value", as parse_config of PVE::JSONSchema reads it. The last line wins.
 sub colon_settings {
     my ($file) = @_;
-    my @entries = map { $_->[1] =~ /^\s*(\S+?):\s*(.*?)\s*\z/ ? [$1, "set", $file, $_->[0], "", $2] : () } proxmox_lines($file);
+    my @entries;
+    for my $line (proxmox_lines($file)) {
+        my ($key, $value) = colon_setting($line->[1]) or next;
+        push @entries, [$key, "set", $file, $line->[0], "", $value];
+    }
     return @entries, -e $file ? [undef, "target", $file] : ();
 }
 

@@ -21,7 +21,7 @@ sub sudoers_file {
     for my $line (continued(map { [$_->[0], sudoers_text($_->[1])] } numbered_lines($file))) {
         my ($number, $text) = ($line->[0], $line->[1] =~ s/^\s+|\s+\z//gr);
         next if $text eq "" || $text =~ /^(?:User|Runas|Host|Cmn?d)_Alias\s/;
-        if ($text =~ /^[\@#]include(dir)?\s+(.*)/) { push @entries, sudoers_include($file, $1, $2, $depth + 1); next }
+        if (my @included = sudoers_included($file, $text)) { push @entries, sudoers_include(@included, $depth + 1); next }
         push @entries, $text =~ /^Defaults(?![\w-])/ ? sudoers_defaults($file, $number, $text) : sudoers_tags($file, $number, $text);
     }
     return @entries;
@@ -35,12 +35,9 @@ sub sudoers_text {
 }
 
 sub sudoers_include {
-    my ($file, $is_directory, $name, $depth) = @_;
-    my $host = (slurp("/proc/sys/kernel/hostname") // "") =~ s/[.\n].*//sr;
-    my $path = $name =~ s/^"|"\z|\\//gr =~ s/%h/$host/gr =~ s{(?<=.)/+\z}{}r;
-    $path = $file =~ s{[^/]*\z}{}r . $path if $path !~ m{^/};
+    my ($path, $is_directory, $depth) = @_;
     return sudoers_file($path, $depth) if !$is_directory;
-    my %files = map { ("$path/$_" => 1) } "zz-holdfast", grep { !/\.|~\z/ } names_in($path);
+    my %files = map { ("$path/$_" => 1) } "zz-holdfast", sudoers_names(names_in($path));
     return map { (-f $_ ? sudoers_file($_, $depth) : (), $_ eq "/etc/sudoers.d/zz-holdfast" ? [undef, "target", $_] : ()) } sort keys %files;
 }
 

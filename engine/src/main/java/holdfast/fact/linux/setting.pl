@@ -1,5 +1,5 @@
 # Prints the lines that set a key, in the order in which they take effect. A subject is "SYNTAX FILE DETAIL KEY".
-# The parsers in setting-*.pl return entries: the key (undefined if the entry concerns every key), then the row, which is
+# The parsers in setting-*.pl and the shared readers return entries: the key (undefined if the entry concerns every key), then the row, which is
 # its kind, file, line, scope and value. SettingRow describes the kinds. Only the entries of a requested key are printed.
 my %parsers = (
     login_defs => \&login_defs,
@@ -16,38 +16,10 @@ my %parsers = (
 );
 my %entries_of;
 
-# The lines of a file, each with its number. A missing file has none.
-sub numbered_lines {
+sub useradd_defaults {
     my ($file) = @_;
-    if (!-e $file) { return if $! == 2; die "$file: $!\n" }
-    die "$file is not a regular file of at most 1 MB\n" if (!-f _ && !-c _) || -s _ > 1_000_000;
-    return if -c _;
-    my $number = 0;
-    return map { [++$number, $_] } split /\n/, slurp($file) // die "$file: $!\n";
-}
-
-# Joins each line that ends with a backslash to the next one.
-sub continued {
-    my @lines = @_;
-    my (@joined, $is_open);
-    for my $line (@lines) {
-        if ($is_open) { $joined[-1][1] .= $line->[1] } else { push @joined, [@$line] }
-        $is_open = $joined[-1][1] =~ s/(?<!\\)((?:\\\\)*)\\[ \t\r]*\z/$1 /;
-    }
-    return @joined;
-}
-
-sub names_in {
-    my ($directory) = @_;
-    opendir(my $all, $directory) or do { return if $! == 2; die "$directory: $!\n" };
-    my @names = sort grep { !/^\.\.?\z/ } readdir $all;
-    return @names;
-}
-
-# The line itself is not shown: it may contain a password.
-sub not_understood {
-    my ($file, $number) = @_;
-    die "$file:$number is not understood: check the syntax of that line\n";
+    my @entries = map { $_->[1] =~ /^([A-Z_]+)=(.*)/ ? [$1, "set", $file, $_->[0], "", $2] : () } numbered_lines($file);
+    return @entries, [undef, "target", $file];
 }
 
 sub without_secrets {

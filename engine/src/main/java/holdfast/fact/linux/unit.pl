@@ -6,10 +6,10 @@ my %unit;
 
 sub show {
     my @names = @_;
-    my ($text, $status) = output("systemctl", "show", "--property=" . join(",", @shown, @stops, @conflicts), "--", @names);
-    my @blocks = split /\n\n/, $text;
+    my ($text, $status) = show_units(join(",", @shown, @stops, @conflicts), "--", @names);
+    my @blocks = unit_properties($text);
     give_up("systemctl: $text") if $status || @blocks != @names;
-    $unit{ $names[$_] } = { $blocks[$_] =~ /^(\w+)=(.*)/mg } for 0 .. $#names;
+    @unit{@names} = @blocks;
     return;
 }
 

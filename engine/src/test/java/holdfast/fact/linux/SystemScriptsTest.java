@@ -153,7 +153,7 @@ class SystemScriptsTest {
     @Test
     void stopIsFollowedThroughOtherUnits() {
         node().program("systemctl", """
-                shift 3
+                shift 4
                 for unit; do
                     printf 'Id=%s\\nLoadState=loaded\\nActiveState=active\\nUnitFileState=enabled\\n' "$unit"
                     case $unit in a.*) echo BoundBy=b.service ;; b.*) echo RequiredBy=corosync.service ;; esac
@@ -167,7 +167,7 @@ class SystemScriptsTest {
     void unitsWithoutFileAreShownOnlyIfSystemdHasThemInMemory() throws IOException {
         node().file("/run/systemd/generator.late/file.service", "").program("systemctl", """
                 if [ "$1" = list-units ]; then echo 'memory.service not-found active running'; exit; fi
-                shift 3
+                shift 4
                 echo "$@" >@ROOT@/shown
                 for unit; do printf 'Id=%s\\nLoadState=loaded\\nActiveState=active\\n\\n' "$unit"; done""");
         String absent =

@@ -1,25 +1,5 @@
-# Parsers for setting.pl: the files of the shadow tools and of systemd.
-
-# As lib/getdef.c of shadow: the last line wins, and "#" starts a comment only at the start of a line. PAM modules read
-# some of the keys too, and use the first line.
-sub login_defs {
-    my ($file) = @_;
-    my (@entries, %seen);
-    for my $line (numbered_lines($file)) {
-        my ($number, $text) = @$line;
-        my ($key, $value) = $text =~ s/\s+\z//r =~ /^[ \t]*([^#\s]\S*)[ \t][ \t"]*([^"]*)/ or next;
-        push @entries, [$key, "set", $file, $number, "", $value];
-        next if $key !~ /^(?:UMASK|ENCRYPT_METHOD|FAIL_DELAY|\w+_COST_FACTOR)\z/ || $seen{$key}++;
-        push @entries, [$key, "first", $file, $number, "", $value];
-    }
-    return @entries, [undef, "target", $file];
-}
-
-sub useradd_defaults {
-    my ($file) = @_;
-    my @entries = map { $_->[1] =~ /^([A-Z_]+)=(.*)/ ? [$1, "set", $file, $_->[0], "", $2] : () } numbered_lines($file);
-    return @entries, [undef, "target", $file];
-}
+# Reads the configuration of a systemd daemon, such as journald.conf. Requires lines.pl.
+# An entry is a key, its kind, file, line, scope and value, as setting.pl describes.
 
 # The main file, then the drop-ins of all directories by name. Of files with the same name, only the first is read.
 sub systemd_settings {
@@ -43,6 +23,16 @@ sub systemd_settings {
             push @entries, [$key, "set", $path, $number, "", $value] if $section eq $wanted;
         }
         push @entries, [undef, "target", "$file.d/zz-holdfast.conf"] if $path =~ m{/zz-holdfast\.conf\z};
+    }
+    return @entries, $wanted eq "Journal" ? journald_options() : ();
+}
+
+# The kernel command line overrides journald's files.
+sub journald_options {
+    my @entries;
+    for my $option (map { split " ", $_->[1] } numbered_lines("/proc/cmdline")) {
+        my ($key, $value) = $option =~ /^systemd[.]journald[.]([\w-]+)(?:=(\S+))?$/ or next;
+        push @entries, [join("", map { ucfirst } split /[_-]/, $key), "set", "/proc/cmdline", 1, "", $value // "yes"];
     }
     return @entries;
 }
