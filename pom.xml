@@ -354,7 +354,7 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <!-- Use the program's algorithms even if a simulated node initializes MINA first. -->
-              <org.apache.sshd.security.registrars>holdfast.node.ssh.CurveRegistrar</org.apache.sshd.security.registrars>
+              <org.apache.sshd.security.registrars>holdfast.remote.node.ssh.CurveRegistrar</org.apache.sshd.security.registrars>
             </systemPropertyVariables>
             <!-- Testcontainers reads these only from the environment. Its reaper would need an image pull, and the lab
                  cleans up after itself. The Docker engine is local, even if this machine is a container. -->

@@ -1,7 +1,7 @@
 package holdfast.checks;
 
-import holdfast.check.Check;
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckRegistry;
 import holdfast.checks.access.Administrators;
 import holdfast.checks.access.ApprovedList;
 import holdfast.checks.access.Consistency;

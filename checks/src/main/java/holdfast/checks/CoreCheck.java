@@ -1,14 +1,14 @@
 package holdfast.checks;
 
-import holdfast.check.Check;
-import holdfast.check.CheckDefinition;
-import holdfast.check.Verdict;
-import holdfast.checkfile.CheckFile;
-import holdfast.checkfile.DataCheck;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.probe.ScriptFile;
-import holdfast.problem.Problems;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckDefinition;
+import holdfast.audit.check.Verdict;
+import holdfast.audit.checkfile.CheckFile;
+import holdfast.audit.checkfile.DataCheck;
+import holdfast.base.problem.Problems;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

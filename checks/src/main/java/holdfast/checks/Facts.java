@@ -1,21 +1,21 @@
 package holdfast.checks;
 
 import holdfast.checks.sshd.SshdFact;
-import holdfast.fact.Fact;
-import holdfast.fact.linux.AccountsFact;
-import holdfast.fact.linux.CommandFact;
-import holdfast.fact.linux.FileFact;
-import holdfast.fact.linux.ListeningFact;
-import holdfast.fact.linux.ModuleFact;
-import holdfast.fact.linux.MountFact;
-import holdfast.fact.linux.PackageFact;
-import holdfast.fact.linux.PamFact;
-import holdfast.fact.linux.RoutingFact;
-import holdfast.fact.linux.SearchFact;
-import holdfast.fact.linux.SessionFact;
-import holdfast.fact.linux.SettingFact;
-import holdfast.fact.linux.SysctlFact;
-import holdfast.fact.linux.UnitFact;
+import holdfast.model.fact.Fact;
+import holdfast.model.fact.linux.AccountsFact;
+import holdfast.model.fact.linux.CommandFact;
+import holdfast.model.fact.linux.FileFact;
+import holdfast.model.fact.linux.ListeningFact;
+import holdfast.model.fact.linux.ModuleFact;
+import holdfast.model.fact.linux.MountFact;
+import holdfast.model.fact.linux.PackageFact;
+import holdfast.model.fact.linux.PamFact;
+import holdfast.model.fact.linux.RoutingFact;
+import holdfast.model.fact.linux.SearchFact;
+import holdfast.model.fact.linux.SessionFact;
+import holdfast.model.fact.linux.SettingFact;
+import holdfast.model.fact.linux.SysctlFact;
+import holdfast.model.fact.linux.UnitFact;
 import java.util.List;
 
 /** The kinds of facts that check files can use. */

@@ -1,14 +1,14 @@
 package holdfast.checks;
 
-import holdfast.check.Check;
-import holdfast.check.CheckDefinition;
-import holdfast.check.Evaluator;
-import holdfast.check.Verdict;
-import holdfast.framework.Framework;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.proxmox.NodeFacts;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckDefinition;
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.Verdict;
+import holdfast.audit.framework.Framework;
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.NodeFacts;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;

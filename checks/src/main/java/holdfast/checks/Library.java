@@ -1,13 +1,13 @@
 package holdfast.checks;
 
-import holdfast.check.Check;
-import holdfast.check.CheckRegistry;
-import holdfast.checkfile.CheckFile;
-import holdfast.checkfile.DataCheck;
-import holdfast.framework.Framework;
-import holdfast.framework.FrameworkFile;
-import holdfast.probe.ScriptFile;
-import holdfast.problem.Problems;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.checkfile.CheckFile;
+import holdfast.audit.checkfile.DataCheck;
+import holdfast.audit.framework.Framework;
+import holdfast.audit.framework.FrameworkFile;
+import holdfast.base.problem.Problems;
+import holdfast.remote.probe.ScriptFile;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

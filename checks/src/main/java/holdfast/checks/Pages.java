@@ -2,9 +2,9 @@ package holdfast.checks;
 
 import static java.util.stream.Collectors.joining;
 
-import holdfast.check.Check;
-import holdfast.check.CheckRegistry;
-import holdfast.policy.Policies;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.model.policy.Policies;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

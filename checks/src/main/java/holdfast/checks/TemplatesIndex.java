@@ -1,5 +1,8 @@
 package holdfast.checks;
 
+import holdfast.base.problem.ProblemsException;
+import holdfast.base.template.Snippet;
+import holdfast.base.template.Templates;
 import holdfast.checks.backup.ClusterConfig;
 import holdfast.checks.backup.DailyBackup;
 import holdfast.checks.host.BruteForce;
@@ -16,9 +19,6 @@ import holdfast.checks.time.ChronyFix;
 import holdfast.checks.time.Synchronized;
 import holdfast.checks.updates.Possible;
 import holdfast.checks.updates.RepositoryFix;
-import holdfast.problem.ProblemsException;
-import holdfast.template.Snippet;
-import holdfast.template.Templates;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

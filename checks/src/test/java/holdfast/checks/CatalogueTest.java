@@ -2,7 +2,7 @@ package holdfast.checks;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import holdfast.check.Check;
+import holdfast.audit.check.Check;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 

@@ -2,7 +2,7 @@ package holdfast.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.checkfile.CaseResult;
+import holdfast.audit.checkfile.CaseResult;
 import org.junit.jupiter.api.Test;
 
 final class CoreCheckTest {

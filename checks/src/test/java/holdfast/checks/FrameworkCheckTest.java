@@ -2,10 +2,10 @@ package holdfast.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.check.CheckRegistry;
-import holdfast.policy.Policies;
-import holdfast.policy.Policy;
-import holdfast.proxmox.NodeFacts;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.model.policy.Policies;
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.NodeFacts;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package holdfast.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.checkfile.CaseResult;
-import holdfast.checkfile.CheckFile;
-import holdfast.problem.Problems;
+import holdfast.audit.checkfile.CaseResult;
+import holdfast.audit.checkfile.CheckFile;
+import holdfast.base.problem.Problems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

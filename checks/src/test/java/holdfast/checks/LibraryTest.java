@@ -2,11 +2,11 @@ package holdfast.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.check.Check;
-import holdfast.check.Evaluator;
-import holdfast.check.Verdict;
-import holdfast.framework.Control;
-import holdfast.framework.Framework;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.Verdict;
+import holdfast.audit.framework.Control;
+import holdfast.audit.framework.Framework;
 import holdfast.testkit.FactBench;
 import holdfast.testkit.FakeSource;
 import java.util.List;

@@ -3,7 +3,7 @@ package holdfast.checks;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.check.Check;
+import holdfast.audit.check.Check;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package holdfast.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Change;
-import holdfast.change.Change.Precondition;
-import holdfast.change.Remedy;
-import holdfast.probe.Output;
-import holdfast.probe.ProbeCommand;
+import holdfast.remote.probe.Output;
+import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Change.Precondition;
+import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
 import java.time.Duration;

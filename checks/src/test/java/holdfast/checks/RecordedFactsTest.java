@@ -3,12 +3,12 @@ package holdfast.checks;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Remedy;
-import holdfast.check.Check;
-import holdfast.check.Evaluator;
-import holdfast.check.Verdict;
-import holdfast.probe.Output;
-import holdfast.probe.ProbeCommand;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.Verdict;
+import holdfast.remote.probe.Output;
+import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.FactBench;
 import holdfast.testkit.FakeSource;
 import java.io.IOException;

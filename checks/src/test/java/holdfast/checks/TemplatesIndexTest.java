@@ -2,9 +2,9 @@ package holdfast.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.check.Check;
-import holdfast.template.Snippet;
-import holdfast.template.Templates;
+import holdfast.audit.check.Check;
+import holdfast.base.template.Snippet;
+import holdfast.base.template.Templates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package holdfast.cli;
 
+import holdfast.base.process.Subprocess;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Version;
 import holdfast.lab.embedded.SimulatedCluster;
-import holdfast.process.Subprocess;
-import holdfast.store.Store;
+import holdfast.output.store.Store;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -1,8 +1,8 @@
 package holdfast.cli;
 
+import holdfast.base.problem.Problems;
 import holdfast.cli.checks.ChecksCommand;
 import holdfast.cli.console.Commands;
-import holdfast.problem.Problems;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;

@@ -1,7 +1,8 @@
 package holdfast.cli;
 
-import holdfast.check.Check;
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.base.text.Clean;
 import holdfast.checks.Library;
 import holdfast.checks.TemplatesIndex;
 import holdfast.cli.console.Commands;
@@ -11,9 +12,8 @@ import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.FrameworkOption;
 import holdfast.cli.scan.ScanCommand;
-import holdfast.notify.Topic;
-import holdfast.report.ReportFormat;
-import holdfast.text.Clean;
+import holdfast.output.notify.Topic;
+import holdfast.output.report.ReportFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

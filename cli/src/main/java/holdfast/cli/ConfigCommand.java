@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
@@ -9,9 +10,8 @@ import holdfast.cli.settings.CheckDirectories;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
-import holdfast.store.StoreAddress;
-import holdfast.store.StoreException;
-import holdfast.text.Clean;
+import holdfast.output.store.StoreAddress;
+import holdfast.output.store.StoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import holdfast.cli.options.ColourOption;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.Settings;
 import holdfast.lab.embedded.SimulatedCluster;
-import holdfast.store.ExecutableDirectory;
+import holdfast.output.store.ExecutableDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,8 @@
 package holdfast.cli;
 
+import holdfast.audit.result.Run;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
@@ -18,10 +21,7 @@ import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Trust;
-import holdfast.result.Run;
-import holdfast.session.TimeFactor;
-import holdfast.text.Plural;
-import holdfast.text.Shell;
+import holdfast.remote.session.TimeFactor;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

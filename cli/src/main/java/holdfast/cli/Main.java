@@ -1,5 +1,8 @@
 package holdfast.cli;
 
+import holdfast.base.problem.ProblemsException;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.cli.backup.BackupCommand;
 import holdfast.cli.checks.ChecksCommand;
 import holdfast.cli.console.Commands;
@@ -23,9 +26,6 @@ import holdfast.cli.scan.ScanCommand;
 import holdfast.cli.scan.WaiveCommand;
 import holdfast.cli.schedule.ScheduleCommand;
 import holdfast.cli.token.TokenCommand;
-import holdfast.problem.ProblemsException;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;

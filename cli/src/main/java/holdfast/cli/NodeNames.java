@@ -1,12 +1,12 @@
 package holdfast.cli;
 
+import holdfast.base.problem.ProblemsException;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
-import holdfast.problem.ProblemsException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,13 +1,13 @@
 package holdfast.cli;
 
+import holdfast.base.problem.Problems;
+import holdfast.base.template.Snippet;
+import holdfast.base.template.Templates;
+import holdfast.base.text.Clean;
 import holdfast.checks.TemplatesIndex;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.TemplatesOption;
-import holdfast.problem.Problems;
-import holdfast.template.Snippet;
-import holdfast.template.Templates;
-import holdfast.text.Clean;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

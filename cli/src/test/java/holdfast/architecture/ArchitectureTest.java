@@ -20,8 +20,8 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
 import holdfast.checks.Catalogue;
 import holdfast.checks.Pages;
 import holdfast.checks.host.NextKernel;
@@ -36,7 +36,7 @@ final class ArchitectureTest {
 
     private static final DescribedPredicate<JavaClass> JAVA_CHECKS = assignableTo(Check.class)
             .and(not(INTERFACES))
-            .and(not(resideInAnyPackage("holdfast.checkfile", "holdfast.checks")));
+            .and(not(resideInAnyPackage("holdfast.audit.checkfile", "holdfast.checks")));
 
     /** Excludes test directories and test JARs. */
     static final class MainClassesOnly implements ImportOption {
@@ -54,19 +54,19 @@ final class ArchitectureTest {
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     "holdfast.checks.*..",
-                    "holdfast.access",
-                    "holdfast.accounts",
-                    "holdfast.check",
-                    "holdfast.change",
-                    "holdfast.fact",
-                    "holdfast.fact.linux",
-                    "holdfast.memory",
-                    "holdfast.netfilter",
-                    "holdfast.probe",
-                    "holdfast.policy",
-                    "holdfast.proxmox",
-                    "holdfast.quorum",
-                    "holdfast.text",
+                    "holdfast.model.access",
+                    "holdfast.model.accounts",
+                    "holdfast.audit.check",
+                    "holdfast.remote.remedy",
+                    "holdfast.model.fact",
+                    "holdfast.model.fact.linux",
+                    "holdfast.remote.cached",
+                    "holdfast.model.netfilter",
+                    "holdfast.remote.probe",
+                    "holdfast.model.policy",
+                    "holdfast.model.proxmox",
+                    "holdfast.model.quorum",
+                    "holdfast.base.text",
                     "java.lang..",
                     "java.util..",
                     "java.time..",
@@ -80,12 +80,12 @@ final class ArchitectureTest {
             .that()
             .resideInAnyPackage(
                     "holdfast.checks.*..",
-                    "holdfast.access",
-                    "holdfast.accounts",
-                    "holdfast.check",
-                    "holdfast.probe",
-                    "holdfast.proxmox",
-                    "holdfast.quorum")
+                    "holdfast.model.access",
+                    "holdfast.model.accounts",
+                    "holdfast.audit.check",
+                    "holdfast.remote.probe",
+                    "holdfast.model.proxmox",
+                    "holdfast.model.quorum")
             .should()
             .dependOnClassesThat()
             .belongToAnyOf(System.class, Runtime.class, Thread.class, ProcessBuilder.class, java.time.Clock.class);
@@ -95,12 +95,12 @@ final class ArchitectureTest {
             .that()
             .resideInAnyPackage(
                     "holdfast.checks.*..",
-                    "holdfast.access",
-                    "holdfast.accounts",
-                    "holdfast.check",
-                    "holdfast.probe",
-                    "holdfast.proxmox",
-                    "holdfast.quorum")
+                    "holdfast.model.access",
+                    "holdfast.model.accounts",
+                    "holdfast.audit.check",
+                    "holdfast.remote.probe",
+                    "holdfast.model.proxmox",
+                    "holdfast.model.quorum")
             .should()
             .callMethod(java.time.Instant.class, "now")
             .orShould()
@@ -110,17 +110,17 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule discovery_is_pure = noClasses()
             .that()
-            .resideInAPackage("holdfast.discovery")
+            .resideInAPackage("holdfast.inventory.discovery")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
                     "java.io..",
                     "java.nio.file..",
                     "java.net.http..",
-                    "holdfast.poll..",
-                    "holdfast.run..",
-                    "holdfast.session..",
-                    "holdfast.report..")
+                    "holdfast.audit.poll..",
+                    "holdfast.audit.scan..",
+                    "holdfast.remote.session..",
+                    "holdfast.output.report..")
             .orShould()
             .dependOnClassesThat()
             .belongToAnyOf(System.class, Thread.class, java.time.Clock.class, java.net.Socket.class)
@@ -131,13 +131,13 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule drift_detection_uses_no_clock_or_io = noClasses()
             .that()
-            .resideInAPackage("holdfast.drift")
+            .resideInAPackage("holdfast.audit.drift")
             .or()
             .haveSimpleNameStartingWith("Notification")
             .or()
-            .haveFullyQualifiedName("holdfast.notify.Condition")
+            .haveFullyQualifiedName("holdfast.output.notify.Condition")
             .or()
-            .haveFullyQualifiedName("holdfast.result.WaiverReview")
+            .haveFullyQualifiedName("holdfast.audit.result.WaiverReview")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.io..", "java.nio.file..", "java.net..", "java.sql..")
@@ -151,7 +151,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule only_notifications_use_http = noClasses()
             .that()
-            .resideOutsideOfPackages("holdfast.notify", "holdfast.lab..")
+            .resideOutsideOfPackages("holdfast.output.notify", "holdfast.lab..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.net.http..")
@@ -171,7 +171,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule only_node_ssh_uses_mina = noClasses()
             .that()
-            .resideOutsideOfPackages("holdfast.node.ssh..", "holdfast.lab..")
+            .resideOutsideOfPackages("holdfast.remote.node.ssh..", "holdfast.lab..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.apache.sshd..", "org.bouncycastle..");
@@ -179,7 +179,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule only_template_uses_freemarker = noClasses()
             .that()
-            .resideOutsideOfPackage("holdfast.template..")
+            .resideOutsideOfPackage("holdfast.base.template..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("freemarker..");
@@ -187,7 +187,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule only_backup_uses_archives = noClasses()
             .that()
-            .resideOutsideOfPackage("holdfast.backup")
+            .resideOutsideOfPackage("holdfast.output.backup")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.apache.commons.compress..");
@@ -195,7 +195,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule only_yaml_uses_the_yaml_parser = noClasses()
             .that()
-            .resideOutsideOfPackage("holdfast.yaml..")
+            .resideOutsideOfPackage("holdfast.base.yaml..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.yaml..");
@@ -203,7 +203,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule only_store_uses_databases = noClasses()
             .that()
-            .resideOutsideOfPackage("holdfast.store")
+            .resideOutsideOfPackage("holdfast.output.store")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.sql..", "javax.sql..", "org.sqlite..", "org.postgresql..");
@@ -211,16 +211,16 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule store_does_not_connect_to_nodes = classes()
             .that()
-            .resideInAPackage("holdfast.store")
+            .resideInAPackage("holdfast.output.store")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
-                    "holdfast.store",
-                    "holdfast.report.json",
-                    "holdfast.result",
-                    "holdfast.journal",
-                    "holdfast.memory",
-                    "holdfast.text",
+                    "holdfast.output.store",
+                    "holdfast.output.report.json",
+                    "holdfast.audit.result",
+                    "holdfast.operation.journal",
+                    "holdfast.remote.cached",
+                    "holdfast.base.text",
                     "java..",
                     "org.sqlite..",
                     "org.postgresql..",
@@ -231,14 +231,14 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule results_are_plain_data = noClasses()
             .that()
-            .resideInAPackage("holdfast.result")
+            .resideInAPackage("holdfast.audit.result")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
-                    "holdfast.poll..",
-                    "holdfast.run..",
-                    "holdfast.session..",
-                    "holdfast.report..",
+                    "holdfast.audit.poll..",
+                    "holdfast.audit.scan..",
+                    "holdfast.remote.session..",
+                    "holdfast.output.report..",
                     "java.util.concurrent..",
                     "java.io..",
                     "java.nio.file..")

@@ -2,7 +2,7 @@ package holdfast.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.probe.SourceReader;
+import holdfast.remote.probe.SourceReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -24,16 +24,16 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 final class PerlScriptsTest {
 
-    private static final Path COMMON = Path.of("../engine/src/main/java/holdfast/probe/sections.pl");
-    private static final Path ROWS = Path.of("../engine/src/main/java/holdfast/fact/rows.pl");
-    private static final Path FILES = Path.of("../engine/src/main/java/holdfast/proxmox/etc-pve.pl");
+    private static final Path COMMON = Path.of("../engine/src/main/java/holdfast/remote/probe/sections.pl");
+    private static final Path ROWS = Path.of("../engine/src/main/java/holdfast/model/fact/rows.pl");
+    private static final Path FILES = Path.of("../engine/src/main/java/holdfast/model/proxmox/etc-pve.pl");
 
     /** Scripts that are older than the Perl::Critic profile. Do not add to this list. */
     private static final List<String> EXEMPT = List.of(
-            "access/failed-logins.pl",
-            "access/files.pl",
-            "access/log.pl",
-            "accounts/accounts.pl",
+            "model/access/failed-logins.pl",
+            "model/access/files.pl",
+            "model/access/log.pl",
+            "model/accounts/accounts.pl",
             "checks/backup/copies.pl",
             "checks/backup/pmxcfs-log.pl",
             "checks/backup/script.pl",
@@ -46,13 +46,13 @@ final class PerlScriptsTest {
             "checks/storage/disks.pl",
             "checks/storage/state.pl",
             "checks/time/state.pl",
-            "netfilter/rules.pl",
-            "proxmox/certificates.pl",
-            "proxmox/cluster-files.pl",
-            "proxmox/member-load.pl",
-            "proxmox/member-logins.pl",
-            "proxmox/peer-states.pl",
-            "session/scripts.pl");
+            "model/netfilter/rules.pl",
+            "model/proxmox/certificates.pl",
+            "model/proxmox/cluster-files.pl",
+            "model/proxmox/member-load.pl",
+            "model/proxmox/member-logins.pl",
+            "model/proxmox/peer-states.pl",
+            "remote/session/scripts.pl");
 
     /** The first script tests Proxmox VE's own modules, and the second computes digests. */
     private static final Pattern NEEDS_MODULES =

@@ -2,10 +2,10 @@ package holdfast.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.base.text.BackupTarget;
+import holdfast.base.text.Recipient;
 import holdfast.checks.TemplatesIndex;
 import holdfast.checks.backup.DailyBackup;
-import holdfast.text.BackupTarget;
-import holdfast.text.Recipient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

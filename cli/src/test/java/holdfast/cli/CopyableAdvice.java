@@ -2,7 +2,7 @@ package holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.text.Advice;
+import holdfast.base.text.Advice;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

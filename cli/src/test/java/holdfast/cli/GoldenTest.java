@@ -2,19 +2,19 @@ package holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.Fingerprint;
+import holdfast.audit.result.NodeResult;
+import holdfast.audit.result.Run;
 import holdfast.checks.Catalogue;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.scan.ConsoleView;
 import holdfast.lab.embedded.SimulatedCluster;
-import holdfast.node.Phase;
-import holdfast.policy.Waiver;
-import holdfast.result.ClusterResult;
-import holdfast.result.Finding;
-import holdfast.result.Fingerprint;
-import holdfast.result.NodeResult;
-import holdfast.result.Run;
+import holdfast.model.policy.Waiver;
+import holdfast.remote.node.Phase;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -2,10 +2,10 @@ package holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.base.problem.Problems;
 import holdfast.lab.embedded.SimulatedCluster;
-import holdfast.policy.Policies;
-import holdfast.policy.Policy;
-import holdfast.problem.Problems;
+import holdfast.model.policy.Policies;
+import holdfast.model.policy.Policy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.backup.SampleBackup;
 import holdfast.cli.fix.FixBench;
 import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.output.backup.SampleBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

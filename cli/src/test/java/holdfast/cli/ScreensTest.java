@@ -2,14 +2,14 @@ package holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.Finding.Status;
+import holdfast.audit.result.NodeResult;
+import holdfast.audit.result.Run;
 import holdfast.cli.GoldenTest.Display;
-import holdfast.node.Phase;
-import holdfast.result.ClusterResult;
-import holdfast.result.Finding;
-import holdfast.result.Finding.Status;
-import holdfast.result.NodeResult;
-import holdfast.result.Run;
+import holdfast.remote.node.Phase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package holdfast.inventory;
 
-import holdfast.node.Target;
-import holdfast.policy.Policy;
+import holdfast.model.policy.Policy;
+import holdfast.remote.node.Target;
 
 /**
  * A node and the policy that applies to it.

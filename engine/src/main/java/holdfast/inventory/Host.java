@@ -1,11 +1,11 @@
 package holdfast.inventory;
 
-import holdfast.ansible.AnsibleConfig;
-import holdfast.node.Target;
-import holdfast.policy.Policy;
-import holdfast.problem.Problem;
-import holdfast.problem.SourceLocation;
-import holdfast.yaml.Value;
+import holdfast.base.problem.Problem;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.yaml.Value;
+import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.model.policy.Policy;
+import holdfast.remote.node.Target;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

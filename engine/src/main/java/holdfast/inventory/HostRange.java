@@ -1,7 +1,7 @@
 package holdfast.inventory;
 
-import holdfast.problem.Problems;
-import holdfast.problem.SourceLocation;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;

@@ -1,15 +1,15 @@
 package holdfast.inventory;
 
-import holdfast.ansible.Jinja;
-import holdfast.ansible.SpecialVariables;
-import holdfast.ansible.UnreadableValueException;
-import holdfast.ansible.Vault;
-import holdfast.problem.SourceLocation;
-import holdfast.yaml.Value;
-import holdfast.yaml.Value.Kind;
-import holdfast.yaml.Value.Mapping;
-import holdfast.yaml.Value.Scalar;
-import holdfast.yaml.Value.Sequence;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Value.Kind;
+import holdfast.base.yaml.Value.Mapping;
+import holdfast.base.yaml.Value.Scalar;
+import holdfast.base.yaml.Value.Sequence;
+import holdfast.inventory.ansible.Jinja;
+import holdfast.inventory.ansible.SpecialVariables;
+import holdfast.inventory.ansible.UnreadableValueException;
+import holdfast.inventory.ansible.Vault;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

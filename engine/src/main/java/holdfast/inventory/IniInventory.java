@@ -1,12 +1,12 @@
 package holdfast.inventory;
 
-import holdfast.problem.Problems;
-import holdfast.problem.SourceLocation;
-import holdfast.text.Clean;
-import holdfast.yaml.Value;
-import holdfast.yaml.Value.Kind;
-import holdfast.yaml.Value.Scalar;
-import holdfast.yaml.Yaml;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.Clean;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Value.Kind;
+import holdfast.base.yaml.Value.Scalar;
+import holdfast.base.yaml.Yaml;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,18 +1,18 @@
 package holdfast.inventory;
 
-import holdfast.ansible.AnsibleConfig;
+import holdfast.base.problem.Problem;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.Clean;
+import holdfast.base.yaml.TextFile;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Value.Kind;
+import holdfast.base.yaml.Value.Scalar;
 import holdfast.inventory.InventoryDraft.DraftGroup;
 import holdfast.inventory.InventoryDraft.DraftHost;
-import holdfast.policy.Policies;
-import holdfast.policy.Policy;
-import holdfast.problem.Problem;
-import holdfast.problem.Problems;
-import holdfast.problem.SourceLocation;
-import holdfast.text.Clean;
-import holdfast.yaml.TextFile;
-import holdfast.yaml.Value;
-import holdfast.yaml.Value.Kind;
-import holdfast.yaml.Value.Scalar;
+import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.model.policy.Policies;
+import holdfast.model.policy.Policy;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ public final class Inventory {
      * @param sources files, directories, programs, or lists such as {@code pve1,pve2,}; later ones win
      * @param extraVars {@code key=value}, a map, or {@code @FILE}; they override all other variables
      * @param policyFiles merged over the profile that they name, later ones over earlier ones
-     * @throws holdfast.problem.ProblemsException with every error that affects all hosts; errors that affect only some
+     * @throws holdfast.base.problem.ProblemsException with every error that affects all hosts; errors that affect only some
      *     are reported when those are selected
      */
     public static Inventory load(
@@ -236,7 +236,7 @@ public final class Inventory {
     /**
      * Returns all hosts.
      *
-     * @throws holdfast.problem.ProblemsException with the errors that must be fixed before they are used
+     * @throws holdfast.base.problem.ProblemsException with the errors that must be fixed before they are used
      */
     public List<Host> select() {
         Problems problems = new Problems();
@@ -249,7 +249,7 @@ public final class Inventory {
     /**
      * Returns this inventory if every host in it is usable.
      *
-     * @throws holdfast.problem.ProblemsException with all problems, regardless of selection
+     * @throws holdfast.base.problem.ProblemsException with all problems, regardless of selection
      */
     public Inventory strict() {
         Problems problems = new Problems();
@@ -266,7 +266,7 @@ public final class Inventory {
     /**
      * Returns the hosts that match a pattern such as {@code prod:&eu:!canary}, in inventory order.
      *
-     * @throws holdfast.problem.ProblemsException if the pattern or any part of it matches nothing, or these hosts have
+     * @throws holdfast.base.problem.ProblemsException if the pattern or any part of it matches nothing, or these hosts have
      *     errors that must be fixed before they are used
      */
     public List<Host> select(String pattern) {

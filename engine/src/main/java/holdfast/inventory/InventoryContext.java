@@ -1,7 +1,7 @@
 package holdfast.inventory;
 
-import holdfast.ansible.AnsibleConfig;
-import holdfast.ansible.Vault;
+import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.inventory.ansible.Vault;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

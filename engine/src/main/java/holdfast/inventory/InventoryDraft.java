@@ -1,15 +1,15 @@
 package holdfast.inventory;
 
-import holdfast.ansible.UnreadableValueException;
-import holdfast.ansible.Vault;
-import holdfast.problem.Problems;
-import holdfast.problem.SourceLocation;
-import holdfast.text.Clean;
-import holdfast.text.Names;
-import holdfast.yaml.Value;
-import holdfast.yaml.Value.Kind;
-import holdfast.yaml.Value.Mapping;
-import holdfast.yaml.Value.Scalar;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Names;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Value.Kind;
+import holdfast.base.yaml.Value.Mapping;
+import holdfast.base.yaml.Value.Scalar;
+import holdfast.inventory.ansible.UnreadableValueException;
+import holdfast.inventory.ansible.Vault;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

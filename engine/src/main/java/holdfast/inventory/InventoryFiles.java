@@ -1,16 +1,16 @@
 package holdfast.inventory;
 
-import holdfast.ansible.UnreadableValueException;
-import holdfast.ansible.Vault;
-import holdfast.problem.Problems;
-import holdfast.problem.SourceLocation;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
-import holdfast.yaml.Confusables;
-import holdfast.yaml.Json;
-import holdfast.yaml.TextFile;
-import holdfast.yaml.Value;
-import holdfast.yaml.Yaml;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.yaml.Confusables;
+import holdfast.base.yaml.Json;
+import holdfast.base.yaml.TextFile;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Yaml;
+import holdfast.inventory.ansible.UnreadableValueException;
+import holdfast.inventory.ansible.Vault;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

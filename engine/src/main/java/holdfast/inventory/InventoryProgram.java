@@ -1,12 +1,12 @@
 package holdfast.inventory;
 
-import holdfast.problem.Problems;
-import holdfast.problem.SourceLocation;
-import holdfast.process.Subprocess;
-import holdfast.text.Clean;
-import holdfast.yaml.Json;
-import holdfast.yaml.TextFile;
-import holdfast.yaml.Value;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.process.Subprocess;
+import holdfast.base.text.Clean;
+import holdfast.base.yaml.Json;
+import holdfast.base.yaml.TextFile;
+import holdfast.base.yaml.Value;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

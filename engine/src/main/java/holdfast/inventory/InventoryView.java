@@ -1,11 +1,11 @@
 package holdfast.inventory;
 
-import holdfast.ansible.Jinja;
-import holdfast.yaml.Value;
-import holdfast.yaml.Value.Entry;
-import holdfast.yaml.Value.Mapping;
-import holdfast.yaml.Value.Scalar;
-import holdfast.yaml.Value.Sequence;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Value.Entry;
+import holdfast.base.yaml.Value.Mapping;
+import holdfast.base.yaml.Value.Scalar;
+import holdfast.base.yaml.Value.Sequence;
+import holdfast.inventory.ansible.Jinja;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package holdfast.inventory;
 
-import holdfast.problem.Problems;
-import holdfast.problem.SourceLocation;
-import holdfast.yaml.Value;
-import holdfast.yaml.Value.Entry;
-import holdfast.yaml.Value.Mapping;
-import holdfast.yaml.Value.Scalar;
-import holdfast.yaml.Value.Sequence;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Value.Entry;
+import holdfast.base.yaml.Value.Mapping;
+import holdfast.base.yaml.Value.Scalar;
+import holdfast.base.yaml.Value.Sequence;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

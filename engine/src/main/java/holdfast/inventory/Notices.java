@@ -1,6 +1,6 @@
 package holdfast.inventory;
 
-import holdfast.text.Clean;
+import holdfast.base.text.Clean;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package holdfast.inventory;
 
-import holdfast.memory.KnownClusters;
-import holdfast.text.Digests;
+import holdfast.base.text.Digests;
+import holdfast.remote.cached.KnownClusters;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

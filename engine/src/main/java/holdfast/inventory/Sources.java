@@ -1,11 +1,11 @@
 package holdfast.inventory;
 
-import holdfast.policy.Policies;
-import holdfast.problem.Problems;
-import holdfast.problem.SourceLocation;
-import holdfast.text.Clean;
-import holdfast.yaml.Value;
-import holdfast.yaml.Yaml;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.Clean;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Yaml;
+import holdfast.model.policy.Policies;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package holdfast.inventory;
 
-import holdfast.problem.Problem;
-import holdfast.problem.Problems;
-import holdfast.yaml.Value;
-import holdfast.yaml.Value.Mapping;
-import holdfast.yaml.Value.Scalar;
-import holdfast.yaml.Value.Sequence;
+import holdfast.base.problem.Problem;
+import holdfast.base.problem.Problems;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Value.Mapping;
+import holdfast.base.yaml.Value.Scalar;
+import holdfast.base.yaml.Value.Sequence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

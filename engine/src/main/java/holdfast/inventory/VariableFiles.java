@@ -1,14 +1,14 @@
 package holdfast.inventory;
 
-import holdfast.ansible.UnreadableValueException;
-import holdfast.ansible.Vault;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.Clean;
+import holdfast.base.yaml.TextFile;
+import holdfast.base.yaml.Value;
 import holdfast.inventory.InventoryDraft.DraftGroup;
 import holdfast.inventory.InventoryDraft.DraftHost;
-import holdfast.problem.Problems;
-import holdfast.problem.SourceLocation;
-import holdfast.text.Clean;
-import holdfast.yaml.TextFile;
-import holdfast.yaml.Value;
+import holdfast.inventory.ansible.UnreadableValueException;
+import holdfast.inventory.ansible.Vault;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,16 +1,16 @@
 package holdfast.inventory;
 
-import holdfast.ansible.AnsibleConfig;
-import holdfast.ansible.Jinja;
-import holdfast.ansible.SpecialVariables;
-import holdfast.ansible.UnreadableValueException;
-import holdfast.problem.Problems;
-import holdfast.problem.SourceLocation;
-import holdfast.text.Clean;
-import holdfast.text.Names;
-import holdfast.yaml.Confusables;
-import holdfast.yaml.Value;
-import holdfast.yaml.Value.Scalar;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Names;
+import holdfast.base.yaml.Confusables;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Value.Scalar;
+import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.inventory.ansible.Jinja;
+import holdfast.inventory.ansible.SpecialVariables;
+import holdfast.inventory.ansible.UnreadableValueException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package holdfast.inventory;
 
-import holdfast.yaml.Confusables;
+import holdfast.base.yaml.Confusables;
 import java.util.ArrayList;
 import java.util.List;
 

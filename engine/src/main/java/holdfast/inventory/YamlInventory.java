@@ -1,14 +1,14 @@
 package holdfast.inventory;
 
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Value.Entry;
+import holdfast.base.yaml.Value.Kind;
+import holdfast.base.yaml.Value.Mapping;
+import holdfast.base.yaml.Value.Scalar;
 import holdfast.inventory.InventoryDraft.DraftGroup;
 import holdfast.inventory.InventoryDraft.DraftHost;
-import holdfast.problem.Problems;
-import holdfast.problem.SourceLocation;
-import holdfast.yaml.Value;
-import holdfast.yaml.Value.Entry;
-import holdfast.yaml.Value.Kind;
-import holdfast.yaml.Value.Mapping;
-import holdfast.yaml.Value.Scalar;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

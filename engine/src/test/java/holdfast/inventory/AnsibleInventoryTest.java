@@ -2,8 +2,8 @@ package holdfast.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.ansible.AnsibleOracle;
-import holdfast.problem.ProblemsException;
+import holdfast.base.problem.ProblemsException;
+import holdfast.inventory.ansible.AnsibleOracle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package holdfast.inventory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import holdfast.problem.ProblemsException;
+import holdfast.base.problem.ProblemsException;
 import holdfast.testkit.Gen;
 import holdfast.testkit.Property;
 import java.io.IOException;

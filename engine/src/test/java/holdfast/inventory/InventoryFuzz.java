@@ -3,10 +3,10 @@ package holdfast.inventory;
 import static holdfast.testkit.Fuzzing.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import holdfast.ansible.Vault;
-import holdfast.problem.Problem;
-import holdfast.problem.Problems;
-import holdfast.text.Clean;
+import holdfast.base.problem.Problem;
+import holdfast.base.problem.Problems;
+import holdfast.base.text.Clean;
+import holdfast.inventory.ansible.Vault;
 import java.util.List;
 
 /** Any INI inventory yields consistent hosts and groups, and printable errors. */

@@ -3,8 +3,8 @@ package holdfast.inventory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import holdfast.problem.ProblemsException;
-import holdfast.yaml.Value;
+import holdfast.base.problem.ProblemsException;
+import holdfast.base.yaml.Value;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

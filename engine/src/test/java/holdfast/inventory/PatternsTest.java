@@ -2,9 +2,9 @@ package holdfast.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.problem.Problem;
-import holdfast.problem.Problems;
-import holdfast.problem.SourceLocation;
+import holdfast.base.problem.Problem;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
 import holdfast.testkit.Gen;
 import holdfast.testkit.Property;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package holdfast.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.policy.RootLogin;
+import holdfast.model.policy.RootLogin;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

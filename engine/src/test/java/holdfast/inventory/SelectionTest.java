@@ -3,12 +3,12 @@ package holdfast.inventory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import holdfast.ansible.AnsibleConfig;
-import holdfast.ansible.AnsibleConfig.SshArgs;
-import holdfast.ansible.Vault;
-import holdfast.node.Secret;
-import holdfast.node.Target;
-import holdfast.problem.ProblemsException;
+import holdfast.base.problem.ProblemsException;
+import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.inventory.ansible.AnsibleConfig.SshArgs;
+import holdfast.inventory.ansible.Vault;
+import holdfast.remote.node.Secret;
+import holdfast.remote.node.Target;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package holdfast.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.memory.KnownClusters;
+import holdfast.remote.cached.KnownClusters;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

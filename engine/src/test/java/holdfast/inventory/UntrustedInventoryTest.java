@@ -3,10 +3,10 @@ package holdfast.inventory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import holdfast.ansible.AnsibleConfig;
-import holdfast.ansible.Vault;
-import holdfast.node.Secret;
-import holdfast.problem.ProblemsException;
+import holdfast.base.problem.ProblemsException;
+import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.inventory.ansible.Vault;
+import holdfast.remote.node.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package holdfast.testkit;
 
-import holdfast.text.Glob;
+import holdfast.base.text.Glob;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package holdfast.testkit;
 
-import holdfast.check.Check;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
-import holdfast.probe.Output;
-import holdfast.probe.Probe;
-import holdfast.probe.ProbeCommand;
-import holdfast.probe.Reading;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.Verdict;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Output;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

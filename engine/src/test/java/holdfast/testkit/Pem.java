@@ -1,6 +1,6 @@
 package holdfast.testkit;
 
-import holdfast.text.Cidr;
+import holdfast.base.text.Cidr;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;

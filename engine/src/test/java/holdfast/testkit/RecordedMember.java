@@ -3,8 +3,8 @@ package holdfast.testkit;
 import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
 
-import holdfast.probe.Output;
-import holdfast.proxmox.CorosyncConf;
+import holdfast.model.proxmox.CorosyncConf;
+import holdfast.remote.probe.Output;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

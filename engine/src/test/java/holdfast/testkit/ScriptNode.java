@@ -1,8 +1,8 @@
 package holdfast.testkit;
 
-import holdfast.probe.Output;
-import holdfast.probe.Probe;
-import holdfast.probe.ProbeCommand;
+import holdfast.remote.probe.Output;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ProbeCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package holdfast.testkit;
 
-/** Builds output in the format of {@link holdfast.probe.Sections}, as printed by its shell functions. */
+/** Builds output in the format of {@link holdfast.remote.probe.Sections}, as printed by its shell functions. */
 public final class SectionOutput {
 
     private SectionOutput() {}

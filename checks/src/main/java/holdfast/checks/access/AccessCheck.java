@@ -1,8 +1,8 @@
 package holdfast.checks.access;
 
-import holdfast.check.Check;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
+import holdfast.audit.check.Check;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
 
 /** A check of users, tokens and permissions. It also applies to standalone nodes, which have {@code /etc/pve} too. */
 interface AccessCheck extends Check.OfCluster<Access.Facts> {

@@ -1,8 +1,8 @@
 package holdfast.checks.access;
 
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.check.Verdict;
+import holdfast.audit.check.Verdict;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.util.List;
 
 /**

@@ -1,15 +1,15 @@
 package holdfast.checks.access;
 
-import static holdfast.check.Verdict.pass;
-import static holdfast.check.Verdict.unknown;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.checks.access.Access.names;
 
-import holdfast.access.ClusterAccess;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.model.access.ClusterAccess;
+import holdfast.model.policy.Policy;
 import java.util.List;
 import java.util.stream.Collectors;
 

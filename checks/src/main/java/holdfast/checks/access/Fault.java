@@ -1,7 +1,7 @@
 package holdfast.checks.access;
 
-import holdfast.access.Permissions.HeldRole;
-import holdfast.access.UserConfig.Grant;
+import holdfast.model.access.Permissions.HeldRole;
+import holdfast.model.access.UserConfig.Grant;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package holdfast.checks.access;
 
-import holdfast.text.Plural;
+import holdfast.base.text.Plural;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;

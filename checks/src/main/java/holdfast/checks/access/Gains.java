@@ -1,9 +1,9 @@
 package holdfast.checks.access;
 
-import holdfast.access.Permissions;
-import holdfast.access.Principal;
-import holdfast.access.UserConfig;
-import holdfast.access.UserConfig.Grant;
+import holdfast.model.access.Permissions;
+import holdfast.model.access.Principal;
+import holdfast.model.access.UserConfig;
+import holdfast.model.access.UserConfig.Grant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

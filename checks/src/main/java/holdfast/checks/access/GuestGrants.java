@@ -1,22 +1,22 @@
 package holdfast.checks.access;
 
-import static holdfast.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.names;
 import static holdfast.checks.access.Access.withLines;
 
-import holdfast.access.Permissions;
-import holdfast.access.Principal;
-import holdfast.access.Privileges;
-import holdfast.access.UserConfig;
-import holdfast.access.UserConfig.Grant;
-import holdfast.access.UserConfig.Pool;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
 import holdfast.checks.access.Access.Violation;
-import holdfast.policy.Policy;
+import holdfast.model.access.Permissions;
+import holdfast.model.access.Principal;
+import holdfast.model.access.Privileges;
+import holdfast.model.access.UserConfig;
+import holdfast.model.access.UserConfig.Grant;
+import holdfast.model.access.UserConfig.Pool;
+import holdfast.model.policy.Policy;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

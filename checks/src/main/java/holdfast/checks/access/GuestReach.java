@@ -1,11 +1,11 @@
 package holdfast.checks.access;
 
-import holdfast.access.Permissions.EffectivePermissions;
-import holdfast.access.Permissions.HeldRole;
-import holdfast.access.Principal;
-import holdfast.access.UserConfig;
-import holdfast.access.UserConfig.Grant;
-import holdfast.proxmox.Guest;
+import holdfast.model.access.Permissions.EffectivePermissions;
+import holdfast.model.access.Permissions.HeldRole;
+import holdfast.model.access.Principal;
+import holdfast.model.access.UserConfig;
+import holdfast.model.access.UserConfig.Grant;
+import holdfast.model.proxmox.Guest;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,22 +1,22 @@
 package holdfast.checks.access;
 
-import static holdfast.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
-import static holdfast.text.Plural.count;
 
-import holdfast.access.Permissions.EffectivePermissions;
-import holdfast.access.Principal;
-import holdfast.access.Privileges;
-import holdfast.access.UserConfig.Grant;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
 import holdfast.checks.access.Access.Violation;
-import holdfast.policy.Policy;
-import holdfast.text.Plural;
+import holdfast.model.access.Permissions.EffectivePermissions;
+import holdfast.model.access.Principal;
+import holdfast.model.access.Privileges;
+import holdfast.model.access.UserConfig.Grant;
+import holdfast.model.policy.Policy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;

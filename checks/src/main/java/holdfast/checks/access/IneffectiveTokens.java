@@ -1,23 +1,23 @@
 package holdfast.checks.access;
 
-import static holdfast.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
 
-import holdfast.access.Permissions.EffectivePermissions;
-import holdfast.access.Permissions.HeldRole;
-import holdfast.access.Principal;
-import holdfast.access.Privileges;
-import holdfast.access.UserConfig.Grant;
-import holdfast.access.UserConfig.Role;
-import holdfast.access.UserConfig.Token;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
 import holdfast.checks.access.Access.Violation;
-import holdfast.policy.Policy;
+import holdfast.model.access.Permissions.EffectivePermissions;
+import holdfast.model.access.Permissions.HeldRole;
+import holdfast.model.access.Principal;
+import holdfast.model.access.Privileges;
+import holdfast.model.access.UserConfig.Grant;
+import holdfast.model.access.UserConfig.Role;
+import holdfast.model.access.UserConfig.Token;
+import holdfast.model.policy.Policy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;

@@ -1,11 +1,11 @@
 package holdfast.checks.access;
 
-import holdfast.access.AccessList;
-import holdfast.access.AccessList.AclEntry;
-import holdfast.access.AclPaths;
-import holdfast.access.Principal;
-import holdfast.access.Privileges;
-import holdfast.access.UserConfig;
+import holdfast.model.access.AccessList;
+import holdfast.model.access.AccessList.AclEntry;
+import holdfast.model.access.AclPaths;
+import holdfast.model.access.Principal;
+import holdfast.model.access.Privileges;
+import holdfast.model.access.UserConfig;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;

@@ -1,12 +1,12 @@
 package holdfast.checks.access;
 
+import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.names;
-import static holdfast.text.Plural.count;
 
-import holdfast.access.Principal;
-import holdfast.access.UserConfig;
-import holdfast.access.UserConfig.Grant;
-import holdfast.text.Plural;
+import holdfast.base.text.Plural;
+import holdfast.model.access.Principal;
+import holdfast.model.access.UserConfig;
+import holdfast.model.access.UserConfig.Grant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,12 +1,12 @@
 package holdfast.checks.access;
 
-import holdfast.access.Principal;
-import holdfast.access.UserConfig;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.model.access.Principal;
+import holdfast.model.access.UserConfig;
+import holdfast.model.policy.Policy;
 import java.util.List;
 
 /** Checks that a person with an account of their own can administer the cluster. */

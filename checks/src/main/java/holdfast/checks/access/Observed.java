@@ -1,10 +1,10 @@
 package holdfast.checks.access;
 
-import holdfast.access.Principal;
-import holdfast.access.Realm;
-import holdfast.access.SecondFactors;
-import holdfast.access.UserConfig;
-import holdfast.check.Verdict;
+import holdfast.audit.check.Verdict;
+import holdfast.model.access.Principal;
+import holdfast.model.access.Realm;
+import holdfast.model.access.SecondFactors;
+import holdfast.model.access.UserConfig;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;

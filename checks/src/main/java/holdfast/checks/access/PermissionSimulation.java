@@ -1,12 +1,12 @@
 package holdfast.checks.access;
 
-import holdfast.access.Permissions;
-import holdfast.access.Principal;
-import holdfast.access.UserConfig;
-import holdfast.access.UserConfig.Grant;
-import holdfast.access.UserConfig.Role;
-import holdfast.access.UserConfig.Token;
-import holdfast.change.Change;
+import holdfast.model.access.Permissions;
+import holdfast.model.access.Principal;
+import holdfast.model.access.UserConfig;
+import holdfast.model.access.UserConfig.Grant;
+import holdfast.model.access.UserConfig.Role;
+import holdfast.model.access.UserConfig.Token;
+import holdfast.remote.remedy.Change;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,13 +1,13 @@
 package holdfast.checks.access;
 
-import holdfast.access.Principal;
-import holdfast.check.CheckInfo;
-import holdfast.check.FaultId;
-import holdfast.check.Faults;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Faults;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.model.access.Principal;
+import holdfast.model.policy.Policy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,12 +1,12 @@
 package holdfast.checks.access;
 
-import holdfast.access.Permissions.EffectivePermissions;
-import holdfast.access.Permissions.HeldRole;
-import holdfast.access.Principal;
-import holdfast.access.UserConfig;
-import holdfast.access.UserConfig.Grant;
-import holdfast.access.UserConfig.Group;
-import holdfast.access.UserConfig.User;
+import holdfast.model.access.Permissions.EffectivePermissions;
+import holdfast.model.access.Permissions.HeldRole;
+import holdfast.model.access.Principal;
+import holdfast.model.access.UserConfig;
+import holdfast.model.access.UserConfig.Grant;
+import holdfast.model.access.UserConfig.Group;
+import holdfast.model.access.UserConfig.User;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

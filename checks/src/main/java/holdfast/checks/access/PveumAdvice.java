@@ -1,13 +1,13 @@
 package holdfast.checks.access;
 
-import holdfast.access.Principal;
-import holdfast.access.Pveum;
-import holdfast.access.TokenPolicy;
-import holdfast.access.UserConfig;
-import holdfast.access.UserConfig.Grant;
-import holdfast.access.UserConfig.Token;
-import holdfast.text.Clean;
-import holdfast.text.Shell;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.model.access.Principal;
+import holdfast.model.access.Pveum;
+import holdfast.model.access.TokenPolicy;
+import holdfast.model.access.UserConfig;
+import holdfast.model.access.UserConfig.Grant;
+import holdfast.model.access.UserConfig.Token;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

@@ -1,17 +1,17 @@
 package holdfast.checks.access;
 
-import static holdfast.check.Verdict.notApplicable;
-import static holdfast.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.violation;
 
-import holdfast.access.Realm;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
 import holdfast.checks.access.Access.Violation;
-import holdfast.policy.Policy;
+import holdfast.model.access.Realm;
+import holdfast.model.policy.Policy;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -1,20 +1,20 @@
 package holdfast.checks.access;
 
-import static holdfast.check.Verdict.notApplicable;
-import static holdfast.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.names;
 
-import holdfast.access.Realm;
-import holdfast.access.SecondFactors;
-import holdfast.access.UserConfig.User;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
 import holdfast.checks.access.Access.Violation;
-import holdfast.policy.Policy;
-import holdfast.probe.Reading;
+import holdfast.model.access.Realm;
+import holdfast.model.access.SecondFactors;
+import holdfast.model.access.UserConfig.User;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package holdfast.checks.access;
 
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.memory.Review;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.text.Plural;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.model.policy.Policy;
+import holdfast.remote.cached.Review;
+import holdfast.remote.probe.Probe;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

@@ -1,19 +1,19 @@
 package holdfast.checks.access;
 
-import static holdfast.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.names;
-import static holdfast.text.Plural.count;
 
-import holdfast.access.AccessLog;
-import holdfast.access.LogPath;
-import holdfast.access.UserConfig;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.model.access.AccessLog;
+import holdfast.model.access.LogPath;
+import holdfast.model.access.UserConfig;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;

@@ -1,19 +1,19 @@
 package holdfast.checks.access;
 
-import static holdfast.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.day;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
 
-import holdfast.access.UserConfig;
-import holdfast.access.UserConfig.Token;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
 import holdfast.checks.access.Access.Violation;
-import holdfast.policy.Policy;
+import holdfast.model.access.UserConfig;
+import holdfast.model.access.UserConfig.Token;
+import holdfast.model.policy.Policy;
 import java.util.List;
 
 /** A {@code root@pam} token without privilege separation gives full access to every node, without a second factor. */

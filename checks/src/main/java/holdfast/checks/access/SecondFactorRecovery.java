@@ -1,25 +1,25 @@
 package holdfast.checks.access;
 
-import static holdfast.check.Verdict.notApplicable;
-import static holdfast.check.Verdict.pass;
-import static holdfast.check.Verdict.unknown;
+import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.unknown;
+import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
-import static holdfast.text.Plural.count;
 
-import holdfast.access.Principal;
-import holdfast.access.SecondFactors;
-import holdfast.access.UserConfig.User;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
 import holdfast.checks.access.Access.Violation;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.text.Plural;
+import holdfast.model.access.Principal;
+import holdfast.model.access.SecondFactors;
+import holdfast.model.access.UserConfig.User;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import java.util.List;
 
 /** After losing a second factor, an administrator needs recovery keys or help from another administrator. */

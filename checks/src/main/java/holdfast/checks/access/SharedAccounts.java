@@ -1,22 +1,22 @@
 package holdfast.checks.access;
 
-import static holdfast.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.names;
 import static holdfast.checks.access.Access.violation;
 
-import holdfast.access.AccessLog;
-import holdfast.access.UserConfig;
-import holdfast.access.UserConfig.User;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
 import holdfast.checks.access.Access.Violation;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
+import holdfast.model.access.AccessLog;
+import holdfast.model.access.UserConfig;
+import holdfast.model.access.UserConfig.User;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,24 +1,24 @@
 package holdfast.checks.access;
 
-import static holdfast.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.day;
 import static holdfast.checks.access.Access.days;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
-import static holdfast.text.Plural.count;
 
-import holdfast.access.TokenPolicy;
-import holdfast.access.UserConfig.Token;
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
 import holdfast.checks.access.Access.Violation;
-import holdfast.policy.Policy;
-import holdfast.text.Plural;
+import holdfast.model.access.TokenPolicy;
+import holdfast.model.access.UserConfig.Token;
+import holdfast.model.policy.Policy;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,21 +1,21 @@
 package holdfast.checks.access;
 
-import static holdfast.check.Verdict.pass;
-import static holdfast.check.Verdict.unknown;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.unknown;
+import static holdfast.base.text.Plural.count;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.violation;
-import static holdfast.text.Plural.count;
 
-import holdfast.access.Principal;
-import holdfast.access.UserConfig.Token;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
 import holdfast.checks.access.Access.Violation;
-import holdfast.policy.Policy;
-import holdfast.probe.Reading;
+import holdfast.model.access.Principal;
+import holdfast.model.access.UserConfig.Token;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;

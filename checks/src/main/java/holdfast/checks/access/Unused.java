@@ -1,17 +1,17 @@
 package holdfast.checks.access;
 
-import static holdfast.check.Verdict.notApplicable;
-import static holdfast.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.pass;
 import static holdfast.checks.access.Access.failFor;
 import static holdfast.checks.access.Access.line;
 import static holdfast.checks.access.Access.names;
 import static holdfast.checks.access.Access.violation;
 
-import holdfast.check.Verdict;
-import holdfast.memory.ApiUsageHistory;
-import holdfast.policy.Policy;
-import holdfast.probe.Reading;
-import holdfast.text.Plural;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.model.policy.Policy;
+import holdfast.remote.cached.ApiUsageHistory;
+import holdfast.remote.probe.Reading;
 import java.time.LocalDate;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

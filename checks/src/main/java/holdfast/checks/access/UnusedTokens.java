@@ -1,12 +1,12 @@
 package holdfast.checks.access;
 
-import holdfast.access.UserConfig.Token;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.model.access.UserConfig.Token;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
 import java.util.List;
 
 /** The theft of an unused token is likely to go unnoticed. */

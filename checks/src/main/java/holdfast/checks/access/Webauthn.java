@@ -1,19 +1,19 @@
 package holdfast.checks.access;
 
-import static holdfast.check.Verdict.notApplicable;
-import static holdfast.check.Verdict.pass;
-import static holdfast.check.Verdict.unknown;
+import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.checks.access.Access.names;
 
-import holdfast.access.SecondFactors;
-import holdfast.check.CheckInfo;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.proxmox.Certificates;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.model.access.SecondFactors;
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.Certificates;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,14 +1,14 @@
 package holdfast.checks.backup;
 
-import holdfast.probe.ExpectedLines;
-import holdfast.probe.Perl;
-import holdfast.probe.Probe;
-import holdfast.probe.ScriptFile;
-import holdfast.probe.Sections;
-import holdfast.proxmox.ClusterFiles;
-import holdfast.proxmox.Guest;
-import holdfast.proxmox.SectionConfig;
-import holdfast.proxmox.SectionConfig.Section;
+import holdfast.model.proxmox.ClusterFiles;
+import holdfast.model.proxmox.Guest;
+import holdfast.model.proxmox.SectionConfig;
+import holdfast.model.proxmox.SectionConfig.Section;
+import holdfast.remote.probe.ExpectedLines;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

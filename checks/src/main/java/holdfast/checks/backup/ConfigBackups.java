@@ -1,11 +1,11 @@
 package holdfast.checks.backup;
 
-import holdfast.probe.ExpectedLines;
-import holdfast.probe.Perl;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.probe.ScriptFile;
-import holdfast.probe.Sections;
+import holdfast.remote.probe.ExpectedLines;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import holdfast.checks.backup.Guests.Facts;
 import holdfast.checks.backup.StoredBackups.Backup;
 import holdfast.checks.backup.StoredBackups.ExcludedDisk;
 import holdfast.checks.backup.StoredBackups.Storage;
-import holdfast.proxmox.Guest;
+import holdfast.model.proxmox.Guest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

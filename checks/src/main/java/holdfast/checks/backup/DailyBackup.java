@@ -1,10 +1,10 @@
 package holdfast.checks.backup;
 
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.policy.Policy;
-import holdfast.text.BackupTarget;
-import holdfast.text.Recipient;
+import holdfast.base.text.BackupTarget;
+import holdfast.base.text.Recipient;
+import holdfast.model.policy.Policy;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,22 +1,22 @@
 package holdfast.checks.backup;
 
-import static holdfast.check.Verdict.fail;
-import static holdfast.check.Verdict.notApplicable;
-import static holdfast.check.Verdict.pass;
-import static holdfast.check.Verdict.unknown;
+import static holdfast.audit.check.Verdict.fail;
+import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.unknown;
 
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
-import holdfast.check.FaultId;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
 import holdfast.checks.backup.StoredBackups.Storage;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

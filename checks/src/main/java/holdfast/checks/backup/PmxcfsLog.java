@@ -1,22 +1,22 @@
 package holdfast.checks.backup;
 
-import static holdfast.check.Verdict.fail;
-import static holdfast.check.Verdict.pass;
-import static holdfast.check.Verdict.unknown;
+import static holdfast.audit.check.Verdict.fail;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.unknown;
 
-import holdfast.change.Remedy;
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
-import holdfast.probe.Partial;
-import holdfast.probe.Perl;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.probe.ScriptFile;
-import holdfast.probe.Sections;
-import holdfast.text.Clean;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Clean;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Partial;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

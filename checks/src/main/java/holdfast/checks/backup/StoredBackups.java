@@ -1,13 +1,13 @@
 package holdfast.checks.backup;
 
-import holdfast.probe.CacheMode;
-import holdfast.probe.ExpectedLines;
-import holdfast.probe.Perl;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.probe.ScriptFile;
-import holdfast.probe.Sections;
-import holdfast.proxmox.ClusterFiles;
+import holdfast.model.proxmox.ClusterFiles;
+import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.ExpectedLines;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,20 +1,20 @@
 package holdfast.checks.certificate;
 
-import static holdfast.check.Verdict.fail;
-import static holdfast.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.fail;
+import static holdfast.audit.check.Verdict.pass;
 
-import holdfast.change.Remedy;
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
-import holdfast.check.FaultId;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.proxmox.Certificates;
-import holdfast.proxmox.Certificates.Certificate;
-import holdfast.text.Plural;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.Certificates;
+import holdfast.model.proxmox.Certificates.Certificate;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;

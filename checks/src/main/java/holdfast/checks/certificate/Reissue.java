@@ -1,12 +1,12 @@
 package holdfast.checks.certificate;
 
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.probe.Reading;
-import holdfast.proxmox.ApiEndpoint;
-import holdfast.proxmox.Certificates;
-import holdfast.proxmox.Certificates.Certificate;
-import holdfast.text.Plural;
+import holdfast.base.text.Plural;
+import holdfast.model.proxmox.ApiEndpoint;
+import holdfast.model.proxmox.Certificates;
+import holdfast.model.proxmox.Certificates.Certificate;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,24 +1,24 @@
 package holdfast.checks.cluster;
 
-import static holdfast.check.Verdict.fail;
-import static holdfast.check.Verdict.pass;
-import static holdfast.check.Verdict.unknown;
+import static holdfast.audit.check.Verdict.fail;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.unknown;
 
-import holdfast.change.Remedy;
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
-import holdfast.check.FaultId;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
-import holdfast.probe.ExpectedLines;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.proxmox.RunningCorosync;
-import holdfast.quorum.ClusterState;
-import holdfast.quorum.MemberState;
-import holdfast.text.Plural;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.RunningCorosync;
+import holdfast.model.quorum.ClusterState;
+import holdfast.model.quorum.MemberState;
+import holdfast.remote.probe.ExpectedLines;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 public final class Links implements Check.OfCluster<MemberState> {
 
     /** A member and its links to the members that it sees. */
-    private record View(ClusterState.RespondingMember responder, holdfast.proxmox.Links links) {
+    private record View(ClusterState.RespondingMember responder, holdfast.model.proxmox.Links links) {
 
         List<Integer> peers() {
             return responder.sees().stream().filter(id -> id != links.nodeId()).toList();
@@ -51,7 +51,7 @@ public final class Links implements Check.OfCluster<MemberState> {
     }
 
     private static final Probe<MemberState> PROBE = ExpectedLines.of(
-            Views.COUNT_AND_RUNNING, "cluster.corosync", Map.of("links", holdfast.proxmox.Links.LINES));
+            Views.COUNT_AND_RUNNING, "cluster.corosync", Map.of("links", holdfast.model.proxmox.Links.LINES));
 
     @Override
     public Probe<MemberState> probe(Policy policy) {
@@ -65,8 +65,8 @@ public final class Links implements Check.OfCluster<MemberState> {
         List<String> unread = new ArrayList<>();
         for (ClusterState.RespondingMember responder : cluster.responding()) {
             switch (responder.state().corosync().then(RunningCorosync::links)) {
-                case Reading.Known<holdfast.proxmox.Links>(var links) -> views.add(new View(responder, links));
-                case Reading.Unknown<holdfast.proxmox.Links>(var why) ->
+                case Reading.Known<holdfast.model.proxmox.Links>(var links) -> views.add(new View(responder, links));
+                case Reading.Unknown<holdfast.model.proxmox.Links>(var why) ->
                     unread.add("the links of %s could not be read (%s)".formatted(responder.node(), why));
             }
         }
@@ -190,7 +190,7 @@ public final class Links implements Check.OfCluster<MemberState> {
     private static List<String> evidence(ClusterState cluster, List<View> views) {
         List<String> lines = new ArrayList<>();
         for (View view : views) {
-            for (holdfast.proxmox.Links.Link link : view.links().links()) {
+            for (holdfast.model.proxmox.Links.Link link : view.links().links()) {
                 lines.add("%s: link %d, %s: %s"
                         .formatted(
                                 view.responder().node(),

@@ -1,22 +1,22 @@
 package holdfast.checks.cluster;
 
-import static holdfast.check.Verdict.fail;
-import static holdfast.check.Verdict.notApplicable;
-import static holdfast.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.fail;
+import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.pass;
 
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
-import holdfast.check.FaultId;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.quorum.ClusterState;
-import holdfast.quorum.MemberState;
-import holdfast.quorum.Votes.CriticalVoter;
-import holdfast.text.Plural;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.model.policy.Policy;
+import holdfast.model.quorum.ClusterState;
+import holdfast.model.quorum.MemberState;
+import holdfast.model.quorum.Votes.CriticalVoter;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -94,7 +94,7 @@ public final class Margin implements Check.OfCluster<MemberState> {
 
     /** Fails if the margin is sufficient, but a single voter has more votes than the margin. */
     private static Optional<Verdict> criticalVoters(ClusterState cluster, String voteSummary) {
-        if (!(cluster.votes() instanceof Reading.Known<holdfast.quorum.Votes>(var votes))
+        if (!(cluster.votes() instanceof Reading.Known<holdfast.model.quorum.Votes>(var votes))
                 || votes.criticalVoters().isEmpty()) {
             return Optional.empty();
         }

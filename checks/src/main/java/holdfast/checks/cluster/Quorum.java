@@ -1,23 +1,23 @@
 package holdfast.checks.cluster;
 
-import static holdfast.check.Verdict.fail;
-import static holdfast.check.Verdict.notApplicable;
-import static holdfast.check.Verdict.pass;
-import static holdfast.check.Verdict.unknown;
+import static holdfast.audit.check.Verdict.fail;
+import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.unknown;
 
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
-import holdfast.check.FaultId;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.proxmox.Membership;
-import holdfast.quorum.ClusterState;
-import holdfast.quorum.MemberState;
-import holdfast.text.Plural;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.Membership;
+import holdfast.model.quorum.ClusterState;
+import holdfast.model.quorum.MemberState;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +72,7 @@ public final class Quorum implements Check.OfCluster<MemberState> {
             return Optional.empty();
         }
         ClusterState.RespondingMember first = lost.get(0);
-        holdfast.proxmox.Quorum count = first.count();
+        holdfast.model.proxmox.Quorum count = first.count();
         String absent = String.join(", ", first.absent());
         return Optional.of(
                 FaultId.addTo(
@@ -120,7 +120,7 @@ public final class Quorum implements Check.OfCluster<MemberState> {
     private static Optional<Verdict> stopped(ClusterState cluster, List<String> evidence) {
         List<String> stopped = cluster.queried().stream()
                 .filter(view -> view.state() instanceof Reading.Known<MemberState>(var state)
-                        && holdfast.proxmox.Quorum.stopped(state.count())
+                        && holdfast.model.proxmox.Quorum.stopped(state.count())
                         && state.membership().members().matches(members -> !members.quorate()))
                 .map(ClusterState.MemberView::node)
                 .toList();

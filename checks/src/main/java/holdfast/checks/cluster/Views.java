@@ -1,16 +1,16 @@
 package holdfast.checks.cluster;
 
-import holdfast.change.Remedy;
-import holdfast.check.FaultId;
-import holdfast.check.Member;
-import holdfast.check.Verdict;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.proxmox.Membership;
-import holdfast.proxmox.Quorum;
-import holdfast.proxmox.RunningCorosync;
-import holdfast.quorum.ClusterState;
-import holdfast.quorum.MemberState;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Verdict;
+import holdfast.model.proxmox.Membership;
+import holdfast.model.proxmox.Quorum;
+import holdfast.model.proxmox.RunningCorosync;
+import holdfast.model.quorum.ClusterState;
+import holdfast.model.quorum.MemberState;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

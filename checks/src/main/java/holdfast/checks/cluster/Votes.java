@@ -1,20 +1,20 @@
 package holdfast.checks.cluster;
 
-import static holdfast.check.Verdict.fail;
-import static holdfast.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.fail;
+import static holdfast.audit.check.Verdict.pass;
 
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
-import holdfast.check.FaultId;
-import holdfast.check.Member;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.proxmox.Quorum;
-import holdfast.quorum.ClusterState;
-import holdfast.quorum.MemberState;
-import holdfast.text.Plural;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.Quorum;
+import holdfast.model.quorum.ClusterState;
+import holdfast.model.quorum.MemberState;
+import holdfast.remote.probe.Probe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

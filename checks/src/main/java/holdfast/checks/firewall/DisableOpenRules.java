@@ -1,23 +1,23 @@
 package holdfast.checks.firewall;
 
-import static holdfast.change.Remedy.refused;
+import static holdfast.remote.remedy.Remedy.refused;
 
-import holdfast.change.Change;
-import holdfast.change.Edit;
-import holdfast.change.EditException;
-import holdfast.change.Remedy;
-import holdfast.check.Verdict;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
 import holdfast.checks.firewall.FirewallEdit.AddManagement;
 import holdfast.checks.firewall.FirewallEdit.DisableRules;
 import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
-import holdfast.netfilter.Transport;
-import holdfast.policy.Policy;
-import holdfast.probe.Reading;
-import holdfast.proxmox.Membership;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
+import holdfast.model.netfilter.Transport;
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Edit;
+import holdfast.remote.remedy.EditException;
+import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

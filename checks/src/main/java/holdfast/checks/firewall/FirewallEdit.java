@@ -1,12 +1,12 @@
 package holdfast.checks.firewall;
 
-import holdfast.change.Edit;
-import holdfast.change.EditException;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.FirewallLines.Line;
 import holdfast.checks.firewall.FirewallLines.Section;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
+import holdfast.remote.remedy.Edit;
+import holdfast.remote.remedy.EditException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

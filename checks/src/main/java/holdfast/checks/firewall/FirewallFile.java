@@ -1,8 +1,8 @@
 package holdfast.checks.firewall;
 
+import holdfast.base.text.Cidr;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.FirewallLines.Line;
-import holdfast.text.Cidr;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package holdfast.checks.firewall;
 
-import holdfast.change.Change;
-import holdfast.proxmox.MemberLogins;
-import holdfast.text.Cidr;
-import holdfast.text.Shell;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Shell;
+import holdfast.model.proxmox.MemberLogins;
+import holdfast.remote.remedy.Change;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;

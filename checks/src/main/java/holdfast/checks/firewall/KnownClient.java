@@ -1,10 +1,10 @@
 package holdfast.checks.firewall;
 
-import holdfast.netfilter.AddressSet;
-import holdfast.probe.Perl;
-import holdfast.probe.ScriptFile;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.ScriptFile;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

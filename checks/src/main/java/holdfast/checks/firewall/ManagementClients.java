@@ -1,10 +1,10 @@
 package holdfast.checks.firewall;
 
-import holdfast.change.Change;
-import holdfast.probe.Perl;
-import holdfast.probe.ScriptFile;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Change;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

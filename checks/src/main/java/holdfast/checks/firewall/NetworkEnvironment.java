@@ -1,12 +1,12 @@
 package holdfast.checks.firewall;
 
-import holdfast.netfilter.KernelRules;
-import holdfast.netfilter.ListeningSocket;
-import holdfast.probe.Reading;
-import holdfast.probe.Sections;
-import holdfast.proxmox.ServiceState;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.model.netfilter.KernelRules;
+import holdfast.model.netfilter.ListeningSocket;
+import holdfast.model.proxmox.ServiceState;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package holdfast.checks.firewall;
 
-import holdfast.check.FaultId;
-import holdfast.netfilter.AddressSet;
-import holdfast.netfilter.Transport;
-import holdfast.text.Cidr;
+import holdfast.audit.check.FaultId;
+import holdfast.base.text.Cidr;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.Transport;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

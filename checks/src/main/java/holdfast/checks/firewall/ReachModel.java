@@ -1,9 +1,9 @@
 package holdfast.checks.firewall;
 
+import holdfast.base.text.Cidr;
 import holdfast.checks.firewall.FirewallFile.Entry;
 import holdfast.checks.firewall.FirewallFile.Rule;
-import holdfast.policy.InputPolicy;
-import holdfast.text.Cidr;
+import holdfast.model.policy.InputPolicy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package holdfast.checks.firewall;
 
-import holdfast.change.Remedy;
+import holdfast.remote.remedy.Remedy;
 
 /** Aborts the planning of a fix. It never leaves this package. */
 final class Refusal extends Exception {

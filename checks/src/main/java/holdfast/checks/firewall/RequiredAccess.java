@@ -1,11 +1,11 @@
 package holdfast.checks.firewall;
 
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
 import holdfast.checks.firewall.FirewallEdit.Entry;
-import holdfast.policy.InputPolicy;
-import holdfast.policy.Policy;
-import holdfast.proxmox.Membership;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
+import holdfast.model.policy.InputPolicy;
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.Membership;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

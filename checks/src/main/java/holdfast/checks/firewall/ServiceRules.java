@@ -1,9 +1,9 @@
 package holdfast.checks.firewall;
 
-import holdfast.change.Change.Precondition;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
+import holdfast.remote.remedy.Change.Precondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package holdfast.checks.firewall;
 
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.checks.firewall.Traffic.Client;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

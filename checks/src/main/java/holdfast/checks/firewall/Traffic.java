@@ -1,8 +1,8 @@
 package holdfast.checks.firewall;
 
-import holdfast.probe.Reading;
-import holdfast.probe.Sections;
-import holdfast.text.Cidr;
+import holdfast.base.text.Cidr;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

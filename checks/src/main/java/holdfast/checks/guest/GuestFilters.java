@@ -1,12 +1,12 @@
 package holdfast.checks.guest;
 
-import holdfast.probe.Perl;
-import holdfast.probe.Probe;
-import holdfast.probe.ScriptFile;
-import holdfast.probe.Sections;
-import holdfast.proxmox.ClusterFiles;
-import holdfast.proxmox.GuestSettings;
-import holdfast.text.Clean;
+import holdfast.base.text.Clean;
+import holdfast.model.proxmox.ClusterFiles;
+import holdfast.model.proxmox.GuestSettings;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

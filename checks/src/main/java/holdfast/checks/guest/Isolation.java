@@ -1,15 +1,15 @@
 package holdfast.checks.guest;
 
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
-import holdfast.check.FaultId;
-import holdfast.check.Faults;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.proxmox.GuestSettings;
-import holdfast.text.Plural;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Faults;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.GuestSettings;
+import holdfast.remote.probe.Probe;
 import java.util.ArrayList;
 import java.util.List;
 

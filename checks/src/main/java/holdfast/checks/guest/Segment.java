@@ -1,7 +1,7 @@
 package holdfast.checks.guest;
 
-import holdfast.proxmox.GuestSettings;
-import holdfast.text.Clean;
+import holdfast.base.text.Clean;
+import holdfast.model.proxmox.GuestSettings;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.regex.Matcher;

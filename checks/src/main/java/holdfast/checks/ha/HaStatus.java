@@ -1,9 +1,9 @@
 package holdfast.checks.ha;
 
-import holdfast.check.FaultId;
-import holdfast.proxmox.HighAvailability;
-import holdfast.proxmox.HighAvailability.Agent;
-import holdfast.proxmox.HighAvailability.Service;
+import holdfast.audit.check.FaultId;
+import holdfast.model.proxmox.HighAvailability;
+import holdfast.model.proxmox.HighAvailability.Agent;
+import holdfast.model.proxmox.HighAvailability.Service;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package holdfast.checks.ha;
 
-import holdfast.check.FaultId;
-import holdfast.check.FaultMessage;
-import holdfast.proxmox.GuestConfig;
-import holdfast.proxmox.GuestPlacement;
-import holdfast.proxmox.HighAvailability;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
+import holdfast.model.proxmox.GuestConfig;
+import holdfast.model.proxmox.GuestPlacement;
+import holdfast.model.proxmox.HighAvailability;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;

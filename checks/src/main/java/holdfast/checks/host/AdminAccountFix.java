@@ -1,9 +1,9 @@
 package holdfast.checks.host;
 
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.text.PublicKeyLine;
-import holdfast.text.Shell;
+import holdfast.base.text.PublicKeyLine;
+import holdfast.base.text.Shell;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

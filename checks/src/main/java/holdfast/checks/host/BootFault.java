@@ -1,8 +1,8 @@
 package holdfast.checks.host;
 
-import holdfast.change.Remedy;
-import holdfast.check.FaultId;
-import holdfast.check.Severity;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Severity;
+import holdfast.remote.remedy.Remedy;
 
 /**
  * A fault that would keep a node from starting correctly after a reboot.

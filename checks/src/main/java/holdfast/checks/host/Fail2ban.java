@@ -1,12 +1,12 @@
 package holdfast.checks.host;
 
-import holdfast.access.FailedLogins;
-import holdfast.change.Change;
-import holdfast.change.Remedy;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Printable;
+import holdfast.base.text.Shell;
 import holdfast.checks.host.Fail2banState.JailState;
-import holdfast.text.Cidr;
-import holdfast.text.Printable;
-import holdfast.text.Shell;
+import holdfast.model.access.FailedLogins;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

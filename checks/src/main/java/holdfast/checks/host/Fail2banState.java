@@ -1,14 +1,14 @@
 package holdfast.checks.host;
 
-import holdfast.change.ServiceUnit;
-import holdfast.probe.ExpectedLines;
-import holdfast.probe.Perl;
-import holdfast.probe.Probe;
-import holdfast.probe.ScriptFile;
-import holdfast.probe.Sections;
-import holdfast.probe.SourceReader;
-import holdfast.proxmox.UnitProperties;
-import holdfast.text.Cidr;
+import holdfast.base.text.Cidr;
+import holdfast.model.proxmox.UnitProperties;
+import holdfast.remote.probe.ExpectedLines;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
+import holdfast.remote.remedy.ServiceUnit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

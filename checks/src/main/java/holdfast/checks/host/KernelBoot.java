@@ -1,17 +1,17 @@
 package holdfast.checks.host;
 
-import static holdfast.change.Remedy.refused;
+import static holdfast.remote.remedy.Remedy.refused;
 
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.check.FaultId;
-import holdfast.check.FaultMessage;
-import holdfast.check.Severity;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
+import holdfast.audit.check.Severity;
+import holdfast.base.text.Clean;
+import holdfast.base.text.PackageVersion;
+import holdfast.base.text.Shell;
 import holdfast.checks.host.Startup.Loader;
-import holdfast.probe.Reading;
-import holdfast.text.Clean;
-import holdfast.text.PackageVersion;
-import holdfast.text.Shell;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

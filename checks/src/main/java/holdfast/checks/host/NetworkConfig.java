@@ -1,12 +1,12 @@
 package holdfast.checks.host;
 
-import static holdfast.change.Remedy.refused;
+import static holdfast.remote.remedy.Remedy.refused;
 
-import holdfast.check.FaultId;
-import holdfast.check.Severity;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Severity;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
 import holdfast.checks.host.Startup.NodeName;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

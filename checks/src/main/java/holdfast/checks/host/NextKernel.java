@@ -1,7 +1,7 @@
 package holdfast.checks.host;
 
-import holdfast.probe.Probe;
-import holdfast.proxmox.NodeFacts;
+import holdfast.model.proxmox.NodeFacts;
+import holdfast.remote.probe.Probe;
 import java.util.Optional;
 
 /**

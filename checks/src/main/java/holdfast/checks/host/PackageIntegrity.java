@@ -1,22 +1,22 @@
 package holdfast.checks.host;
 
-import static holdfast.check.Verdict.fail;
-import static holdfast.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.fail;
+import static holdfast.audit.check.Verdict.pass;
 
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
-import holdfast.check.FaultId;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
-import holdfast.probe.CacheMode;
-import holdfast.probe.Partial;
-import holdfast.probe.Perl;
-import holdfast.probe.Probe;
-import holdfast.probe.ScriptFile;
-import holdfast.probe.Sections;
-import holdfast.text.Plural;
-import holdfast.text.Shell;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.Partial;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

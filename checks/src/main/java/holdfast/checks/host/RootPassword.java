@@ -1,16 +1,16 @@
 package holdfast.checks.host;
 
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.fact.Observation;
-import holdfast.fact.Query;
-import holdfast.fact.linux.AccountsFact;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.text.Plural;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.model.fact.Observation;
+import holdfast.model.fact.Query;
+import holdfast.model.fact.linux.AccountsFact;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,13 +1,13 @@
 package holdfast.checks.host;
 
-import holdfast.probe.ExpectedLines;
-import holdfast.probe.Partial;
-import holdfast.probe.Perl;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.probe.ScriptFile;
-import holdfast.probe.Sections;
-import holdfast.text.Cidr;
+import holdfast.base.text.Cidr;
+import holdfast.remote.probe.ExpectedLines;
+import holdfast.remote.probe.Partial;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

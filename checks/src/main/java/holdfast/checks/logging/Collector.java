@@ -1,6 +1,6 @@
 package holdfast.checks.logging;
 
-import holdfast.policy.Policy;
+import holdfast.model.policy.Policy;
 import java.util.Optional;
 
 /**

@@ -1,10 +1,10 @@
 package holdfast.checks.logging;
 
-import holdfast.access.LogPath;
-import holdfast.change.Change;
-import holdfast.check.FaultId;
-import holdfast.check.FaultMessage;
-import holdfast.text.Plural;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
+import holdfast.base.text.Plural;
+import holdfast.model.access.LogPath;
+import holdfast.remote.remedy.Change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

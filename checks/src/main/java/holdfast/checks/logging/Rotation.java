@@ -1,11 +1,11 @@
 package holdfast.checks.logging;
 
-import holdfast.change.Change;
-import holdfast.change.Edit;
-import holdfast.change.EditException;
-import holdfast.check.FaultId;
-import holdfast.check.FaultMessage;
-import holdfast.text.Plural;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
+import holdfast.base.text.Plural;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Edit;
+import holdfast.remote.remedy.EditException;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;

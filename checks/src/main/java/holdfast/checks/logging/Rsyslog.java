@@ -1,14 +1,14 @@
 package holdfast.checks.logging;
 
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.change.ServiceUnit;
-import holdfast.change.UndoScript;
-import holdfast.fact.linux.PackageFact;
-import holdfast.policy.Policy;
-import holdfast.text.HostName;
-import holdfast.text.Names;
-import holdfast.text.Pem;
+import holdfast.base.text.HostName;
+import holdfast.base.text.Names;
+import holdfast.base.text.Pem;
+import holdfast.model.fact.linux.PackageFact;
+import holdfast.model.policy.Policy;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.ServiceUnit;
+import holdfast.remote.remedy.UndoScript;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

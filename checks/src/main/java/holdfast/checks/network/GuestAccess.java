@@ -1,15 +1,15 @@
 package holdfast.checks.network;
 
-import holdfast.check.FaultId;
-import holdfast.netfilter.AddressSet;
-import holdfast.netfilter.Endpoint;
-import holdfast.netfilter.ListeningSocket;
-import holdfast.netfilter.MemberAccess;
-import holdfast.netfilter.PacketFilter;
-import holdfast.netfilter.Reachability;
-import holdfast.netfilter.Transport;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
+import holdfast.audit.check.FaultId;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.Endpoint;
+import holdfast.model.netfilter.ListeningSocket;
+import holdfast.model.netfilter.MemberAccess;
+import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.Reachability;
+import holdfast.model.netfilter.Transport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package holdfast.checks.pveproxy;
 
-import holdfast.change.Edit;
-import holdfast.change.EditException;
+import holdfast.remote.remedy.Edit;
+import holdfast.remote.remedy.EditException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;

@@ -1,8 +1,8 @@
 package holdfast.checks.pveproxy;
 
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.proxmox.ServiceState;
+import holdfast.model.proxmox.ServiceState;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

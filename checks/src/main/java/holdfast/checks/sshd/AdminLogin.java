@@ -1,13 +1,13 @@
 package holdfast.checks.sshd;
 
-import holdfast.accounts.Account;
-import holdfast.accounts.Accounts;
-import holdfast.accounts.KeyAccess;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
 import holdfast.checks.sshd.LoginKeys.LoginKey;
 import holdfast.checks.sshd.LoginKeys.State;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
+import holdfast.model.accounts.Account;
+import holdfast.model.accounts.Accounts;
+import holdfast.model.accounts.KeyAccess;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

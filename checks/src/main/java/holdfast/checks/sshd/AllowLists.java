@@ -1,6 +1,6 @@
 package holdfast.checks.sshd;
 
-import holdfast.text.Glob;
+import holdfast.base.text.Glob;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package holdfast.checks.sshd;
 
-import holdfast.check.FaultId;
+import holdfast.audit.check.FaultId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,10 +1,10 @@
 package holdfast.checks.sshd;
 
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.change.SshdService;
-import holdfast.probe.ScriptFile;
-import holdfast.text.Shell;
+import holdfast.base.text.Shell;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.SshdService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

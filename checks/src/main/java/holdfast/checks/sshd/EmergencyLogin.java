@@ -1,15 +1,15 @@
 package holdfast.checks.sshd;
 
-import holdfast.accounts.Account;
-import holdfast.accounts.Account.Password;
-import holdfast.accounts.Accounts;
-import holdfast.accounts.SudoRules.Rule;
-import holdfast.check.FaultId;
-import holdfast.check.FaultMessage;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.FaultMessage;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
 import holdfast.checks.sshd.LoginKeys.LoginKey;
 import holdfast.checks.sshd.LoginKeys.State;
-import holdfast.probe.LoginTest;
+import holdfast.model.accounts.Account;
+import holdfast.model.accounts.Account.Password;
+import holdfast.model.accounts.Accounts;
+import holdfast.model.accounts.SudoRules.Rule;
+import holdfast.remote.probe.LoginTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

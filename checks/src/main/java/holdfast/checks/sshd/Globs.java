@@ -1,7 +1,7 @@
 package holdfast.checks.sshd;
 
-import holdfast.text.Cidr;
-import holdfast.text.Glob;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Glob;
 import java.util.Optional;
 import java.util.stream.Stream;
 

@@ -1,13 +1,13 @@
 package holdfast.checks.sshd;
 
-import static holdfast.check.Verdict.fail;
-import static holdfast.check.Verdict.unknown;
+import static holdfast.audit.check.Verdict.fail;
+import static holdfast.audit.check.Verdict.unknown;
 
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Shell;
 import holdfast.checks.sshd.LoginKeys.KeyFile;
-import holdfast.probe.OfferedAlgorithms;
-import holdfast.text.Shell;
+import holdfast.remote.probe.OfferedAlgorithms;
 import java.util.List;
 
 /** Checks the size of the RSA host key. For the other types, the algorithm's name determines the size. */

@@ -1,7 +1,7 @@
 package holdfast.checks.sshd;
 
-import holdfast.change.Edit;
-import holdfast.change.EditException;
+import holdfast.remote.remedy.Edit;
+import holdfast.remote.remedy.EditException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

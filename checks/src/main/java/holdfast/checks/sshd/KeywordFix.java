@@ -1,12 +1,12 @@
 package holdfast.checks.sshd;
 
-import holdfast.change.Change;
-import holdfast.change.Edit;
-import holdfast.change.EditException;
-import holdfast.change.Remedy;
-import holdfast.fact.Deviation;
-import holdfast.fact.ValueType;
-import holdfast.probe.Reading;
+import holdfast.model.fact.Deviation;
+import holdfast.model.fact.ValueType;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Edit;
+import holdfast.remote.remedy.EditException;
+import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package holdfast.checks.sshd;
 
-import holdfast.probe.Sections;
-import holdfast.text.Clean;
+import holdfast.base.text.Clean;
+import holdfast.remote.probe.Sections;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

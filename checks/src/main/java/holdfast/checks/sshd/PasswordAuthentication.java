@@ -1,21 +1,21 @@
 package holdfast.checks.sshd;
 
-import static holdfast.check.Verdict.fail;
-import static holdfast.check.Verdict.pass;
-import static holdfast.check.Verdict.unknown;
+import static holdfast.audit.check.Verdict.fail;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.unknown;
 
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
-import holdfast.check.FaultId;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.probe.ScriptFile;
-import holdfast.text.Plural;
-import holdfast.text.Shell;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package holdfast.checks.sshd;
 
-import holdfast.probe.Sections;
-import holdfast.proxmox.UnitProperties;
+import holdfast.model.proxmox.UnitProperties;
+import holdfast.remote.probe.Sections;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;

@@ -1,6 +1,6 @@
 package holdfast.checks.sshd;
 
-import holdfast.change.Edit;
+import holdfast.remote.remedy.Edit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

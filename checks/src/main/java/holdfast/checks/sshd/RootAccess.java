@@ -1,11 +1,11 @@
 package holdfast.checks.sshd;
 
-import holdfast.accounts.Account;
-import holdfast.accounts.Accounts;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.text.Cidr;
+import holdfast.base.text.Cidr;
+import holdfast.model.accounts.Account;
+import holdfast.model.accounts.Accounts;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,21 +1,21 @@
 package holdfast.checks.sshd;
 
-import static holdfast.check.Verdict.fail;
-import static holdfast.check.Verdict.pass;
-import static holdfast.check.Verdict.unknown;
+import static holdfast.audit.check.Verdict.fail;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.unknown;
 
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
-import holdfast.check.FaultId;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -53,9 +53,9 @@ public final class RootLogin implements Check.OfNode<Sshd> {
      * @param overrulesLaterBlocks whether it overrides the root login setting of a Match block in a later file
      */
     public record DropIn(
-            holdfast.policy.RootLogin rootLogin,
+            holdfast.model.policy.RootLogin rootLogin,
             List<Cidr> peers,
-            holdfast.policy.RootLogin rootLoginFromPeers,
+            holdfast.model.policy.RootLogin rootLoginFromPeers,
             boolean overrulesLaterBlocks) {
         public DropIn {
             peers = List.copyOf(peers);
@@ -95,7 +95,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                 .sorted(Comparator.comparing(Sshd.Caller::kind))
                 .filter(caller -> caller.rootLogin().compareTo(policy.sshd().rootLoginFromPeers()) < 0
                         || (caller.setting("permitrootlogin").equals("forced-commands-only")
-                                && policy.sshd().rootLoginFromPeers() != holdfast.policy.RootLogin.NO))
+                                && policy.sshd().rootLoginFromPeers() != holdfast.model.policy.RootLogin.NO))
                 .findFirst();
         if (lockedOut.isPresent()) {
             return FaultId.addTo(
@@ -164,7 +164,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         Sshd.Caller worst = tooOpen.stream()
                 .max((one, other) -> one.rootLogin().compareTo(other.rootLogin()))
                 .orElseThrow();
-        boolean password = worst.rootLogin() == holdfast.policy.RootLogin.YES;
+        boolean password = worst.rootLogin() == holdfast.model.policy.RootLogin.YES;
         List<Sshd.Caller> sameLevel = tooOpen.stream()
                 .filter(caller -> caller.rootLogin() == worst.rootLogin())
                 .toList();
@@ -197,7 +197,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         return password ? fail : fail.severity(Severity.MEDIUM);
     }
 
-    private static holdfast.policy.RootLogin wanted(Sshd facts, Sshd.Caller caller, Policy policy) {
+    private static holdfast.model.policy.RootLogin wanted(Sshd facts, Sshd.Caller caller, Policy policy) {
         return facts.fromCluster(caller)
                 ? policy.sshd().rootLoginFromPeers()
                 : policy.sshd().rootLogin();
@@ -235,7 +235,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                 .or(() -> laterMatch
                         // Overriding every later block with anything but "no" could allow logins that other blocks
                         // deny.
-                        .filter(line -> policy.sshd().rootLogin() != holdfast.policy.RootLogin.NO)
+                        .filter(line -> policy.sshd().rootLogin() != holdfast.model.policy.RootLogin.NO)
                         .map(line -> Remedy.refused(
                                 "%s %s in %s is in the block 'Match %s', which a drop-in file does not override"
                                         .formatted(
@@ -250,11 +250,11 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                             new Change.WriteFile(DROP_IN, "sshd/root-login.conf", dropIn(facts, policy, override)),
                             List.of("permitrootlogin"));
                     steps = naming(steps, facts, policy, failing);
-                    if (policy.sshd().rootLogin() == holdfast.policy.RootLogin.NO) {
+                    if (policy.sshd().rootLogin() == holdfast.model.policy.RootLogin.NO) {
                         steps = steps.noting(
                                 "a node that joins the cluster later cannot log in here as root, which breaks migration, replication and shells: run this fix on all members after every join");
                     }
-                    if (policy.sshd().rootLogin() == holdfast.policy.RootLogin.NO
+                    if (policy.sshd().rootLogin() == holdfast.model.policy.RootLogin.NO
                             && policy.host().adminUser().isEmpty()) {
                         steps = steps.noting(
                                 "an inventory that logs in as root will stop working: update it to use 'ansible_user: %s' and 'ansible_become: true'",
@@ -286,10 +286,11 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                 .filter(caller -> caller.rootLogin().compareTo(wanted(facts, caller, policy)) > 0)
                 .toList();
         List<String> users = new ArrayList<>();
-        if (restricted.stream().anyMatch(caller -> caller.rootLogin() == holdfast.policy.RootLogin.YES)) {
+        if (restricted.stream().anyMatch(caller -> caller.rootLogin() == holdfast.model.policy.RootLogin.YES)) {
             users.add("everyone who uses root's password");
         }
-        if (restricted.stream().anyMatch(caller -> wanted(facts, caller, policy) == holdfast.policy.RootLogin.NO)) {
+        if (restricted.stream()
+                .anyMatch(caller -> wanted(facts, caller, policy) == holdfast.model.policy.RootLogin.NO)) {
             facts.keys().personal("root").forEach(key -> users.add(key.describe()));
             facts.keys().usable(LoginKeys.AUTHORITIES).forEach(key -> users.add("certificates from " + key.describe()));
             facts.keys().commands("root").forEach(command -> users.add("the keys from " + Clean.line(command, 80)));
@@ -310,7 +311,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                                     .formatted(facts.missingPeers().get()),
                             "restore /etc/pve (systemctl status pve-cluster), or add the member's name to /etc/hosts, then try again"));
         }
-        return clustered && policy.sshd().rootLoginFromPeers() == holdfast.policy.RootLogin.NO
+        return clustered && policy.sshd().rootLoginFromPeers() == holdfast.model.policy.RootLogin.NO
                 ? Optional.of(Remedy.refused(
                         "the policy disables root login between cluster members, which Proxmox VE needs for migration, replication and shells",
                         "set sshd.root_login_from_peers to prohibit-password"))
@@ -322,8 +323,8 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         if (!facts.login().user().equals("root")) {
             return Optional.empty();
         }
-        holdfast.policy.RootLogin left = leftToController(facts, policy);
-        if (left == holdfast.policy.RootLogin.NO) {
+        holdfast.model.policy.RootLogin left = leftToController(facts, policy);
+        if (left == holdfast.model.policy.RootLogin.NO) {
             return Optional.of(
                     Remedy.refused(
                             "holdfast logged in as root%s, so this fix would lock it out"
@@ -333,7 +334,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                             "run the fix as another user who can become root: -e ansible_user=ops -b",
                             "or allow key-based root login in the policy, and add a break-glass user: sshd: { root_login: prohibit-password, break_glass: [ops] }"));
         }
-        return left == holdfast.policy.RootLogin.PROHIBIT_PASSWORD
+        return left == holdfast.model.policy.RootLogin.PROHIBIT_PASSWORD
                         && !facts.login().byKey()
                 ? Optional.of(Remedy.refused(
                         "holdfast logged in as root with a password, so this fix would lock it out",
@@ -342,10 +343,11 @@ public final class RootLogin implements Check.OfNode<Sshd> {
     }
 
     private static boolean closesOwnLogin(Sshd facts, Policy policy) {
-        return facts.login().user().equals("root") && leftToController(facts, policy) == holdfast.policy.RootLogin.NO;
+        return facts.login().user().equals("root")
+                && leftToController(facts, policy) == holdfast.model.policy.RootLogin.NO;
     }
 
-    private static holdfast.policy.RootLogin leftToController(Sshd facts, Policy policy) {
+    private static holdfast.model.policy.RootLogin leftToController(Sshd facts, Policy policy) {
         return facts.client()
                 .map(client -> wanted(facts, client, policy))
                 .orElse(policy.sshd().rootLogin());

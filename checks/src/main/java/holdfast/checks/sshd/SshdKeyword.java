@@ -1,6 +1,6 @@
 package holdfast.checks.sshd;
 
-import holdfast.fact.ValueType;
+import holdfast.model.fact.ValueType;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;

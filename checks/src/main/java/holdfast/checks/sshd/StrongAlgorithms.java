@@ -1,6 +1,6 @@
 package holdfast.checks.sshd;
 
-import holdfast.probe.ScriptFile;
+import holdfast.remote.probe.ScriptFile;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package holdfast.checks.storage;
 
-import holdfast.check.FaultId;
-import holdfast.check.Severity;
-import holdfast.text.Clean;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Severity;
+import holdfast.base.text.Clean;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

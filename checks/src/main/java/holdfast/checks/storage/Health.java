@@ -1,10 +1,10 @@
 package holdfast.checks.storage;
 
-import holdfast.check.FaultId;
-import holdfast.check.Severity;
-import holdfast.probe.Partial;
-import holdfast.probe.Reading;
-import holdfast.probe.Sections;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Severity;
+import holdfast.remote.probe.Partial;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

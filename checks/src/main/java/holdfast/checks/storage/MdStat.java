@@ -1,9 +1,9 @@
 package holdfast.checks.storage;
 
-import holdfast.check.FaultId;
-import holdfast.check.Severity;
-import holdfast.text.Clean;
-import holdfast.text.Shell;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Severity;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -1,15 +1,15 @@
 package holdfast.checks.storage;
 
-import holdfast.check.FaultId;
-import holdfast.check.Severity;
-import holdfast.probe.Partial;
-import holdfast.probe.Perl;
-import holdfast.probe.Probe;
-import holdfast.probe.ScriptFile;
-import holdfast.probe.Sections;
-import holdfast.proxmox.ClusterFiles;
-import holdfast.text.Clean;
-import holdfast.text.Shell;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Severity;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.model.proxmox.ClusterFiles;
+import holdfast.remote.probe.Partial;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,16 +1,16 @@
 package holdfast.checks.time;
 
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.change.ServiceUnit;
-import holdfast.policy.Policy;
-import holdfast.probe.ClockOffset;
-import holdfast.probe.Perl;
-import holdfast.probe.Reading;
-import holdfast.probe.ScriptFile;
-import holdfast.text.HostName;
-import holdfast.text.Names;
-import holdfast.text.Shell;
+import holdfast.base.text.HostName;
+import holdfast.base.text.Names;
+import holdfast.base.text.Shell;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.ClockOffset;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.ServiceUnit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package holdfast.checks.updates;
 
-import holdfast.probe.ScriptFile;
+import holdfast.remote.probe.ScriptFile;
 import java.time.YearMonth;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package holdfast.checks.updates;
 
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.text.Printable;
+import holdfast.base.text.Printable;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

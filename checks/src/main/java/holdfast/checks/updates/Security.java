@@ -1,19 +1,19 @@
 package holdfast.checks.updates;
 
-import static holdfast.check.Verdict.fail;
-import static holdfast.check.Verdict.notApplicable;
-import static holdfast.check.Verdict.pass;
-import static holdfast.check.Verdict.unknown;
+import static holdfast.audit.check.Verdict.fail;
+import static holdfast.audit.check.Verdict.notApplicable;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.unknown;
 
-import holdfast.check.Check;
-import holdfast.check.CheckInfo;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.checks.updates.Apt.Update;
-import holdfast.policy.Policy;
-import holdfast.probe.Probe;
-import holdfast.text.Plural;
-import holdfast.text.Shell;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

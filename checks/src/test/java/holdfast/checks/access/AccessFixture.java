@@ -5,8 +5,8 @@ import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
 
-import holdfast.check.Check;
-import holdfast.memory.ApiUsageHistory;
+import holdfast.audit.check.Check;
+import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import java.io.IOException;

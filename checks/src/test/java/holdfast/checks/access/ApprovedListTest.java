@@ -2,7 +2,7 @@ package holdfast.checks.access;
 
 import static holdfast.checks.access.AccessFixture.withUsers;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
 import org.junit.jupiter.api.Test;
 
 final class ApprovedListTest {

@@ -3,7 +3,7 @@ package holdfast.checks.access;
 import static holdfast.checks.access.AccessFixture.compliant;
 import static holdfast.testkit.CheckBench.bench;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
 import holdfast.testkit.FakeSource;
 import org.junit.jupiter.api.Test;
 

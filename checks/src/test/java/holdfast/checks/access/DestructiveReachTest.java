@@ -8,9 +8,9 @@ import static holdfast.checks.access.AccessFixture.withUsers;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Change;
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
 import holdfast.checks.Queries;
+import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

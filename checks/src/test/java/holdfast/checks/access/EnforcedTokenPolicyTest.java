@@ -3,11 +3,11 @@ package holdfast.checks.access;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.access.TokenPolicy;
-import holdfast.check.Member;
-import holdfast.check.Verdict;
-import holdfast.policy.Policies;
-import holdfast.probe.Reading;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Verdict;
+import holdfast.model.access.TokenPolicy;
+import holdfast.model.policy.Policies;
+import holdfast.remote.probe.Reading;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.SectionOutput;

@@ -3,8 +3,8 @@ package holdfast.checks.access;
 import static holdfast.checks.access.AccessFixture.with;
 import static holdfast.testkit.CheckBench.bench;
 
-import holdfast.access.TemporaryRole;
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
+import holdfast.model.access.TemporaryRole;
 import holdfast.testkit.CheckBench;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;

@@ -6,8 +6,8 @@ import static holdfast.checks.access.AccessFixture.compliant;
 import static holdfast.checks.access.AccessFixture.in;
 import static holdfast.testkit.CheckBench.bench;
 
-import holdfast.check.Check;
-import holdfast.check.Severity;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.Severity;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

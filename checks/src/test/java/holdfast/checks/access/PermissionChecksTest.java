@@ -5,7 +5,7 @@ import static holdfast.checks.access.AccessFixture.compliant;
 import static holdfast.checks.access.AccessFixture.with;
 import static holdfast.testkit.CheckBench.bench;
 
-import holdfast.check.Check;
+import holdfast.audit.check.Check;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;

@@ -5,10 +5,10 @@ import static holdfast.checks.access.AccessFixture.with;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.access.Principal;
-import holdfast.access.UserConfig;
-import holdfast.change.Change;
 import holdfast.checks.Queries;
+import holdfast.model.access.Principal;
+import holdfast.model.access.UserConfig;
+import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,12 +2,12 @@ package holdfast.checks.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.check.Member;
-import holdfast.check.Verdict;
-import holdfast.memory.ConfigSnapshot;
-import holdfast.memory.Review;
-import holdfast.policy.Policies;
-import holdfast.probe.Reading;
+import holdfast.audit.check.Member;
+import holdfast.audit.check.Verdict;
+import holdfast.model.policy.Policies;
+import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.cached.Review;
+import holdfast.remote.probe.Reading;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import java.time.Duration;

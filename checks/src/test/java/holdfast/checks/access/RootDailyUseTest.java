@@ -5,7 +5,7 @@ import static holdfast.checks.access.AccessFixture.log;
 import static holdfast.checks.access.AccessFixture.use;
 import static holdfast.testkit.CheckBench.bench;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
 import holdfast.testkit.FakeSource;
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,7 @@ import static holdfast.checks.access.AccessFixture.ADMINISTRATOR;
 import static holdfast.checks.access.AccessFixture.alice;
 import static holdfast.testkit.CheckBench.bench;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
 import org.junit.jupiter.api.Test;
 
 final class SecondFactorRecoveryTest {

@@ -5,7 +5,7 @@ import static holdfast.checks.access.AccessFixture.alice;
 import static holdfast.checks.access.AccessFixture.with;
 import static holdfast.testkit.CheckBench.bench;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
 import org.junit.jupiter.api.Test;
 
 final class SecondFactorTest {

@@ -6,7 +6,7 @@ import static holdfast.checks.access.AccessFixture.use;
 import static holdfast.checks.access.AccessFixture.with;
 import static holdfast.testkit.CheckBench.bench;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -5,9 +5,9 @@ import static holdfast.checks.access.AccessFixture.log;
 import static holdfast.checks.access.AccessFixture.use;
 import static holdfast.testkit.CheckBench.bench;
 
-import holdfast.check.Severity;
-import holdfast.memory.ApiUsageHistory;
-import holdfast.memory.ApiUsageHistory.DateRange;
+import holdfast.audit.check.Severity;
+import holdfast.remote.cached.ApiUsageHistory;
+import holdfast.remote.cached.ApiUsageHistory.DateRange;
 import holdfast.testkit.FakeSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;

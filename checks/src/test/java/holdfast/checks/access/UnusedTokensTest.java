@@ -5,7 +5,7 @@ import static holdfast.checks.access.AccessFixture.compliant;
 import static holdfast.checks.access.AccessFixture.log;
 import static holdfast.testkit.CheckBench.bench;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
 import org.junit.jupiter.api.Test;
 
 final class UnusedTokensTest {

@@ -6,8 +6,8 @@ import static holdfast.checks.access.AccessFixture.log;
 import static holdfast.checks.access.AccessFixture.use;
 import static holdfast.testkit.CheckBench.bench;
 
-import holdfast.check.Severity;
-import holdfast.memory.ApiUsageHistory;
+import holdfast.audit.check.Severity;
+import holdfast.remote.cached.ApiUsageHistory;
 import holdfast.testkit.FakeSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;

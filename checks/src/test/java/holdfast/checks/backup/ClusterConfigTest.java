@@ -2,7 +2,7 @@ package holdfast.checks.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Change;
+import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import java.time.Duration;

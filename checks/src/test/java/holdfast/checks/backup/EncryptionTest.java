@@ -2,7 +2,7 @@ package holdfast.checks.backup;
 
 import static holdfast.testkit.CheckBench.bench;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
 import holdfast.testkit.CheckBench;
 import org.junit.jupiter.api.Test;
 

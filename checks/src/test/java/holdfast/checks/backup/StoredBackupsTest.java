@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.checks.backup.StoredBackups.Backup;
 import holdfast.checks.backup.StoredBackups.Storage;
-import holdfast.probe.CacheMode;
-import holdfast.probe.Output;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
+import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.Output;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static holdfast.checks.certificate.CertificateNode.in;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Change;
-import holdfast.change.FixRisk;
-import holdfast.check.Severity;
-import holdfast.proxmox.ApiEndpoint;
+import holdfast.audit.check.Severity;
+import holdfast.model.proxmox.ApiEndpoint;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.FixRisk;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Pem;

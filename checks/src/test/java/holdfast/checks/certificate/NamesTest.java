@@ -4,8 +4,8 @@ import static holdfast.checks.certificate.CertificateNode.in;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.check.Severity;
-import holdfast.proxmox.ApiEndpoint;
+import holdfast.audit.check.Severity;
+import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.Pem;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static holdfast.checks.certificate.CertificateNode.in;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.proxmox.ApiEndpoint;
+import holdfast.model.proxmox.ApiEndpoint;
 import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;

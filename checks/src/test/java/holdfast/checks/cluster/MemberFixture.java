@@ -4,7 +4,7 @@ import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
 
-import holdfast.probe.Output;
+import holdfast.remote.probe.Output;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Transcripts;
 import java.util.function.UnaryOperator;

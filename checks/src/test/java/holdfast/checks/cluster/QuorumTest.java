@@ -4,8 +4,8 @@ import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.section;
 
-import holdfast.check.Severity;
-import holdfast.probe.Output;
+import holdfast.audit.check.Severity;
+import holdfast.remote.probe.Output;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Transcripts;
 import java.util.List;

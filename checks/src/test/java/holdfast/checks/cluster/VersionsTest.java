@@ -3,7 +3,7 @@ package holdfast.checks.cluster;
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.section;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
 import holdfast.testkit.FakeSource;
 import org.junit.jupiter.api.Test;
 

@@ -5,11 +5,11 @@ import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Change;
-import holdfast.change.EditException;
-import holdfast.change.FixRisk;
-import holdfast.change.Remedy;
 import holdfast.checks.Queries;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.EditException;
+import holdfast.remote.remedy.FixRisk;
+import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.ScriptNode;

@@ -3,16 +3,16 @@ package holdfast.checks.firewall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import holdfast.change.EditException;
+import holdfast.base.text.Cidr;
 import holdfast.checks.firewall.FirewallEdit.AddManagement;
 import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallEdit.SetOption;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.FirewallLines.Line;
 import holdfast.checks.firewall.FirewallLines.Section;
+import holdfast.remote.remedy.EditException;
 import holdfast.testkit.Gen;
 import holdfast.testkit.Property;
-import holdfast.text.Cidr;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

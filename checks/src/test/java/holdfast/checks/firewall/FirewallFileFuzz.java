@@ -3,10 +3,10 @@ package holdfast.checks.firewall;
 import static holdfast.testkit.Fuzzing.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import holdfast.change.EditException;
 import holdfast.checks.firewall.FirewallEdit.SetOption;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.FirewallLines.Line;
+import holdfast.remote.remedy.EditException;
 import java.util.Optional;
 import java.util.stream.Collectors;
 

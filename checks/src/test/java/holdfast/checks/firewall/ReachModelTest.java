@@ -2,10 +2,10 @@ package holdfast.checks.firewall;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.base.text.Cidr;
 import holdfast.checks.firewall.FirewallLines.Kind;
 import holdfast.checks.firewall.ReachModel.Decision;
-import holdfast.policy.InputPolicy;
-import holdfast.text.Cidr;
+import holdfast.model.policy.InputPolicy;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,10 +6,10 @@ import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.check.Severity;
-import holdfast.probe.Output;
-import holdfast.probe.Reading;
-import holdfast.proxmox.MemberLoad;
+import holdfast.audit.check.Severity;
+import holdfast.model.proxmox.MemberLoad;
+import holdfast.remote.probe.Output;
+import holdfast.remote.probe.Reading;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.RecordedMember;

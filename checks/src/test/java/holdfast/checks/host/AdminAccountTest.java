@@ -3,9 +3,9 @@ package holdfast.checks.host;
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.section;
 
-import holdfast.accounts.Accounts;
-import holdfast.accounts.KeyAccess;
-import holdfast.probe.Probe;
+import holdfast.model.accounts.Accounts;
+import holdfast.model.accounts.KeyAccess;
+import holdfast.remote.probe.Probe;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import java.util.List;

@@ -3,8 +3,8 @@ package holdfast.checks.host;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Change;
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
+import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,11 +6,11 @@ import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Change;
+import holdfast.base.text.Cidr;
+import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.LogPathOutput;
-import holdfast.text.Cidr;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package holdfast.checks.host;
 import static holdfast.testkit.CheckBench.bench;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import holdfast.check.Severity;
-import holdfast.policy.Policies;
+import holdfast.audit.check.Severity;
+import holdfast.model.policy.Policies;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Files;

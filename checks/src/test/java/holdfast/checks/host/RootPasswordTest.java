@@ -2,11 +2,11 @@ package holdfast.checks.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.fact.Observation;
-import holdfast.policy.Policies;
-import holdfast.probe.Reading;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.model.fact.Observation;
+import holdfast.model.policy.Policies;
+import holdfast.remote.probe.Reading;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.LogPathOutput;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,9 @@ package holdfast.checks.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.access.LogPath;
-import holdfast.policy.Policies;
-import holdfast.probe.Probe;
+import holdfast.model.access.LogPath;
+import holdfast.model.policy.Policies;
+import holdfast.remote.probe.Probe;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.LogPathOutput;

@@ -3,9 +3,9 @@ package holdfast.checks.logging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import holdfast.change.EditException;
-import holdfast.check.Severity;
-import holdfast.policy.Policies;
+import holdfast.audit.check.Severity;
+import holdfast.model.policy.Policies;
+import holdfast.remote.remedy.EditException;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.ScriptNode;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package holdfast.checks.logging;
 import static holdfast.testkit.Fuzzing.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import holdfast.change.EditException;
+import holdfast.remote.remedy.EditException;
 import java.util.Optional;
 
 /** The edit of any logrotate file is idempotent, and changes only digits. */

@@ -5,7 +5,7 @@ import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.finished;
 import static holdfast.testkit.SectionOutput.section;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Transcripts;

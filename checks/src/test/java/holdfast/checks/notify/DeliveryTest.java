@@ -2,7 +2,7 @@ package holdfast.checks.notify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.policy.Policies;
+import holdfast.model.policy.Policies;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.ScriptNode;
 import java.io.IOException;

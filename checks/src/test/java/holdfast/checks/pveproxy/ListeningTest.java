@@ -4,8 +4,8 @@ import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Change;
-import holdfast.change.FixRisk;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.FixRisk;
 import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;

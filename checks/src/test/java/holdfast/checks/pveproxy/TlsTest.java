@@ -6,10 +6,10 @@ import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import holdfast.change.Change;
-import holdfast.change.EditException;
-import holdfast.change.FixRisk;
-import holdfast.proxmox.ApiEndpoint;
+import holdfast.model.proxmox.ApiEndpoint;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.EditException;
+import holdfast.remote.remedy.FixRisk;
 import holdfast.testkit.ApiEndpointOutput;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;

@@ -3,11 +3,11 @@ package holdfast.checks.sshd;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.check.Check;
+import holdfast.audit.check.Check;
 import holdfast.checks.host.AdminAccount;
 import holdfast.checks.host.PrivilegedUsers;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.CheckBench;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,10 +6,10 @@ import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Change;
-import holdfast.change.Remedy;
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
 import holdfast.checks.Queries;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import org.junit.jupiter.api.Test;

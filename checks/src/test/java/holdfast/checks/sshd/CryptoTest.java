@@ -2,8 +2,8 @@ package holdfast.checks.sshd;
 
 import static holdfast.testkit.CheckBench.bench;
 
-import holdfast.check.Severity;
-import holdfast.probe.OfferedAlgorithms;
+import holdfast.audit.check.Severity;
+import holdfast.remote.probe.OfferedAlgorithms;
 import holdfast.testkit.CheckBench;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package holdfast.checks.sshd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import holdfast.change.EditException;
+import holdfast.remote.remedy.EditException;
 import holdfast.testkit.Gen;
 import holdfast.testkit.Property;
 import java.util.List;

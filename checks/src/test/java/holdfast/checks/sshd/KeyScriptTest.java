@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.checks.sshd.LoginKeys.KeyFile;
 import holdfast.checks.sshd.LoginKeys.LoginKey;
-import holdfast.policy.Policies;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
+import holdfast.model.policy.Policies;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import holdfast.testkit.ScriptNode;
 import java.io.IOException;
 import java.io.InputStream;

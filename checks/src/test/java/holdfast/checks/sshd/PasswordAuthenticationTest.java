@@ -3,10 +3,10 @@ package holdfast.checks.sshd;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.check.Evaluator;
-import holdfast.check.Verdict;
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.Verdict;
 import holdfast.checks.Queries;
-import holdfast.policy.Policies;
+import holdfast.model.policy.Policies;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;

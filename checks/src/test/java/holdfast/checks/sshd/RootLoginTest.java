@@ -3,14 +3,14 @@ package holdfast.checks.sshd;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Change;
-import holdfast.change.FixRisk;
-import holdfast.change.Remedy;
-import holdfast.check.Evaluator;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
 import holdfast.checks.Queries;
-import holdfast.policy.Policies;
+import holdfast.model.policy.Policies;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.FixRisk;
+import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
@@ -470,8 +470,8 @@ final class RootLoginTest {
     void rootKeyLoginMayDisablePasswords() {
         by("root", true, installed())
                 .under("sshd: { root_login: prohibit-password }")
-                .fixedBy(steps ->
-                        assertThat(dropIn(steps).rootLogin()).isEqualTo(holdfast.policy.RootLogin.PROHIBIT_PASSWORD));
+                .fixedBy(steps -> assertThat(dropIn(steps).rootLogin())
+                        .isEqualTo(holdfast.model.policy.RootLogin.PROHIBIT_PASSWORD));
     }
 
     @Test

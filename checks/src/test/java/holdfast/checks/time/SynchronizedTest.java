@@ -4,14 +4,14 @@ import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Change;
-import holdfast.change.FixRisk;
-import holdfast.change.Remedy;
+import holdfast.base.text.HostName;
 import holdfast.checks.Queries;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.FixRisk;
+import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.ScriptNode;
-import holdfast.text.HostName;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

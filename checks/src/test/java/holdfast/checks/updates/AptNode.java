@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import holdfast.probe.Output;
-import holdfast.probe.ProbeCommand;
+import holdfast.base.text.Digests;
+import holdfast.remote.probe.Output;
+import holdfast.remote.probe.ProbeCommand;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.ScriptNode;
-import holdfast.text.Digests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

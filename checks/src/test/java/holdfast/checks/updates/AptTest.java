@@ -4,10 +4,10 @@ import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import holdfast.check.Severity;
-import holdfast.probe.CacheMode;
-import holdfast.probe.Output;
-import holdfast.probe.Sections;
+import holdfast.audit.check.Severity;
+import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.Output;
+import holdfast.remote.probe.Sections;
 import holdfast.testkit.FakeSource;
 import java.nio.file.Files;
 import java.nio.file.Path;

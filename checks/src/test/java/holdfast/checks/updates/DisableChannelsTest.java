@@ -3,7 +3,7 @@ package holdfast.checks.updates;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import holdfast.change.EditException;
+import holdfast.remote.remedy.EditException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

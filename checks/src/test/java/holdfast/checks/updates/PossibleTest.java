@@ -5,11 +5,11 @@ import static holdfast.checks.updates.AptNode.recorded;
 import static holdfast.testkit.CheckBench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Change;
-import holdfast.check.Evaluator;
-import holdfast.check.Severity;
-import holdfast.check.Verdict;
-import holdfast.policy.Policies;
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.model.policy.Policies;
+import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import java.time.Instant;

@@ -2,9 +2,9 @@ package holdfast.checks.updates;
 
 import static holdfast.testkit.CheckBench.bench;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
 import holdfast.checks.host.NextKernel;
-import holdfast.probe.Output;
+import holdfast.remote.probe.Output;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.ScriptNode;

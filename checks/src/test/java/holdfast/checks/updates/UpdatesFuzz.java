@@ -3,7 +3,7 @@ package holdfast.checks.updates;
 import static holdfast.testkit.Fuzzing.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import holdfast.change.EditException;
+import holdfast.remote.remedy.EditException;
 import holdfast.testkit.Fuzzing;
 import java.util.Optional;
 

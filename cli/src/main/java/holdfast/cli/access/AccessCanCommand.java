@@ -1,16 +1,16 @@
 package holdfast.cli.access;
 
-import holdfast.access.Principal;
-import holdfast.access.ProposedCommand;
-import holdfast.access.UserConfig;
+import holdfast.audit.poll.AccessRun;
+import holdfast.audit.poll.WhatIf;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.FormatOption;
 import holdfast.inventory.Host;
 import holdfast.inventory.Words;
-import holdfast.poll.AccessRun;
-import holdfast.poll.WhatIf;
-import holdfast.report.AccessReport;
+import holdfast.model.access.Principal;
+import holdfast.model.access.ProposedCommand;
+import holdfast.model.access.UserConfig;
+import holdfast.output.report.AccessReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,8 +1,7 @@
 package holdfast.cli.access;
 
-import holdfast.access.FailedLogins;
-import holdfast.access.FailedLogins.Breach;
-import holdfast.access.FailedLogins.Failure;
+import holdfast.audit.poll.FailedLoginsPoll;
+import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
@@ -14,10 +13,11 @@ import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.Host;
-import holdfast.poll.FailedLoginsPoll;
-import holdfast.probe.Reading;
-import holdfast.report.FailedLoginsReport;
-import holdfast.text.Clean;
+import holdfast.model.access.FailedLogins;
+import holdfast.model.access.FailedLogins.Breach;
+import holdfast.model.access.FailedLogins.Failure;
+import holdfast.output.report.FailedLoginsReport;
+import holdfast.remote.probe.Reading;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,17 +1,17 @@
 package holdfast.cli.access;
 
-import holdfast.access.AclPaths;
-import holdfast.access.ActivityFilter;
-import holdfast.access.Principal;
+import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.poll.ActivityPoll;
+import holdfast.base.text.Cidr;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Choice;
 import holdfast.cli.options.DurationConverter;
-import holdfast.poll.AccessPoll;
-import holdfast.poll.ActivityPoll;
-import holdfast.text.Cidr;
+import holdfast.model.access.AclPaths;
+import holdfast.model.access.ActivityFilter;
+import holdfast.model.access.Principal;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package holdfast.cli.access;
 
-import holdfast.access.Principal;
+import holdfast.audit.poll.AccessRun;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
@@ -8,9 +8,9 @@ import holdfast.cli.console.Version;
 import holdfast.cli.options.Choice;
 import holdfast.cli.options.ResultOptions;
 import holdfast.inventory.Host;
-import holdfast.poll.AccessRun;
-import holdfast.report.AccessPage;
-import holdfast.report.AccessReport;
+import holdfast.model.access.Principal;
+import holdfast.output.report.AccessPage;
+import holdfast.output.report.AccessReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package holdfast.cli.access;
 
+import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.poll.AccessRun;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.options.ForksOption;
@@ -7,8 +9,6 @@ import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.Host;
-import holdfast.poll.AccessPoll;
-import holdfast.poll.AccessRun;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

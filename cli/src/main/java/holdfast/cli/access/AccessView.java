@@ -1,15 +1,15 @@
 package holdfast.cli.access;
 
-import holdfast.access.AccessDiff;
-import holdfast.access.AccessMatrix;
-import holdfast.access.ClusterAccess;
+import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.poll.AccessRun;
+import holdfast.audit.poll.WhatIf;
+import holdfast.base.text.Clean;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.poll.AccessPoll;
-import holdfast.poll.AccessRun;
-import holdfast.poll.WhatIf;
-import holdfast.probe.Reading;
-import holdfast.text.Clean;
+import holdfast.model.access.AccessDiff;
+import holdfast.model.access.AccessMatrix;
+import holdfast.model.access.ClusterAccess;
+import holdfast.remote.probe.Reading;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.function.Function;

@@ -1,8 +1,8 @@
 package holdfast.cli.access;
 
-import holdfast.access.AclPaths;
-import holdfast.access.UserConfig;
 import holdfast.cli.console.UsageError;
+import holdfast.model.access.AclPaths;
+import holdfast.model.access.UserConfig;
 import picocli.CommandLine.ITypeConverter;
 
 /** Validates an ACL path and normalizes it as the API does. */

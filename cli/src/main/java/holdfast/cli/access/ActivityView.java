@@ -1,11 +1,11 @@
 package holdfast.cli.access;
 
-import holdfast.access.Activity;
+import holdfast.audit.poll.AccessPoll;
+import holdfast.base.text.Clean;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.poll.AccessPoll;
-import holdfast.report.ActivityReport;
-import holdfast.text.Clean;
+import holdfast.model.access.Activity;
+import holdfast.output.report.ActivityReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.ZoneId;

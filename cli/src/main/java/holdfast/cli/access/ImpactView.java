@@ -1,12 +1,12 @@
 package holdfast.cli.access;
 
-import holdfast.access.AccessImpact;
-import holdfast.access.Principal;
-import holdfast.access.Privileges;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
+import holdfast.model.access.AccessImpact;
+import holdfast.model.access.Principal;
+import holdfast.model.access.Privileges;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

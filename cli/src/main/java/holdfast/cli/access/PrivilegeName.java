@@ -1,8 +1,8 @@
 package holdfast.cli.access;
 
-import holdfast.access.Privileges;
+import holdfast.base.problem.Problems;
 import holdfast.cli.console.UsageError;
-import holdfast.problem.Problems;
+import holdfast.model.access.Privileges;
 import java.util.Iterator;
 import java.util.SortedSet;
 import java.util.TreeSet;

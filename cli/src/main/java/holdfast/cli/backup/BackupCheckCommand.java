@@ -1,13 +1,13 @@
 package holdfast.cli.backup;
 
-import holdfast.backup.ConfigBackupSummary;
-import holdfast.backup.InvalidBackupException;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.options.ScreenOptions;
-import holdfast.store.SqliteImage;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
+import holdfast.output.backup.ConfigBackupSummary;
+import holdfast.output.backup.InvalidBackupException;
+import holdfast.output.store.SqliteImage;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.NoSuchFileException;

@@ -1,9 +1,9 @@
 package holdfast.cli.backup;
 
-import holdfast.backup.ConfigBackupReader;
-import holdfast.backup.ConfigBackupSummary;
-import holdfast.backup.InvalidBackupException;
-import holdfast.process.Subprocess;
+import holdfast.base.process.Subprocess;
+import holdfast.output.backup.ConfigBackupReader;
+import holdfast.output.backup.ConfigBackupSummary;
+import holdfast.output.backup.InvalidBackupException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

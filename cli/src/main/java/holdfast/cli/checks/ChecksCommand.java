@@ -1,7 +1,8 @@
 package holdfast.cli.checks;
 
-import holdfast.check.Check;
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.base.text.Clean;
 import holdfast.checks.Pages;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -10,8 +11,7 @@ import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.FrameworkOption;
-import holdfast.report.CoverageReport;
-import holdfast.text.Clean;
+import holdfast.output.report.CoverageReport;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.Callable;

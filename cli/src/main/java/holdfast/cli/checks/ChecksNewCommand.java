@@ -1,8 +1,11 @@
 package holdfast.cli.checks;
 
-import holdfast.check.CheckRegistry;
-import holdfast.checkfile.CheckFile;
-import holdfast.checkfile.CheckSchema;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.checkfile.CheckFile;
+import holdfast.audit.checkfile.CheckSchema;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Reasons;
+import holdfast.base.text.Shell;
 import holdfast.checks.Facts;
 import holdfast.checks.Library;
 import holdfast.cli.console.Environment;
@@ -12,9 +15,6 @@ import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.CheckDirectories;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
-import holdfast.text.Clean;
-import holdfast.text.Reasons;
-import holdfast.text.Shell;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -1,9 +1,9 @@
 package holdfast.cli.checks;
 
+import holdfast.audit.framework.Control;
+import holdfast.audit.framework.Framework;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.framework.Control;
-import holdfast.framework.Framework;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

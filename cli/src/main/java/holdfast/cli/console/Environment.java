@@ -1,10 +1,10 @@
 package holdfast.cli.console;
 
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.CheckRegistry;
 import holdfast.checks.Catalogue;
-import holdfast.journal.JournalDirectory;
-import holdfast.node.Connector;
-import holdfast.node.ssh.Timeouts;
+import holdfast.operation.journal.JournalDirectory;
+import holdfast.remote.node.Connector;
+import holdfast.remote.node.ssh.Timeouts;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;

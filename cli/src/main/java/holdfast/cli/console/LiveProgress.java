@@ -1,10 +1,10 @@
 package holdfast.cli.console;
 
-import holdfast.fix.RolloutListener;
-import holdfast.node.Phase;
-import holdfast.run.Progress;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
+import holdfast.audit.scan.Progress;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.operation.fix.RolloutListener;
+import holdfast.remote.node.Phase;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumMap;

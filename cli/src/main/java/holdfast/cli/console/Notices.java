@@ -1,6 +1,6 @@
 package holdfast.cli.console;
 
-import holdfast.text.Clean;
+import holdfast.base.text.Clean;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;

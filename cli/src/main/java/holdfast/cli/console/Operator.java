@@ -1,6 +1,6 @@
 package holdfast.cli.console;
 
-import holdfast.node.local.ThisMachine;
+import holdfast.remote.node.local.ThisMachine;
 
 /** The local user and machine, as recorded in journals and reports. */
 public final class Operator {

@@ -1,6 +1,6 @@
 package holdfast.cli.console;
 
-import holdfast.text.Reasons;
+import holdfast.base.text.Reasons;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package holdfast.cli.console;
 
-import holdfast.text.Clean;
+import holdfast.base.text.Clean;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,7 +1,7 @@
 package holdfast.cli.console;
 
-import holdfast.text.AtomicFile;
-import holdfast.text.Digests;
+import holdfast.base.text.AtomicFile;
+import holdfast.base.text.Digests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package holdfast.cli.console;
 
-import holdfast.schedule.Schedule;
+import holdfast.output.schedule.Schedule;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package holdfast.cli.console;
 
-import holdfast.text.Advice;
+import holdfast.base.text.Advice;
 import java.io.PrintStream;
 
 /**

@@ -1,5 +1,9 @@
 package holdfast.cli.firewall;
 
+import holdfast.audit.poll.FirewallPoll;
+import holdfast.audit.poll.FirewallPoll.Decision;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
@@ -10,12 +14,8 @@ import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.Host;
-import holdfast.netfilter.Transport;
-import holdfast.poll.FirewallPoll;
-import holdfast.poll.FirewallPoll.Decision;
-import holdfast.report.FirewallReport;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
+import holdfast.model.netfilter.Transport;
+import holdfast.output.report.FirewallReport;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;

@@ -1,6 +1,7 @@
 package holdfast.cli.fix;
 
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.result.Run;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.history.Archive;
@@ -8,10 +9,9 @@ import holdfast.cli.history.ReportData;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.scan.ConsoleView;
-import holdfast.fix.Plan;
-import holdfast.report.ReportFormat;
-import holdfast.report.ReportModel;
-import holdfast.result.Run;
+import holdfast.operation.fix.Plan;
+import holdfast.output.report.ReportFormat;
+import holdfast.output.report.ReportModel;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,16 +1,16 @@
 package holdfast.cli.fix;
 
-import holdfast.fix.Outcome;
-import holdfast.fix.Plan;
-import holdfast.fix.PlannedCommand;
-import holdfast.fix.PlannedFile;
-import holdfast.fix.Stage;
-import holdfast.fix.TargetPlan;
-import holdfast.journal.Entry.State;
-import holdfast.result.AppliedChange;
-import holdfast.result.ClusterResult;
-import holdfast.result.Finding;
-import holdfast.result.NodeResult;
+import holdfast.audit.result.AppliedChange;
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.NodeResult;
+import holdfast.operation.fix.Outcome;
+import holdfast.operation.fix.Plan;
+import holdfast.operation.fix.PlannedCommand;
+import holdfast.operation.fix.PlannedFile;
+import holdfast.operation.fix.Stage;
+import holdfast.operation.fix.TargetPlan;
+import holdfast.operation.journal.Entry.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

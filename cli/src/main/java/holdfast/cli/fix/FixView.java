@@ -1,14 +1,14 @@
 package holdfast.cli.fix;
 
+import holdfast.audit.scan.Alias;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.options.RunOptions;
-import holdfast.fix.Outcome;
-import holdfast.fix.Stage;
-import holdfast.journal.Entry.State;
-import holdfast.run.Alias;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
-import holdfast.text.Shell;
+import holdfast.operation.fix.Outcome;
+import holdfast.operation.fix.Stage;
+import holdfast.operation.journal.Entry.State;
 import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.List;

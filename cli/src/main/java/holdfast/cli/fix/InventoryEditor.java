@@ -1,17 +1,17 @@
 package holdfast.cli.fix;
 
-import holdfast.change.EditException;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.ProblemsException;
+import holdfast.base.text.Reasons;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Yaml;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
-import holdfast.fix.InventoryLogins;
 import holdfast.inventory.Host;
 import holdfast.inventory.HostEntryText;
 import holdfast.inventory.Inventory;
-import holdfast.problem.Problems;
-import holdfast.problem.ProblemsException;
-import holdfast.text.Reasons;
-import holdfast.yaml.Value;
-import holdfast.yaml.Yaml;
+import holdfast.operation.fix.InventoryLogins;
+import holdfast.remote.remedy.EditException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package holdfast.cli.fix;
 
 import holdfast.checks.sshd.RootLogin;
-import holdfast.fix.Outcome;
-import holdfast.fix.Stage;
-import holdfast.journal.Entry.State;
-import holdfast.node.Target;
+import holdfast.operation.fix.Outcome;
+import holdfast.operation.fix.Stage;
+import holdfast.operation.journal.Entry.State;
+import holdfast.remote.node.Target;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package holdfast.cli.fix;
 
-import holdfast.text.Plural;
+import holdfast.base.text.Plural;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

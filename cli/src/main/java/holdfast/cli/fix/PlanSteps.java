@@ -1,11 +1,11 @@
 package holdfast.cli.fix;
 
-import holdfast.fix.PasswordLogins;
-import holdfast.fix.PlannedCheck;
-import holdfast.fix.PlannedCommand;
-import holdfast.fix.PlannedFile;
-import holdfast.fix.Stage;
-import holdfast.fix.TargetPlan;
+import holdfast.operation.fix.PasswordLogins;
+import holdfast.operation.fix.PlannedCheck;
+import holdfast.operation.fix.PlannedCommand;
+import holdfast.operation.fix.PlannedFile;
+import holdfast.operation.fix.Stage;
+import holdfast.operation.fix.TargetPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

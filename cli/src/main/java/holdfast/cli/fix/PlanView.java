@@ -1,16 +1,16 @@
 package holdfast.cli.fix;
 
+import holdfast.audit.result.Causes;
+import holdfast.audit.scan.Alias;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
-import holdfast.fix.Plan;
-import holdfast.fix.Refusal;
-import holdfast.fix.TargetPlan;
-import holdfast.result.Causes;
-import holdfast.run.Alias;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
+import holdfast.operation.fix.Plan;
+import holdfast.operation.fix.Refusal;
+import holdfast.operation.fix.TargetPlan;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;

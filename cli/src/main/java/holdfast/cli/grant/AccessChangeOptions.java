@@ -1,11 +1,11 @@
 package holdfast.cli.grant;
 
-import holdfast.access.Principal;
 import holdfast.cli.access.AccessOptions;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.operation.Confirmation;
 import holdfast.cli.options.StoreOptions;
+import holdfast.model.access.Principal;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

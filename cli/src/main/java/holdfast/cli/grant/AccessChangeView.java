@@ -1,17 +1,17 @@
 package holdfast.cli.grant;
 
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.cli.access.ImpactView;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.fix.ChangeOperation;
 import holdfast.cli.fix.FixView;
-import holdfast.lifecycle.AccessPlan;
-import holdfast.lifecycle.FollowUp;
-import holdfast.lifecycle.Verification;
-import holdfast.probe.Reading;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
-import holdfast.text.Shell;
+import holdfast.operation.grant.AccessPlan;
+import holdfast.operation.grant.FollowUp;
+import holdfast.operation.grant.Verification;
+import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

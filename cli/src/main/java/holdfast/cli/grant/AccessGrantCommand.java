@@ -1,12 +1,12 @@
 package holdfast.cli.grant;
 
-import holdfast.access.Principal;
+import holdfast.base.text.Clean;
 import holdfast.cli.access.AclPath;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
-import holdfast.fix.Share;
-import holdfast.lifecycle.TemporaryGrant;
-import holdfast.text.Clean;
+import holdfast.model.access.Principal;
+import holdfast.operation.fix.Share;
+import holdfast.operation.grant.TemporaryGrant;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;

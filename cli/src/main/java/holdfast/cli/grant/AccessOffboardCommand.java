@@ -1,17 +1,17 @@
 package holdfast.cli.grant;
 
-import holdfast.access.Principal;
-import holdfast.access.UserConfig;
+import holdfast.base.problem.Problems;
+import holdfast.base.text.PublicKeyLine;
+import holdfast.base.text.Shell;
+import holdfast.base.yaml.TextFile;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.RunOptions;
-import holdfast.fix.Share;
-import holdfast.lifecycle.LinuxRemoval;
-import holdfast.lifecycle.NextCommands;
-import holdfast.lifecycle.Offboarding;
-import holdfast.problem.Problems;
-import holdfast.text.PublicKeyLine;
-import holdfast.text.Shell;
-import holdfast.yaml.TextFile;
+import holdfast.model.access.Principal;
+import holdfast.model.access.UserConfig;
+import holdfast.operation.fix.Share;
+import holdfast.operation.grant.LinuxRemoval;
+import holdfast.operation.grant.NextCommands;
+import holdfast.operation.grant.Offboarding;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,5 +1,10 @@
 package holdfast.cli.history;
 
+import holdfast.audit.result.Counts;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.Run;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
@@ -8,12 +13,7 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
-import holdfast.result.Counts;
-import holdfast.result.Finding;
-import holdfast.result.Run;
-import holdfast.store.StoreException;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
+import holdfast.output.store.StoreException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,16 +1,16 @@
 package holdfast.cli.history;
 
-import holdfast.access.ApiUse;
+import holdfast.audit.result.Run;
+import holdfast.base.text.Clean;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.StoreOptions;
-import holdfast.journal.JournalEnd;
-import holdfast.journal.JournalException;
-import holdfast.memory.ApiUsageHistory;
-import holdfast.result.Run;
-import holdfast.store.Store;
-import holdfast.store.StoreException;
-import holdfast.text.Clean;
+import holdfast.model.access.ApiUse;
+import holdfast.operation.journal.JournalEnd;
+import holdfast.operation.journal.JournalException;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreException;
+import holdfast.remote.cached.ApiUsageHistory;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

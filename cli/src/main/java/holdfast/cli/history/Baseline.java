@@ -1,15 +1,15 @@
 package holdfast.cli.history;
 
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.NodeResult;
+import holdfast.audit.result.Run;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
-import holdfast.result.Finding;
-import holdfast.result.NodeResult;
-import holdfast.result.Run;
-import holdfast.session.TimeFactor;
-import holdfast.store.StoreException;
+import holdfast.output.store.StoreException;
+import holdfast.remote.session.TimeFactor;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package holdfast.cli.history;
 
-import holdfast.check.Check;
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckRegistry;
 import holdfast.checks.Pages;
 import holdfast.cli.options.CheckSelection;
-import holdfast.report.CheckPage;
+import holdfast.output.report.CheckPage;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;

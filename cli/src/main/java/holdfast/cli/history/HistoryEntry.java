@@ -1,7 +1,7 @@
 package holdfast.cli.history;
 
-import holdfast.journal.RecordedRun;
-import holdfast.store.StoredRun;
+import holdfast.operation.journal.RecordedRun;
+import holdfast.output.store.StoredRun;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

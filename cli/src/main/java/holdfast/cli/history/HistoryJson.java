@@ -1,13 +1,13 @@
 package holdfast.cli.history;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
+import holdfast.audit.result.Counts;
+import holdfast.audit.result.Finding;
+import holdfast.base.text.Clean;
 import holdfast.cli.options.RunOptions;
-import holdfast.journal.Entry;
-import holdfast.journal.RecordedRun;
-import holdfast.result.Counts;
-import holdfast.result.Finding;
-import holdfast.store.StoredRun;
-import holdfast.text.Clean;
+import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.RecordedRun;
+import holdfast.output.store.StoredRun;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

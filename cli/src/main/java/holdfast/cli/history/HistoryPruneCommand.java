@@ -1,16 +1,16 @@
 package holdfast.cli.history;
 
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.StoreOptions;
-import holdfast.store.Retention;
-import holdfast.store.Store;
-import holdfast.store.StoreException;
-import holdfast.store.StoredRun;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
+import holdfast.output.store.Retention;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreException;
+import holdfast.output.store.StoredRun;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,19 +1,19 @@
 package holdfast.cli.history;
 
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
-import holdfast.journal.JournalDirectory;
-import holdfast.journal.JournalException;
-import holdfast.store.Store;
-import holdfast.store.StoreException;
-import holdfast.store.Verification;
-import holdfast.store.VerificationInputs;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
+import holdfast.operation.journal.JournalDirectory;
+import holdfast.operation.journal.JournalException;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreException;
+import holdfast.output.store.Verification;
+import holdfast.output.store.VerificationInputs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package holdfast.cli.history;
 
-import holdfast.check.CheckRegistry;
-import holdfast.drift.Drift;
-import holdfast.report.ReportFormat;
-import holdfast.report.ReportModel;
-import holdfast.result.Run;
-import holdfast.result.TrendPoint;
-import holdfast.store.StoreException;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.drift.Drift;
+import holdfast.audit.result.Run;
+import holdfast.audit.result.TrendPoint;
+import holdfast.output.report.ReportFormat;
+import holdfast.output.report.ReportModel;
+import holdfast.output.store.StoreException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

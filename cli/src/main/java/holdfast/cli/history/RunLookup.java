@@ -1,17 +1,17 @@
 package holdfast.cli.history;
 
+import holdfast.audit.result.Run;
+import holdfast.base.text.Clean;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.RunOptions;
 import holdfast.inventory.Host;
-import holdfast.report.json.JsonReader;
-import holdfast.result.Run;
-import holdfast.store.Approval;
-import holdfast.store.RunFilter;
-import holdfast.store.Store;
-import holdfast.store.StoreException;
-import holdfast.store.StoredRun;
-import holdfast.text.Clean;
+import holdfast.output.report.json.JsonReader;
+import holdfast.output.store.Approval;
+import holdfast.output.store.RunFilter;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreException;
+import holdfast.output.store.StoredRun;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;

@@ -1,14 +1,14 @@
 package holdfast.cli.history;
 
+import holdfast.audit.scan.ScanCache;
 import holdfast.cli.console.Notices;
-import holdfast.memory.ApiUsageHistory;
-import holdfast.memory.CachedProbeResult;
-import holdfast.memory.ConfigSnapshot;
-import holdfast.memory.Review;
-import holdfast.run.ScanCache;
-import holdfast.store.Approval;
-import holdfast.store.Store;
-import holdfast.store.StoreException;
+import holdfast.output.store.Approval;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreException;
+import holdfast.remote.cached.ApiUsageHistory;
+import holdfast.remote.cached.CachedProbeResult;
+import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.cached.Review;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

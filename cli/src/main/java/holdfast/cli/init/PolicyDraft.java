@@ -1,9 +1,9 @@
 package holdfast.cli.init;
 
+import holdfast.base.text.BackupTarget;
+import holdfast.base.text.Clean;
+import holdfast.base.yaml.YamlWriter;
 import holdfast.checks.sshd.RootAccess;
-import holdfast.text.BackupTarget;
-import holdfast.text.Clean;
-import holdfast.yaml.YamlWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

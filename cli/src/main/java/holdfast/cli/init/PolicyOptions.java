@@ -1,13 +1,13 @@
 package holdfast.cli.init;
 
+import holdfast.base.text.BackupTarget;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Names;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.UsageError;
-import holdfast.text.BackupTarget;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
-import holdfast.text.Names;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

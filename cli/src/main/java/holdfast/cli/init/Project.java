@@ -1,10 +1,10 @@
 package holdfast.cli.init;
 
+import holdfast.base.yaml.YamlWriter;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.inventory.Inventory;
-import holdfast.yaml.YamlWriter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,5 +1,10 @@
 package holdfast.cli.inventory;
 
+import holdfast.audit.scan.Discovery;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Names;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Reasons;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
@@ -10,18 +15,13 @@ import holdfast.cli.console.Version;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
-import holdfast.discovery.Discovered;
-import holdfast.discovery.KeyCheck;
-import holdfast.node.HostKey;
-import holdfast.node.NodeException;
-import holdfast.node.Target;
-import holdfast.node.ssh.KnownKeys;
-import holdfast.run.Discovery;
-import holdfast.session.Sessions;
-import holdfast.text.Clean;
-import holdfast.text.Names;
-import holdfast.text.Plural;
-import holdfast.text.Reasons;
+import holdfast.inventory.discovery.Discovered;
+import holdfast.inventory.discovery.KeyCheck;
+import holdfast.remote.node.HostKey;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Target;
+import holdfast.remote.node.ssh.KnownKeys;
+import holdfast.remote.session.Sessions;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -198,7 +198,7 @@ public final class DiscoverCommand implements Callable<Integer> {
 
     private static String word(Path file) {
         String text = file.toString();
-        return holdfast.text.Shell.word(text);
+        return holdfast.base.text.Shell.word(text);
     }
 
     // ------------------------------------------------------------------ the member to query

@@ -1,11 +1,11 @@
 package holdfast.cli.inventory;
 
+import holdfast.base.text.Clean;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.discovery.Discovered;
-import holdfast.discovery.KeyCheck;
-import holdfast.node.HostKey;
-import holdfast.text.Clean;
+import holdfast.inventory.discovery.Discovered;
+import holdfast.inventory.discovery.KeyCheck;
+import holdfast.remote.node.HostKey;
 import java.io.PrintStream;
 import java.util.stream.Collectors;
 

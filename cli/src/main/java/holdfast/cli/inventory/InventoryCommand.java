@@ -1,5 +1,7 @@
 package holdfast.cli.inventory;
 
+import holdfast.base.text.Clean;
+import holdfast.base.text.Names;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.UsageError;
@@ -7,9 +9,7 @@ import holdfast.cli.options.InventoryOptions;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.Login;
-import holdfast.node.Target;
-import holdfast.text.Clean;
-import holdfast.text.Names;
+import holdfast.remote.node.Target;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;

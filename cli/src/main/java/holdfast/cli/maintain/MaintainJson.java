@@ -1,13 +1,13 @@
 package holdfast.cli.maintain;
 
-import holdfast.maintenance.GuestMove;
-import holdfast.maintenance.MaintainedNode;
-import holdfast.maintenance.MaintenanceRequest;
-import holdfast.maintenance.NodeOutcome;
-import holdfast.maintenance.NodePlan;
-import holdfast.maintenance.PackageChange;
-import holdfast.maintenance.Remark;
-import holdfast.text.Clean;
+import holdfast.base.text.Clean;
+import holdfast.operation.maintenance.GuestMove;
+import holdfast.operation.maintenance.MaintainedNode;
+import holdfast.operation.maintenance.MaintenanceRequest;
+import holdfast.operation.maintenance.NodeOutcome;
+import holdfast.operation.maintenance.NodePlan;
+import holdfast.operation.maintenance.PackageChange;
+import holdfast.operation.maintenance.Remark;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;

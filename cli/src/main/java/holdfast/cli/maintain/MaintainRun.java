@@ -1,15 +1,15 @@
 package holdfast.cli.maintain;
 
+import holdfast.base.text.Clean;
 import holdfast.cli.console.Notices;
 import holdfast.cli.operation.JournaledRun;
-import holdfast.journal.JournalException;
-import holdfast.maintenance.Maintenance;
-import holdfast.maintenance.MaintenanceState;
-import holdfast.maintenance.NodeOutcome;
-import holdfast.maintenance.Operations;
-import holdfast.maintenance.Pacing;
-import holdfast.maintenance.Step;
-import holdfast.text.Clean;
+import holdfast.operation.journal.JournalException;
+import holdfast.operation.maintenance.Maintenance;
+import holdfast.operation.maintenance.MaintenanceState;
+import holdfast.operation.maintenance.NodeOutcome;
+import holdfast.operation.maintenance.Operations;
+import holdfast.operation.maintenance.Pacing;
+import holdfast.operation.maintenance.Step;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,8 +1,8 @@
 package holdfast.cli.maintain;
 
+import holdfast.base.text.Reasons;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
-import holdfast.text.Reasons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

@@ -1,12 +1,12 @@
 package holdfast.cli.notify;
 
+import holdfast.base.problem.Problems;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
-import holdfast.notify.Channel;
-import holdfast.notify.Topic;
-import holdfast.problem.Problems;
+import holdfast.output.notify.Channel;
+import holdfast.output.notify.Topic;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;

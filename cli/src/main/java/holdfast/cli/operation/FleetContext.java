@@ -9,7 +9,7 @@ import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Host;
-import holdfast.session.Sessions;
+import holdfast.remote.session.Sessions;
 import java.util.List;
 import java.util.Objects;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,5 +1,8 @@
 package holdfast.cli.operation;
 
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.NodeResult;
+import holdfast.audit.result.Run;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OnInterrupt;
 import holdfast.cli.console.Operator;
@@ -7,12 +10,9 @@ import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.options.RunOptions;
-import holdfast.journal.Entry;
-import holdfast.journal.Journal;
-import holdfast.journal.JournalException;
-import holdfast.result.ClusterResult;
-import holdfast.result.NodeResult;
-import holdfast.result.Run;
+import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.Journal;
+import holdfast.operation.journal.JournalException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,14 +1,14 @@
 package holdfast.cli.options;
 
-import holdfast.ansible.AnsibleConfig;
-import holdfast.ansible.UnreadableValueException;
-import holdfast.ansible.Vault;
-import holdfast.ansible.VaultPassword;
+import holdfast.base.problem.Problems;
+import holdfast.base.text.Clean;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.InventoryContext;
-import holdfast.node.Secret;
-import holdfast.problem.Problems;
-import holdfast.text.Clean;
+import holdfast.inventory.ansible.AnsibleConfig;
+import holdfast.inventory.ansible.UnreadableValueException;
+import holdfast.inventory.ansible.Vault;
+import holdfast.inventory.ansible.VaultPassword;
+import holdfast.remote.node.Secret;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

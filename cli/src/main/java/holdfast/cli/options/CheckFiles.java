@@ -1,15 +1,15 @@
 package holdfast.cli.options;
 
-import holdfast.check.CheckRegistry;
-import holdfast.checkfile.CheckFile;
-import holdfast.checkfile.DataCheck;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.checkfile.CheckFile;
+import holdfast.audit.checkfile.DataCheck;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.Reasons;
 import holdfast.checks.Facts;
 import holdfast.checks.Library;
 import holdfast.cli.settings.CheckDirectories;
 import holdfast.cli.settings.Settings;
-import holdfast.problem.Problems;
-import holdfast.problem.SourceLocation;
-import holdfast.text.Reasons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

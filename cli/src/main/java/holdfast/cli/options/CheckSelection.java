@@ -1,11 +1,11 @@
 package holdfast.cli.options;
 
-import holdfast.check.Check;
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.base.problem.Problems;
+import holdfast.base.text.Glob;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
-import holdfast.problem.Problems;
-import holdfast.text.Glob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,12 @@
 package holdfast.cli.options;
 
-import holdfast.check.Check;
-import holdfast.check.CheckRegistry;
-import holdfast.checkfile.DataCheck;
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.checkfile.DataCheck;
+import holdfast.audit.result.Run;
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.ProblemsException;
+import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
@@ -11,11 +15,7 @@ import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.inventory.Host;
-import holdfast.policy.Policy;
-import holdfast.problem.Problems;
-import holdfast.problem.ProblemsException;
-import holdfast.result.Run;
-import holdfast.text.Shell;
+import holdfast.model.policy.Policy;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

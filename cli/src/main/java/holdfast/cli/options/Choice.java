@@ -1,10 +1,10 @@
 package holdfast.cli.options;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
+import holdfast.base.problem.Problems;
 import holdfast.cli.console.InvalidOptionValueException;
-import holdfast.node.ssh.HostKeys;
-import holdfast.problem.Problems;
-import holdfast.report.ReportFormat;
+import holdfast.output.report.ReportFormat;
+import holdfast.remote.node.ssh.HostKeys;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package holdfast.cli.options;
 
 import holdfast.cli.console.UsageError;
-import holdfast.node.Secret;
+import holdfast.remote.node.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

@@ -1,6 +1,6 @@
 package holdfast.cli.options;
 
-import holdfast.drift.Drift;
+import holdfast.audit.drift.Drift;
 import java.util.List;
 import java.util.Locale;
 

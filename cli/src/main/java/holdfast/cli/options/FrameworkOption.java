@@ -1,10 +1,10 @@
 package holdfast.cli.options;
 
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.base.problem.Problems;
 import holdfast.checks.Library;
 import holdfast.cli.console.UsageError;
 import holdfast.inventory.Host;
-import holdfast.problem.Problems;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;

@@ -1,7 +1,7 @@
 package holdfast.cli.options;
 
-import holdfast.report.Heading;
-import holdfast.report.ReportModel;
+import holdfast.output.report.Heading;
+import holdfast.output.report.ReportModel;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -1,10 +1,10 @@
 package holdfast.cli.options;
 
+import holdfast.base.text.Reasons;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
-import holdfast.report.ReportFormat;
-import holdfast.report.ReportModel;
-import holdfast.text.Reasons;
+import holdfast.output.report.ReportFormat;
+import holdfast.output.report.ReportModel;
 import java.io.BufferedWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

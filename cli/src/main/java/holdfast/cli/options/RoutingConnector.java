@@ -1,12 +1,12 @@
 package holdfast.cli.options;
 
-import holdfast.node.Connection;
-import holdfast.node.Connector;
-import holdfast.node.HostKeyScanner;
-import holdfast.node.NodeException;
-import holdfast.node.Phase;
-import holdfast.node.Target;
-import holdfast.probe.LoginTest;
+import holdfast.remote.node.Connection;
+import holdfast.remote.node.Connector;
+import holdfast.remote.node.HostKeyScanner;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import holdfast.remote.node.Target;
+import holdfast.remote.probe.LoginTest;
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -1,14 +1,14 @@
 package holdfast.cli.options;
 
+import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
-import holdfast.store.Store;
-import holdfast.store.StoreAddress;
-import holdfast.store.StoreException;
-import holdfast.text.Shell;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreAddress;
+import holdfast.output.store.StoreException;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

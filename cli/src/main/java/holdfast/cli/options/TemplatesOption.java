@@ -1,9 +1,9 @@
 package holdfast.cli.options;
 
+import holdfast.base.template.Templates;
 import holdfast.checks.TemplatesIndex;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
-import holdfast.template.Templates;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +50,7 @@ public final class TemplatesOption {
     /**
      * Loads the templates and validates them as far as possible without values.
      *
-     * @throws holdfast.problem.ProblemsException with all errors in the custom directory
+     * @throws holdfast.base.problem.ProblemsException with all errors in the custom directory
      */
     public Templates load() {
         return TemplatesIndex.load(chosen());

@@ -1,5 +1,9 @@
 package holdfast.cli.quorum;
 
+import holdfast.audit.poll.CephPoll;
+import holdfast.audit.poll.QuorumPoll;
+import holdfast.audit.poll.QuorumRun;
+import holdfast.base.text.Names;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
@@ -12,12 +16,8 @@ import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
-import holdfast.poll.CephPoll;
-import holdfast.poll.QuorumPoll;
-import holdfast.poll.QuorumRun;
-import holdfast.quorum.QuorumDecision;
-import holdfast.report.QuorumReport;
-import holdfast.text.Names;
+import holdfast.model.quorum.QuorumDecision;
+import holdfast.output.report.QuorumReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

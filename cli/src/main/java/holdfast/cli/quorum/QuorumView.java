@@ -1,18 +1,18 @@
 package holdfast.cli.quorum;
 
+import holdfast.audit.poll.QuorumRun;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
-import holdfast.poll.QuorumRun;
-import holdfast.probe.Reading;
-import holdfast.proxmox.Guest;
-import holdfast.proxmox.HighAvailability;
-import holdfast.quorum.MaintenanceOrder;
-import holdfast.quorum.QuorumDecision;
-import holdfast.quorum.QuorumDecision.Decision;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
+import holdfast.model.proxmox.Guest;
+import holdfast.model.proxmox.HighAvailability;
+import holdfast.model.quorum.MaintenanceOrder;
+import holdfast.model.quorum.QuorumDecision;
+import holdfast.model.quorum.QuorumDecision.Decision;
+import holdfast.remote.probe.Reading;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

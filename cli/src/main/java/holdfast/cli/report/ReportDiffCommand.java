@@ -1,5 +1,8 @@
 package holdfast.cli.report;
 
+import holdfast.audit.drift.Drift;
+import holdfast.audit.result.Run;
+import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
@@ -10,10 +13,7 @@ import holdfast.cli.options.FormatOption;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.scan.DriftView;
-import holdfast.drift.Drift;
-import holdfast.report.json.DriftReport;
-import holdfast.result.Run;
-import holdfast.text.Clean;
+import holdfast.output.report.json.DriftReport;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

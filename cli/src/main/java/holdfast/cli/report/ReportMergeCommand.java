@@ -1,6 +1,8 @@
 package holdfast.cli.report;
 
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.result.Run;
+import holdfast.audit.result.ShardMerge;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
@@ -17,11 +19,9 @@ import holdfast.cli.options.ResultOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.scan.ConsoleView;
 import holdfast.cli.scan.ShardOptions;
-import holdfast.report.ReportFormat;
-import holdfast.report.ReportModel;
-import holdfast.report.json.JsonReader;
-import holdfast.result.Run;
-import holdfast.result.ShardMerge;
+import holdfast.output.report.ReportFormat;
+import holdfast.output.report.ReportModel;
+import holdfast.output.report.json.JsonReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;

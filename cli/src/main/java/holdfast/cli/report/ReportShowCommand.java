@@ -1,6 +1,9 @@
 package holdfast.cli.report;
 
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.drift.Drift;
+import holdfast.audit.result.Run;
+import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.OutputFile;
@@ -18,11 +21,8 @@ import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.cli.scan.ConsoleView;
-import holdfast.drift.Drift;
-import holdfast.report.ReportFormat;
-import holdfast.report.ReportModel;
-import holdfast.result.Run;
-import holdfast.text.Shell;
+import holdfast.output.report.ReportFormat;
+import holdfast.output.report.ReportModel;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;

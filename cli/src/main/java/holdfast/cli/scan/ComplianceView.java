@@ -1,13 +1,13 @@
 package holdfast.cli.scan;
 
+import holdfast.audit.result.Assessment;
+import holdfast.audit.result.Compliance;
+import holdfast.audit.result.ControlStatus;
+import holdfast.audit.result.Score;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.result.Assessment;
-import holdfast.result.Compliance;
-import holdfast.result.ControlStatus;
-import holdfast.result.Score;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

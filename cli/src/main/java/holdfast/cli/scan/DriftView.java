@@ -1,11 +1,11 @@
 package holdfast.cli.scan;
 
+import holdfast.audit.drift.Difference;
+import holdfast.audit.drift.Drift;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.drift.Difference;
-import holdfast.drift.Drift;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
 import java.io.PrintStream;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package holdfast.cli.scan;
 
-import holdfast.result.ClusterResult;
-import holdfast.result.Finding;
-import holdfast.result.NodeResult;
-import holdfast.result.Run;
-import holdfast.text.Plural;
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.NodeResult;
+import holdfast.audit.result.Run;
+import holdfast.base.text.Plural;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

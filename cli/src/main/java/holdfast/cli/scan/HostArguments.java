@@ -1,14 +1,14 @@
 package holdfast.cli.scan;
 
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.base.problem.Problems;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
-import holdfast.problem.Problems;
-import holdfast.text.Clean;
-import holdfast.text.Shell;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;

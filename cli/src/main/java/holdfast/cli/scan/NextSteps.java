@@ -1,10 +1,10 @@
 package holdfast.cli.scan;
 
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.Run;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
 import holdfast.cli.console.TypedCommand;
-import holdfast.result.Finding;
-import holdfast.result.Run;
-import holdfast.text.Clean;
-import holdfast.text.Shell;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,11 +1,11 @@
 package holdfast.cli.scan;
 
-import holdfast.probe.Reading;
-import holdfast.proxmox.Membership;
-import holdfast.result.ClusterResult;
-import holdfast.run.Scan;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.scan.Scan;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import holdfast.base.problem.Problems;
+import holdfast.base.text.Reasons;
+import holdfast.base.yaml.TextFile;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
-import holdfast.problem.Problems;
-import holdfast.text.Reasons;
-import holdfast.yaml.TextFile;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package holdfast.cli.scan;
 
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.result.Shard;
+import holdfast.audit.result.ShardMerge;
 import holdfast.cli.console.InvalidOptionValueException;
 import holdfast.cli.console.UsageError;
-import holdfast.result.Shard;
-import holdfast.result.ShardMerge;
-import holdfast.store.ShardRound;
+import holdfast.output.store.ShardRound;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package holdfast.cli.scan;
 
-import holdfast.check.Severity;
+import holdfast.audit.check.Severity;
+import holdfast.audit.result.Finding;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
-import holdfast.result.Finding;
 import java.util.Locale;
 
 /** Terminal symbols and colors for statuses and severities. */

@@ -1,13 +1,13 @@
 package holdfast.cli.scan;
 
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.result.WaiverReview;
+import holdfast.audit.scan.Scan;
 import holdfast.checks.Library;
 import holdfast.cli.options.FrameworkOption;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
-import holdfast.result.WaiverReview;
-import holdfast.run.Scan;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;

@@ -1,9 +1,9 @@
 package holdfast.cli.schedule;
 
+import holdfast.base.text.UnitArgument;
 import holdfast.cli.console.UsageError;
-import holdfast.schedule.CronJob;
-import holdfast.schedule.Schedule;
-import holdfast.text.UnitArgument;
+import holdfast.output.schedule.CronJob;
+import holdfast.output.schedule.Schedule;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package holdfast.cli.schedule;
 
-import holdfast.text.Reasons;
+import holdfast.base.text.Reasons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

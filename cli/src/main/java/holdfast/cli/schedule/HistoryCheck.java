@@ -1,10 +1,10 @@
 package holdfast.cli.schedule;
 
+import holdfast.base.text.Shell;
+import holdfast.base.text.UserName;
 import holdfast.cli.console.Environment;
 import holdfast.cli.options.RunOptions;
-import holdfast.schedule.Schedule;
-import holdfast.text.Shell;
-import holdfast.text.UserName;
+import holdfast.output.schedule.Schedule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.settings.CheckDirectories;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
-import holdfast.schedule.Schedule;
+import holdfast.output.schedule.Schedule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

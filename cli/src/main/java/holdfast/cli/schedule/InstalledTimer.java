@@ -1,10 +1,10 @@
 package holdfast.cli.schedule;
 
+import holdfast.base.text.Shell;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.SettingKey;
-import holdfast.schedule.Schedule;
-import holdfast.schedule.TimerSpec;
-import holdfast.text.Shell;
+import holdfast.output.schedule.Schedule;
+import holdfast.output.schedule.TimerSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package holdfast.cli.schedule;
 
 import holdfast.cli.console.UsageError;
-import holdfast.schedule.Schedule;
-import holdfast.schedule.UnitFile;
-import holdfast.schedule.Units;
-import holdfast.store.Store;
-import holdfast.store.StoreException;
+import holdfast.output.schedule.Schedule;
+import holdfast.output.schedule.UnitFile;
+import holdfast.output.schedule.Units;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,5 +1,10 @@
 package holdfast.cli.schedule;
 
+import holdfast.audit.result.Counts;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.Run;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
@@ -12,13 +17,8 @@ import holdfast.cli.options.RunOptions;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.cli.settings.Trust;
-import holdfast.node.Secret;
-import holdfast.result.Counts;
-import holdfast.result.Finding;
-import holdfast.result.Run;
-import holdfast.schedule.Schedule;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
+import holdfast.output.schedule.Schedule;
+import holdfast.remote.node.Secret;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

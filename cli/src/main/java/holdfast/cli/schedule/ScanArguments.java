@@ -1,6 +1,9 @@
 package holdfast.cli.schedule;
 
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.base.problem.Problems;
+import holdfast.base.text.Clean;
+import holdfast.base.text.UnitArgument;
 import holdfast.cli.console.Commands;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
@@ -23,10 +26,7 @@ import holdfast.cli.settings.Settings;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.inventory.Login;
-import holdfast.problem.Problems;
-import holdfast.schedule.Schedule;
-import holdfast.text.Clean;
-import holdfast.text.UnitArgument;
+import holdfast.output.schedule.Schedule;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -416,7 +416,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
      * @param credentials the service's credentials
      * @return the additional requirements of the selected hosts
      * @throws UsageError for the first error
-     * @throws holdfast.problem.ProblemsException for errors in the inventory and policy
+     * @throws holdfast.base.problem.ProblemsException for errors in the inventory and policy
      */
     Requirements check(Environment environment, List<Schedule.Credential> credentials) {
         if (has("-k")) {

@@ -1,16 +1,16 @@
 package holdfast.cli.schedule;
 
+import holdfast.base.text.Reasons;
+import holdfast.base.text.UnitArgument;
+import holdfast.base.text.UserName;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
-import holdfast.schedule.Schedule;
-import holdfast.schedule.TimerSpec;
-import holdfast.schedule.Units;
-import holdfast.text.Reasons;
-import holdfast.text.UnitArgument;
-import holdfast.text.UserName;
+import holdfast.output.schedule.Schedule;
+import holdfast.output.schedule.TimerSpec;
+import holdfast.output.schedule.Units;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

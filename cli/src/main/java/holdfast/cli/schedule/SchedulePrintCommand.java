@@ -1,12 +1,12 @@
 package holdfast.cli.schedule;
 
+import holdfast.base.template.Templates;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.Choice;
-import holdfast.schedule.Schedule;
-import holdfast.schedule.Units;
-import holdfast.template.Templates;
+import holdfast.output.schedule.Schedule;
+import holdfast.output.schedule.Units;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

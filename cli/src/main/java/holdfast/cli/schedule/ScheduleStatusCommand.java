@@ -1,14 +1,14 @@
 package holdfast.cli.schedule;
 
+import holdfast.base.problem.ProblemsException;
+import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
-import holdfast.problem.ProblemsException;
-import holdfast.schedule.Schedule;
-import holdfast.schedule.UnitFile;
-import holdfast.text.Clean;
+import holdfast.output.schedule.Schedule;
+import holdfast.output.schedule.UnitFile;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package holdfast.cli.schedule;
 
+import holdfast.base.process.Subprocess;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Reasons;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.RunOptions;
-import holdfast.process.Subprocess;
-import holdfast.text.Clean;
-import holdfast.text.Reasons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package holdfast.cli.schedule;
 
+import holdfast.base.template.Templates;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.schedule.Schedule;
-import holdfast.schedule.UnitFile;
-import holdfast.schedule.Units;
-import holdfast.template.Templates;
+import holdfast.output.schedule.Schedule;
+import holdfast.output.schedule.UnitFile;
+import holdfast.output.schedule.Units;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,6 +1,6 @@
 package holdfast.cli.settings;
 
-import holdfast.text.Shell;
+import holdfast.base.text.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package holdfast.cli.settings;
 
-import holdfast.session.TimeFactor;
+import holdfast.remote.session.TimeFactor;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

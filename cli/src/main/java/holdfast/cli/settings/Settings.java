@@ -1,6 +1,6 @@
 package holdfast.cli.settings;
 
-import holdfast.problem.Problems;
+import holdfast.base.problem.Problems;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,7 +57,7 @@ public final class Settings {
     /**
      * Reads this process's settings.
      *
-     * @throws holdfast.problem.ProblemsException with all errors in the user's file and in variables
+     * @throws holdfast.base.problem.ProblemsException with all errors in the user's file and in variables
      */
     public static Settings ofProcess() {
         return System.getProperty(PROPERTY, "").equals("none")
@@ -68,7 +68,7 @@ public final class Settings {
     /**
      * Returns the effective setting for a key.
      *
-     * @throws holdfast.problem.ProblemsException with all errors in the project's file, if that file could affect the
+     * @throws holdfast.base.problem.ProblemsException with all errors in the project's file, if that file could affect the
      *     key
      */
     public Optional<Setting> get(SettingKey key) {

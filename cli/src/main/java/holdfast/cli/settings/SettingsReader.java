@@ -1,16 +1,16 @@
 package holdfast.cli.settings;
 
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.Clean;
+import holdfast.base.yaml.TextFile;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Value.Kind;
+import holdfast.base.yaml.Value.Mapping;
+import holdfast.base.yaml.Value.Scalar;
+import holdfast.base.yaml.Value.Sequence;
+import holdfast.base.yaml.Yaml;
 import holdfast.cli.settings.Setting.Level;
-import holdfast.problem.Problems;
-import holdfast.problem.SourceLocation;
-import holdfast.text.Clean;
-import holdfast.yaml.TextFile;
-import holdfast.yaml.Value;
-import holdfast.yaml.Value.Kind;
-import holdfast.yaml.Value.Mapping;
-import holdfast.yaml.Value.Scalar;
-import holdfast.yaml.Value.Sequence;
-import holdfast.yaml.Yaml;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -41,7 +41,7 @@ final class SettingsReader {
     /**
      * Reads the settings.
      *
-     * @throws holdfast.problem.ProblemsException with all errors
+     * @throws holdfast.base.problem.ProblemsException with all errors
      */
     Settings read() {
         Map<SettingKey, Setting> userSettings = locations

@@ -1,11 +1,11 @@
 package holdfast.cli.settings;
 
+import holdfast.base.problem.Problems;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Yaml;
+import holdfast.base.yaml.YamlWriter;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
-import holdfast.problem.Problems;
-import holdfast.yaml.Value;
-import holdfast.yaml.Yaml;
-import holdfast.yaml.YamlWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

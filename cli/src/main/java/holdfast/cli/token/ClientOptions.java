@@ -1,13 +1,13 @@
 package holdfast.cli.token;
 
-import holdfast.access.Principal;
 import holdfast.cli.console.UsageError;
-import holdfast.node.Secret;
-import holdfast.notify.NotifyException;
-import holdfast.notify.TlsTrust;
-import holdfast.session.Parallel;
-import holdfast.token.ClientDiagnosis;
-import holdfast.token.Diagnosis;
+import holdfast.model.access.Principal;
+import holdfast.operation.token.ClientDiagnosis;
+import holdfast.operation.token.Diagnosis;
+import holdfast.output.notify.NotifyException;
+import holdfast.output.notify.TlsTrust;
+import holdfast.remote.node.Secret;
+import holdfast.remote.session.Parallel;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

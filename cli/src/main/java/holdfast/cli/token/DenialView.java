@@ -1,9 +1,9 @@
 package holdfast.cli.token;
 
-import holdfast.access.Principal;
-import holdfast.probe.Reading;
-import holdfast.token.ApiCall;
-import holdfast.token.RevokedSecrets;
+import holdfast.model.access.Principal;
+import holdfast.operation.token.ApiCall;
+import holdfast.operation.token.RevokedSecrets;
+import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

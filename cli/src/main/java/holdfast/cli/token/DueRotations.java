@@ -1,14 +1,14 @@
 package holdfast.cli.token;
 
-import holdfast.access.ClusterAccess;
-import holdfast.access.ConfigEdit;
-import holdfast.access.Principal;
-import holdfast.access.RotationSchedule;
-import holdfast.access.UserConfig;
-import holdfast.access.UserConfig.Token;
-import holdfast.policy.Policy;
-import holdfast.text.Plural;
-import holdfast.token.Rotation;
+import holdfast.base.text.Plural;
+import holdfast.model.access.ClusterAccess;
+import holdfast.model.access.ConfigEdit;
+import holdfast.model.access.Principal;
+import holdfast.model.access.RotationSchedule;
+import holdfast.model.access.UserConfig;
+import holdfast.model.access.UserConfig.Token;
+import holdfast.model.policy.Policy;
+import holdfast.operation.token.Rotation;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;

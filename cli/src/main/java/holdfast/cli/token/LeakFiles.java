@@ -1,7 +1,7 @@
 package holdfast.cli.token;
 
-import holdfast.text.Reasons;
-import holdfast.token.SecretSearch;
+import holdfast.base.text.Reasons;
+import holdfast.operation.token.SecretSearch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;

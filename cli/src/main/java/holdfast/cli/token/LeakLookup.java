@@ -1,13 +1,13 @@
 package holdfast.cli.token;
 
-import holdfast.access.Principal;
-import holdfast.access.UserConfig;
-import holdfast.poll.AccessPoll;
-import holdfast.probe.Reading;
-import holdfast.token.Leaks;
-import holdfast.token.SecretLookup;
-import holdfast.token.TokenException;
-import holdfast.token.TokenOperator;
+import holdfast.audit.poll.AccessPoll;
+import holdfast.model.access.Principal;
+import holdfast.model.access.UserConfig;
+import holdfast.operation.token.Leaks;
+import holdfast.operation.token.SecretLookup;
+import holdfast.operation.token.TokenException;
+import holdfast.operation.token.TokenOperator;
+import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

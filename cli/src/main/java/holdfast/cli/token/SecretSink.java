@@ -1,10 +1,10 @@
 package holdfast.cli.token;
 
-import holdfast.access.Principal;
+import holdfast.base.process.Subprocess;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.node.Secret;
-import holdfast.process.Subprocess;
+import holdfast.model.access.Principal;
+import holdfast.remote.node.Secret;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URLEncoder;

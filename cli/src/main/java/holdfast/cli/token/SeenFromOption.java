@@ -1,12 +1,12 @@
 package holdfast.cli.token;
 
-import holdfast.access.Principal;
+import holdfast.audit.poll.AccessPoll;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.cli.console.InvalidOptionValueException;
-import holdfast.poll.AccessPoll;
-import holdfast.text.Cidr;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
-import holdfast.token.SeenFrom;
+import holdfast.model.access.Principal;
+import holdfast.operation.token.SeenFrom;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,6 +1,7 @@
 package holdfast.cli.token;
 
-import holdfast.access.ClusterAccess;
+import holdfast.audit.poll.AccessPoll;
+import holdfast.base.text.Clean;
 import holdfast.cli.access.AccessOptions;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
@@ -10,16 +11,15 @@ import holdfast.cli.operation.FleetContext;
 import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
-import holdfast.memory.ApiUsageHistory;
-import holdfast.poll.AccessPoll;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.session.Sessions;
-import holdfast.store.Store;
-import holdfast.store.StoreException;
-import holdfast.text.Clean;
-import holdfast.token.TokenException;
-import holdfast.token.TokenOperator;
+import holdfast.model.access.ClusterAccess;
+import holdfast.operation.token.TokenException;
+import holdfast.operation.token.TokenOperator;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreException;
+import holdfast.remote.cached.ApiUsageHistory;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.session.Sessions;
 import java.util.List;
 import java.util.stream.Collectors;
 

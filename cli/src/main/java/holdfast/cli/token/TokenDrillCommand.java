@@ -1,17 +1,17 @@
 package holdfast.cli.token;
 
-import holdfast.access.Principal;
-import holdfast.access.TokenNote;
+import holdfast.audit.poll.AccessPoll;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
-import holdfast.node.Secret;
-import holdfast.poll.AccessPoll;
-import holdfast.probe.Reading;
-import holdfast.token.ApiCall;
-import holdfast.token.TokenCreator;
-import holdfast.token.TokenOperator;
-import holdfast.token.TokenRequest;
-import holdfast.token.TokenRevoker;
+import holdfast.model.access.Principal;
+import holdfast.model.access.TokenNote;
+import holdfast.operation.token.ApiCall;
+import holdfast.operation.token.TokenCreator;
+import holdfast.operation.token.TokenOperator;
+import holdfast.operation.token.TokenRequest;
+import holdfast.operation.token.TokenRevoker;
+import holdfast.remote.node.Secret;
+import holdfast.remote.probe.Reading;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;

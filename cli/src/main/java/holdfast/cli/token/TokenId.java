@@ -1,7 +1,7 @@
 package holdfast.cli.token;
 
-import holdfast.access.Principal;
 import holdfast.cli.console.UsageError;
+import holdfast.model.access.Principal;
 import picocli.CommandLine.ITypeConverter;
 
 /** Parses a token id on the command line. */

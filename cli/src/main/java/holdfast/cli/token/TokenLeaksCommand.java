@@ -1,12 +1,12 @@
 package holdfast.cli.token;
 
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.RunOptions;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
-import holdfast.text.Shell;
-import holdfast.token.Leaks;
+import holdfast.operation.token.Leaks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

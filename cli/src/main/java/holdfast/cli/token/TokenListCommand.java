@@ -1,12 +1,12 @@
 package holdfast.cli.token;
 
-import holdfast.access.AccessLog;
+import holdfast.audit.poll.AccessPoll;
 import holdfast.cli.console.Environment;
 import holdfast.cli.options.FormatOption;
-import holdfast.poll.AccessPoll;
-import holdfast.report.TokenReport;
-import holdfast.token.SeenFrom;
-import holdfast.token.TokenRow;
+import holdfast.model.access.AccessLog;
+import holdfast.operation.token.SeenFrom;
+import holdfast.operation.token.TokenRow;
+import holdfast.output.report.TokenReport;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,7 +64,8 @@ final class TokenListCommand implements Callable<Integer> {
             boolean complete = polled.unplaced().isEmpty();
             for (AccessPoll.OfCluster cluster : polled.clusters()) {
                 if (cluster.access()
-                        instanceof holdfast.probe.Reading.Known<holdfast.access.ClusterAccess>(var access)) {
+                        instanceof
+                        holdfast.remote.probe.Reading.Known<holdfast.model.access.ClusterAccess>(var access)) {
                     List<TokenRow> all = TokenRow.of(
                             access,
                             cluster.log(),

@@ -1,8 +1,8 @@
 package holdfast.cli.token;
 
-import holdfast.access.AccessImpact;
-import holdfast.access.ClusterAccess;
-import holdfast.access.UserConfig;
+import holdfast.audit.poll.AccessPoll;
+import holdfast.audit.result.Run;
+import holdfast.base.text.Clean;
 import holdfast.cli.access.ImpactView;
 import holdfast.cli.console.Operator;
 import holdfast.cli.console.Version;
@@ -11,11 +11,11 @@ import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.inventory.Inventory;
-import holdfast.poll.AccessPoll;
-import holdfast.result.Run;
-import holdfast.text.Clean;
-import holdfast.token.TokenException;
-import holdfast.token.TokenOperator;
+import holdfast.model.access.AccessImpact;
+import holdfast.model.access.ClusterAccess;
+import holdfast.model.access.UserConfig;
+import holdfast.operation.token.TokenException;
+import holdfast.operation.token.TokenOperator;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

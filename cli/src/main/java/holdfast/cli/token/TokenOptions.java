@@ -1,12 +1,12 @@
 package holdfast.cli.token;
 
-import holdfast.access.TokenPolicy;
+import holdfast.base.text.Plural;
 import holdfast.cli.access.AccessOptions;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.StoreOptions;
-import holdfast.text.Plural;
+import holdfast.model.access.TokenPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;

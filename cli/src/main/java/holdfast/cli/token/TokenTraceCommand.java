@@ -1,12 +1,12 @@
 package holdfast.cli.token;
 
-import holdfast.access.Principal;
+import holdfast.audit.poll.AccessPoll;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.FormatOption;
-import holdfast.poll.AccessPoll;
-import holdfast.probe.Probe;
-import holdfast.report.TokenReport;
-import holdfast.token.Trace;
+import holdfast.model.access.Principal;
+import holdfast.operation.token.Trace;
+import holdfast.output.report.TokenReport;
+import holdfast.remote.probe.Probe;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

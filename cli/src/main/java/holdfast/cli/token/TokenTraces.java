@@ -1,11 +1,11 @@
 package holdfast.cli.token;
 
-import holdfast.poll.AccessPoll;
-import holdfast.probe.Probe;
-import holdfast.probe.Reading;
-import holdfast.probe.Source;
-import holdfast.report.TokenReport;
-import holdfast.token.Trace;
+import holdfast.audit.poll.AccessPoll;
+import holdfast.operation.token.Trace;
+import holdfast.output.report.TokenReport;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Source;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

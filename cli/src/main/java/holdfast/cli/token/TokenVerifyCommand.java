@@ -1,15 +1,15 @@
 package holdfast.cli.token;
 
-import holdfast.access.Permissions;
-import holdfast.access.Principal;
-import holdfast.access.UserConfig;
-import holdfast.node.Secret;
-import holdfast.poll.AccessPoll;
-import holdfast.probe.Reading;
-import holdfast.proxmox.Membership;
-import holdfast.token.ApiCall;
-import holdfast.token.TokenException;
-import holdfast.token.TokenOperator;
+import holdfast.audit.poll.AccessPoll;
+import holdfast.model.access.Permissions;
+import holdfast.model.access.Principal;
+import holdfast.model.access.UserConfig;
+import holdfast.model.proxmox.Membership;
+import holdfast.operation.token.ApiCall;
+import holdfast.operation.token.TokenException;
+import holdfast.operation.token.TokenOperator;
+import holdfast.remote.node.Secret;
+import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

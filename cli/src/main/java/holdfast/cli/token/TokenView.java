@@ -1,20 +1,20 @@
 package holdfast.cli.token;
 
-import holdfast.access.Principal;
-import holdfast.access.UserConfig;
+import holdfast.audit.poll.AccessPoll;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.cli.access.AccessView;
 import holdfast.cli.console.Terminal;
-import holdfast.poll.AccessPoll;
-import holdfast.probe.Reading;
-import holdfast.report.TokenReport;
-import holdfast.text.Clean;
-import holdfast.text.Plural;
-import holdfast.token.Diagnosis;
-import holdfast.token.RejectedRequests;
-import holdfast.token.TokenCreator;
-import holdfast.token.TokenRequest;
-import holdfast.token.TokenRevoker;
-import holdfast.token.TokenRow;
+import holdfast.model.access.Principal;
+import holdfast.model.access.UserConfig;
+import holdfast.operation.token.Diagnosis;
+import holdfast.operation.token.RejectedRequests;
+import holdfast.operation.token.TokenCreator;
+import holdfast.operation.token.TokenRequest;
+import holdfast.operation.token.TokenRevoker;
+import holdfast.operation.token.TokenRow;
+import holdfast.output.report.TokenReport;
+import holdfast.remote.probe.Reading;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -41,7 +41,7 @@ final class TokenView {
 
     /** Prints every token with its owner, status and permissions. */
     void list(AccessPoll.Result polled, Map<AccessPoll.OfCluster, List<TokenRow>> rows, Instant now) {
-        lines.unplaced(new holdfast.poll.AccessRun(now, 0, polled));
+        lines.unplaced(new holdfast.audit.poll.AccessRun(now, 0, polled));
         boolean first = true;
         for (AccessPoll.OfCluster cluster : polled.clusters()) {
             if (!first) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.Invocation;
 import holdfast.cli.JsonSchemas;
 import holdfast.lab.embedded.SimulatedCluster;
-import holdfast.report.FailedLoginsReport;
+import holdfast.output.report.FailedLoginsReport;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.Invocation;
 import holdfast.cli.JsonSchemas;
 import holdfast.lab.embedded.SimulatedCluster;
-import holdfast.report.ActivityReport;
+import holdfast.output.report.ActivityReport;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;

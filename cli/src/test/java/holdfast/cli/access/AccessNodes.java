@@ -9,7 +9,7 @@ import holdfast.cli.Invocation;
 import holdfast.cli.replay.Replay;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
-import holdfast.report.AccessReport;
+import holdfast.output.report.AccessReport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

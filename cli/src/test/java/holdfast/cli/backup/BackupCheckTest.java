@@ -2,8 +2,8 @@ package holdfast.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.backup.SampleBackup;
 import holdfast.cli.Invocation;
+import holdfast.output.backup.SampleBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
 import holdfast.cli.JsonSchemas;
-import holdfast.report.CoverageReport;
+import holdfast.output.report.CoverageReport;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 

@@ -2,7 +2,7 @@ package holdfast.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.node.Phase;
+import holdfast.remote.node.Phase;
 import org.junit.jupiter.api.Test;
 
 final class LiveProgressTest {

@@ -2,7 +2,7 @@ package holdfast.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.text.Shell;
+import holdfast.base.text.Shell;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.Invocation;
 import holdfast.cli.JsonSchemas;
 import holdfast.cli.replay.Replay;
-import holdfast.report.FirewallReport;
+import holdfast.output.report.FirewallReport;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

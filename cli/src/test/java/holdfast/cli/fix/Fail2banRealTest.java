@@ -2,16 +2,16 @@ package holdfast.cli.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.change.Change;
-import holdfast.fix.Outcome;
-import holdfast.fix.Plan;
-import holdfast.fix.PlannedFile;
-import holdfast.fix.TargetPlan;
-import holdfast.journal.Entry.State;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
 import holdfast.lab.container.SharedCluster;
+import holdfast.operation.fix.Outcome;
+import holdfast.operation.fix.Plan;
+import holdfast.operation.fix.PlannedFile;
+import holdfast.operation.fix.TargetPlan;
+import holdfast.operation.journal.Entry.State;
+import holdfast.remote.remedy.Change;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

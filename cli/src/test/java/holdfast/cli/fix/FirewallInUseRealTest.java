@@ -3,13 +3,13 @@ package holdfast.cli.fix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
-import holdfast.fix.Outcome;
-import holdfast.journal.Entry.State;
-import holdfast.journal.JournalException;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
 import holdfast.lab.container.SharedCluster;
+import holdfast.operation.fix.Outcome;
+import holdfast.operation.journal.Entry.State;
+import holdfast.operation.journal.JournalException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

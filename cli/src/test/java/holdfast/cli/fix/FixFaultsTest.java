@@ -2,13 +2,13 @@ package holdfast.cli.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.fix.Outcome;
-import holdfast.fix.Plan;
-import holdfast.journal.Entry.State;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
 import holdfast.lab.container.SharedCluster;
+import holdfast.operation.fix.Outcome;
+import holdfast.operation.fix.Plan;
+import holdfast.operation.journal.Entry.State;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;

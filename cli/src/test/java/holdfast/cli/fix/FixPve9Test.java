@@ -3,13 +3,13 @@ package holdfast.cli.fix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
-import holdfast.fix.Outcome;
-import holdfast.fix.Plan;
-import holdfast.journal.Entry.State;
-import holdfast.journal.JournalException;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
+import holdfast.operation.fix.Outcome;
+import holdfast.operation.fix.Plan;
+import holdfast.operation.journal.Entry.State;
+import holdfast.operation.journal.JournalException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package holdfast.cli.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.text.Shell;
+import holdfast.base.text.Shell;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

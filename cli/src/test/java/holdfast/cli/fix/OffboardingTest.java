@@ -2,12 +2,12 @@ package holdfast.cli.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.base.text.PublicKeyLine;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
 import holdfast.cli.token.TokenNodes;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
-import holdfast.text.PublicKeyLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

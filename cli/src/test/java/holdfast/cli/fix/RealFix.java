@@ -2,40 +2,40 @@ package holdfast.cli.fix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.check.Check;
+import holdfast.audit.check.Check;
+import holdfast.audit.scan.Progress;
+import holdfast.audit.scan.Scan;
+import holdfast.base.problem.Problems;
+import holdfast.base.template.Templates;
+import holdfast.base.yaml.Yaml;
 import holdfast.checks.Catalogue;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
-import holdfast.fix.InventoryLogins;
-import holdfast.fix.Outcome;
-import holdfast.fix.Plan;
-import holdfast.fix.Planner;
-import holdfast.fix.Rollout;
-import holdfast.fix.RolloutListener;
-import holdfast.fix.Serial;
-import holdfast.fix.Share;
 import holdfast.inventory.Assignment;
-import holdfast.journal.Entry;
-import holdfast.journal.JournalException;
 import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
-import holdfast.node.Connector;
-import holdfast.node.NodeException;
-import holdfast.node.Phase;
-import holdfast.node.Target;
-import holdfast.node.ssh.SshConfigException;
-import holdfast.node.ssh.SshConnector;
-import holdfast.node.ssh.SshEnvironment;
-import holdfast.node.ssh.SshOptions;
-import holdfast.policy.Policies;
-import holdfast.policy.Policy;
-import holdfast.problem.Problems;
-import holdfast.run.Progress;
-import holdfast.run.Scan;
-import holdfast.session.RootSession;
-import holdfast.session.Sessions;
-import holdfast.template.Templates;
-import holdfast.yaml.Yaml;
+import holdfast.model.policy.Policies;
+import holdfast.model.policy.Policy;
+import holdfast.operation.fix.InventoryLogins;
+import holdfast.operation.fix.Outcome;
+import holdfast.operation.fix.Plan;
+import holdfast.operation.fix.Planner;
+import holdfast.operation.fix.Rollout;
+import holdfast.operation.fix.RolloutListener;
+import holdfast.operation.fix.Serial;
+import holdfast.operation.fix.Share;
+import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.JournalException;
+import holdfast.remote.node.Connector;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import holdfast.remote.node.Target;
+import holdfast.remote.node.ssh.SshConfigException;
+import holdfast.remote.node.ssh.SshConnector;
+import holdfast.remote.node.ssh.SshEnvironment;
+import holdfast.remote.node.ssh.SshOptions;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -207,9 +207,9 @@ final class RealFix {
                 Optional.empty()));
         entries.addAll(run.journal);
         try (SshConnector connector = connector()) {
-            return new holdfast.fix.Undoer(sessions(connector), InventoryLogins.READ_ONLY)
+            return new holdfast.operation.fix.Undoer(sessions(connector), InventoryLogins.READ_ONLY)
                     .plan(
-                            new holdfast.journal.RecordedRun(run.id, entries, false),
+                            new holdfast.operation.journal.RecordedRun(run.id, entries, false),
                             Set.of(),
                             Map.of(node.name(), new Assignment(target(node, "ops"), policy(""))),
                             Optional.empty());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.console.Environment;
 import holdfast.cli.options.InventoryOptions;
 import holdfast.cli.options.SshOptionGroup;
-import holdfast.journal.Entry;
+import holdfast.operation.journal.Entry;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
-import holdfast.journal.Entry;
-import holdfast.journal.JournalException;
-import holdfast.journal.RecordedRun;
 import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.JournalException;
+import holdfast.operation.journal.RecordedRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package holdfast.cli.history;
 
-import holdfast.text.Digests;
+import holdfast.base.text.Digests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

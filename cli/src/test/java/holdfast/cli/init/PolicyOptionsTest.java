@@ -2,14 +2,14 @@ package holdfast.cli.init;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.base.problem.Problems;
+import holdfast.base.text.Cidr;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
-import holdfast.policy.Policies;
-import holdfast.probe.LoginUsed;
-import holdfast.probe.Reading;
-import holdfast.problem.Problems;
-import holdfast.text.Cidr;
+import holdfast.model.policy.Policies;
+import holdfast.remote.probe.LoginUsed;
+import holdfast.remote.probe.Reading;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

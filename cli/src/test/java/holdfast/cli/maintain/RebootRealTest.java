@@ -2,10 +2,10 @@ package holdfast.cli.maintain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.base.process.Subprocess;
 import holdfast.cli.Invocation;
 import holdfast.cli.Program;
-import holdfast.probe.ScriptFile;
-import holdfast.process.Subprocess;
+import holdfast.remote.probe.ScriptFile;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;

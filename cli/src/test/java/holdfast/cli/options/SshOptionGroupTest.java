@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.console.Environment;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Inventory;
-import holdfast.node.Target;
+import holdfast.remote.node.Target;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -8,7 +8,7 @@ import com.networknt.schema.SpecificationVersion;
 import holdfast.cli.Invocation;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
-import holdfast.report.QuorumReport;
+import holdfast.output.report.QuorumReport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;

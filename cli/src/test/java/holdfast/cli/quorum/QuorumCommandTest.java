@@ -11,7 +11,7 @@ import holdfast.cli.Program;
 import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
-import holdfast.report.QuorumReport;
+import holdfast.output.report.QuorumReport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

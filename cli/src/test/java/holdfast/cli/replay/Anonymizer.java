@@ -2,7 +2,7 @@ package holdfast.cli.replay;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import holdfast.text.Digests;
+import holdfast.base.text.Digests;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Comparator;

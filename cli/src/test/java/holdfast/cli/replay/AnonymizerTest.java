@@ -2,7 +2,7 @@ package holdfast.cli.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.probe.OfferedAlgorithms;
+import holdfast.remote.probe.OfferedAlgorithms;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

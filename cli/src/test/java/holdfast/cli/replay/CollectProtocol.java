@@ -3,9 +3,9 @@ package holdfast.cli.replay;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import holdfast.base.text.Digests;
 import holdfast.cli.replay.Recording.Output;
-import holdfast.node.Command;
-import holdfast.text.Digests;
+import holdfast.remote.node.Command;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

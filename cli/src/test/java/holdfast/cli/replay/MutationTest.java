@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import holdfast.check.Check;
+import holdfast.audit.check.Check;
 import holdfast.checks.Catalogue;
-import holdfast.policy.Policies;
-import holdfast.probe.Output;
+import holdfast.model.policy.Policies;
+import holdfast.remote.probe.Output;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Mutator;
 import java.nio.file.Path;

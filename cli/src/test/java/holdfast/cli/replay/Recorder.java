@@ -1,14 +1,14 @@
 package holdfast.cli.replay;
 
-import holdfast.node.Command;
-import holdfast.node.Connection;
-import holdfast.node.Connector;
-import holdfast.node.Execution;
-import holdfast.node.HostKey;
-import holdfast.node.NodeException;
-import holdfast.node.Phase;
-import holdfast.node.Target;
-import holdfast.probe.OfferedAlgorithms;
+import holdfast.remote.node.Command;
+import holdfast.remote.node.Connection;
+import holdfast.remote.node.Connector;
+import holdfast.remote.node.Execution;
+import holdfast.remote.node.HostKey;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import holdfast.remote.node.Target;
+import holdfast.remote.probe.OfferedAlgorithms;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;

@@ -1,6 +1,6 @@
 package holdfast.cli.replay;
 
-import holdfast.probe.OfferedAlgorithms;
+import holdfast.remote.probe.OfferedAlgorithms;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,18 +1,18 @@
 package holdfast.cli.scan;
 
-import static holdfast.report.FrameworkSamples.finding;
-import static holdfast.report.FrameworkSamples.mixed;
-import static holdfast.report.FrameworkSamples.node;
+import static holdfast.output.report.FrameworkSamples.finding;
+import static holdfast.output.report.FrameworkSamples.mixed;
+import static holdfast.output.report.FrameworkSamples.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.check.CheckRegistry;
+import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.framework.Framework;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.Run;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
-import holdfast.framework.Framework;
-import holdfast.report.FrameworkSamples;
-import holdfast.result.Finding;
-import holdfast.result.Run;
+import holdfast.output.report.FrameworkSamples;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;

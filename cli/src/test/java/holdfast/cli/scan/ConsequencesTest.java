@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.networknt.schema.InputFormat;
 import holdfast.cli.JsonSchemas;
 import holdfast.cli.replay.Replay;
-import holdfast.report.json.JsonReport;
+import holdfast.output.report.json.JsonReport;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

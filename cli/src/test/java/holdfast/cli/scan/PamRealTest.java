@@ -2,13 +2,13 @@ package holdfast.cli.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.check.Verdict;
-import holdfast.fact.linux.PamFact;
-import holdfast.fact.linux.SessionFact;
+import holdfast.audit.check.Verdict;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
 import holdfast.lab.container.SharedCluster;
-import holdfast.probe.Output;
+import holdfast.model.fact.linux.PamFact;
+import holdfast.model.fact.linux.SessionFact;
+import holdfast.remote.probe.Output;
 import holdfast.testkit.FactBench;
 import java.util.List;
 import java.util.stream.Stream;

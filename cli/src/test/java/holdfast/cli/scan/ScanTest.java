@@ -10,7 +10,7 @@ import holdfast.cli.Invocation;
 import holdfast.cli.JsonSchemas;
 import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.SimulatedCluster;
-import holdfast.report.json.JsonReport;
+import holdfast.output.report.json.JsonReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

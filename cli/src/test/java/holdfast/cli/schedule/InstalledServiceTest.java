@@ -2,8 +2,8 @@ package holdfast.cli.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.base.text.UnitArgument;
 import holdfast.cli.settings.SettingKey;
-import holdfast.text.UnitArgument;
 import org.junit.jupiter.api.Test;
 
 final class InstalledServiceTest {

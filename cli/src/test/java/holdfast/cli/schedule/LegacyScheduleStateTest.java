@@ -3,10 +3,10 @@ package holdfast.cli.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import holdfast.base.text.Digests;
 import holdfast.cli.console.UsageError;
-import holdfast.store.Store;
-import holdfast.store.StoreAddress;
-import holdfast.text.Digests;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

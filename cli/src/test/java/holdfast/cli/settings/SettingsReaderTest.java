@@ -3,8 +3,8 @@ package holdfast.cli.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import holdfast.problem.Problem;
-import holdfast.problem.ProblemsException;
+import holdfast.base.problem.Problem;
+import holdfast.base.problem.ProblemsException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,11 +2,11 @@ package holdfast.cli.token;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.access.AccessExport;
-import holdfast.access.AccessList;
-import holdfast.access.Privileges;
-import holdfast.access.RotationSchedule;
-import holdfast.access.UserConfig;
+import holdfast.model.access.AccessExport;
+import holdfast.model.access.AccessList;
+import holdfast.model.access.Privileges;
+import holdfast.model.access.RotationSchedule;
+import holdfast.model.access.UserConfig;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

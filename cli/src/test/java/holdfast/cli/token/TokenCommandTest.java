@@ -17,7 +17,7 @@ import holdfast.lab.access.HealthyAccess;
 import holdfast.lab.access.LargeAccess;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
-import holdfast.report.TokenReport;
+import holdfast.output.report.TokenReport;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

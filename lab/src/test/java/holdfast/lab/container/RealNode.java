@@ -2,7 +2,7 @@ package holdfast.lab.container;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import holdfast.probe.ScriptFile;
+import holdfast.remote.probe.ScriptFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

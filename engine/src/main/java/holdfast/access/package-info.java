@@ -1,5 +1,0 @@
-/** A cluster's users, tokens, groups, roles and ACLs as Proxmox VE reads them, and the resulting permissions. */
-@NullMarked
-package holdfast.access;
-
-import org.jspecify.annotations.NullMarked;

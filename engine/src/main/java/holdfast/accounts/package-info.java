@@ -1,5 +1,0 @@
-/** The Linux accounts of a node: which can log in, and which can become root. */
-@NullMarked
-package holdfast.accounts;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Files and texts that Ansible's users have beside their inventories: its configuration, its vault, its templates. */
-@NullMarked
-package holdfast.ansible;
-
-import org.jspecify.annotations.NullMarked;

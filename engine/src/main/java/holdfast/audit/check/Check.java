@@ -1,0 +1,74 @@
+package holdfast.audit.check;
+
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Remedy;
+import java.util.List;
+
+/**
+ * A check of a node or a cluster. Evaluation is pure: the same facts give the same result.
+ *
+ * @param <F> the facts, a record of what the probe parsed
+ */
+public sealed interface Check<F> {
+
+    /**
+     * Returns the probe that collects the facts. The policy can affect it, for example by listing addresses to test.
+     */
+    Probe<F> probe(Policy policy);
+
+    /** False if its daily probes cache only output without faults: a failure is then current, and is not dated. */
+    default boolean failsOnCachedOutput() {
+        return true;
+    }
+
+    /** A check that is evaluated on each node separately. */
+    non-sealed interface OfNode<F> extends Check<F> {
+        Verdict evaluate(F facts, Policy policy);
+
+        /**
+         * Evaluates a service's files as they are on disk, whether or not the service has loaded them. A fix calls this
+         * before the files take effect.
+         */
+        default Verdict evaluateWritten(F facts, Policy policy) {
+            return evaluate(facts, policy);
+        }
+
+        /** Evaluates the check to verify a fix, ignoring failures that the fix does not address. */
+        default Verdict evaluateFixed(F facts, Policy policy) {
+            return evaluate(facts, policy);
+        }
+    }
+
+    /** A node check whose fix belongs on every member of a cluster once one member needs it or has it. */
+    interface OnAllMembers<F> extends OfNode<F> {
+        /** Whether the fix has been applied to this node. */
+        boolean isSetUp(F facts);
+
+        /** The fix for a member that passes. */
+        Remedy setUp(F facts, Policy policy);
+    }
+
+    /** A check that is evaluated once per cluster, from the facts of all members. */
+    non-sealed interface OfCluster<F> extends Check<F> {
+        /**
+         * Evaluates the cluster.
+         *
+         * @param members every selected member with its facts, in inventory order
+         */
+        Verdict evaluate(List<Member<F>> members, Policy policy);
+
+        /** Whether a standalone node is evaluated as a cluster of one; otherwise the check does not apply to it. */
+        default boolean appliesToStandalone() {
+            return false;
+        }
+    }
+
+    default CheckDefinition definition() {
+        return CheckDefinition.of(getClass());
+    }
+
+    default String id() {
+        return definition().id();
+    }
+}

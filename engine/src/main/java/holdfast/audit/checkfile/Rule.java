@@ -1,0 +1,111 @@
+package holdfast.audit.checkfile;
+
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Clean;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** An item under {@code require:}. The reader moves {@code not:} down to the requirements. */
+sealed interface Rule permits Rule.Group, Requirement {
+
+    Result evaluate(Observer observer);
+
+    Stream<Requirement<?>> requirements();
+
+    /** What the rule requires, for messages. */
+    String summary();
+
+    /** Like {@link #summary}, but with patterns instead of their meanings, for the author. */
+    String definition();
+
+    /** Rules of which all, or at least one, must hold. A skipped rule does not count. */
+    record Group(boolean isAny, List<Rule> rules) implements Rule {
+
+        private static final List<Result.Status> ALL_PRECEDENCE =
+                List.of(Result.Status.FAIL, Result.Status.UNKNOWN, Result.Status.PASS, Result.Status.SKIP);
+        private static final List<Result.Status> ANY_PRECEDENCE =
+                List.of(Result.Status.PASS, Result.Status.UNKNOWN, Result.Status.FAIL, Result.Status.SKIP);
+
+        @Override
+        public Result evaluate(Observer observer) {
+            if (rules.size() == 1) {
+                return rules.getFirst().evaluate(observer);
+            }
+            List<Result> results = new ArrayList<>(rules.size());
+            rules.forEach(rule -> results.add(rule.evaluate(observer)));
+            Result result = combine(isAny, results);
+            return hasAlternatives() && result.status() == Result.Status.FAIL ? asAlternatives(result) : result;
+        }
+
+        boolean hasAlternatives() {
+            return isAny && rules.size() > 1;
+        }
+
+        /** Without this, the failures would read as if each of them had to be corrected. */
+        private Result asAlternatives(Result failed) {
+            String message = "no alternative is satisfied (%s)"
+                    .formatted(
+                            Rules.sentence(failed.messages().stream().distinct().toList()));
+            String expected = Clean.line(summary(), 300);
+            List<Result.Fault> faults = failed.faults().stream()
+                    .map(fault -> new Result.Fault(expected, fault.actual(), fault.ids(), fault.advice()))
+                    .toList();
+            return new Result(failed.status(), List.of(message), faults, failed.remedy());
+        }
+
+        static Result combine(boolean isAny, List<Result> results) {
+            List<Result.Status> precedence = isAny ? ANY_PRECEDENCE : ALL_PRECEDENCE;
+            int decisive = precedence.size() - 1;
+            for (Result result : results) {
+                decisive = Math.min(decisive, precedence.indexOf(result.status()));
+            }
+            Result.Status status = precedence.get(decisive);
+            List<Result> deciding =
+                    results.stream().filter(one -> one.status() == status).toList();
+            if (isAny && status == Result.Status.PASS) {
+                return deciding.stream()
+                        .min(Comparator.comparingInt(one -> one.messages().size()))
+                        .orElseThrow();
+            }
+            return new Result(
+                    status,
+                    deciding.stream().flatMap(one -> one.messages().stream()).toList(),
+                    deciding.stream().flatMap(one -> one.faults().stream()).toList(),
+                    () -> isAny ? AutoFix.firstOf(deciding) : AutoFix.allOf(results),
+                    pass -> {
+                        Verdict.Pass shown = pass;
+                        for (Result one : deciding) {
+                            shown = one.evidence().apply(shown);
+                        }
+                        return shown;
+                    });
+        }
+
+        @Override
+        public Stream<Requirement<?>> requirements() {
+            return rules.stream().flatMap(Rule::requirements);
+        }
+
+        @Override
+        public String summary() {
+            return joined(Rule::summary);
+        }
+
+        @Override
+        public String definition() {
+            return joined(Rule::definition);
+        }
+
+        private String joined(Function<Rule, String> text) {
+            return rules.stream()
+                    .map(rule -> rule instanceof Group group && group.rules.size() > 1
+                            ? "(" + text.apply(rule) + ")"
+                            : text.apply(rule))
+                    .collect(Collectors.joining(isAny ? " or " : "; "));
+        }
+    }
+}

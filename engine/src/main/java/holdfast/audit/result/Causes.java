@@ -1,0 +1,173 @@
+package holdfast.audit.result;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Relates failures that have the same cause. Causes are derived from the values that identify a failure, never from its
+ * message. A failure has no causes if any part of it is not explained by them.
+ */
+public final class Causes {
+
+    private static final String ROOT_TOKENS = "access.root-tokens";
+    private static final String FIREWALL = "firewall.enabled";
+    private static final String QUORUM = "cluster.quorum";
+
+    /** For each check, the check that reports its possible cause. */
+    private static final Map<String, String> CAUSED_BY = Map.ofEntries(
+            Map.entry("access.administrators", ROOT_TOKENS),
+            Map.entry("access.expiring-tokens", ROOT_TOKENS),
+            Map.entry("access.token-expiry", ROOT_TOKENS),
+            Map.entry("access.token-ownership", ROOT_TOKENS),
+            Map.entry("access.token-privilege-separation", ROOT_TOKENS),
+            Map.entry("access.token-rotation", ROOT_TOKENS),
+            Map.entry("firewall.exposure", FIREWALL),
+            Map.entry("network.guest-separation", FIREWALL),
+            Map.entry("ha.fencing", "ha.state"),
+            Map.entry("cluster.margin", QUORUM),
+            Map.entry("cluster.votes", QUORUM));
+
+    /** The checks that query corosync on every member, and are unknown while it is stopped on one. */
+    private static final Set<String> NEED_COROSYNC =
+            Set.of("cluster.config", "cluster.encryption", "cluster.links", "cluster.partition");
+
+    /** The keys that repeat a policy value instead of naming a fault. */
+    private static final Set<String> POLICY_KEYS = Set.of("allowed", "max-days", "warn-days");
+
+    private static final Set<String> FIREWALL_OFF =
+            Set.of("datacenter-disabled", "node-disabled", "service-inactive", "rules-not-loaded", "table-missing");
+
+    private static final List<String> UNFILTERED = List.of("unfiltered-ports");
+
+    /** Causes are stored with each finding, so their number is limited. */
+    private static final int MAX_CAUSES = 50;
+
+    private Causes() {}
+
+    /** Returns the causes of a failure with these {@code key=value} entries. */
+    public static List<String> of(String check, List<String> identity) {
+        List<String> causes = switch (check) {
+            case FIREWALL ->
+                identity.stream().map(Causes::key).anyMatch(FIREWALL_OFF::contains) ? UNFILTERED : List.of();
+            case "firewall.exposure" -> identity.stream().allMatch(Causes::isDirectPort) ? UNFILTERED : List.of();
+            case "network.guest-separation" ->
+                values(identity, "reachable").stream()
+                                .allMatch(path -> path.startsWith("UNFILTERED ") || path.startsWith("LINK_LOCAL "))
+                        ? UNFILTERED
+                        : List.of();
+            case QUORUM -> members(values(identity, "corosync-stopped"));
+            case "cluster.votes" ->
+                values(identity, "no-qdevice-vote").isEmpty() ? members(values(identity, "missing-member")) : List.of();
+            case "cluster.margin" -> margin(identity);
+            case "ha.state" -> identity.stream().filter(Causes::isHaState).toList();
+            case "ha.fencing" -> identity.stream().allMatch(Causes::isHaState) ? identity : List.of();
+            default -> check.equals(ROOT_TOKENS) || isCausedBy(check, ROOT_TOKENS) ? rootTokens(identity) : List.of();
+        };
+        return causes.size() > MAX_CAUSES
+                ? List.of()
+                : causes.stream().distinct().toList();
+    }
+
+    /** Whether a failure of {@code check} can be a consequence of a failure of {@code cause}. */
+    public static boolean isCausedBy(String check, String cause) {
+        return cause.equals(CAUSED_BY.get(check));
+    }
+
+    /**
+     * Returns the failure that explains all of this finding, if there is one.
+     *
+     * @param others the findings of the same node or cluster
+     */
+    public static Optional<Finding> causeOf(Finding finding, List<Finding> others) {
+        if (finding.status() == Finding.Status.UNKNOWN) {
+            return NEED_COROSYNC.contains(finding.check())
+                    ? others.stream()
+                            .filter(other -> other.check().equals(QUORUM)
+                                    && !other.causes().isEmpty())
+                            .filter(other -> isOnlyFrom(other.causes(), finding.evidence()))
+                            .findFirst()
+                    : Optional.empty();
+        }
+        return finding.causes().isEmpty()
+                ? Optional.empty()
+                : others.stream()
+                        .filter(other -> isCausedBy(finding.check(), other.check())
+                                && other.causes().containsAll(finding.causes()))
+                        .findFirst();
+    }
+
+    /** Whether all unrecognized input, which is labeled with its node, comes from the absent members. */
+    private static boolean isOnlyFrom(List<String> causes, List<String> evidence) {
+        return causes.containsAll(
+                members(evidence.stream().map(line -> line.split(": ", 2)[0]).toList()));
+    }
+
+    private static boolean isHaState(String entry) {
+        return key(entry).equals("disarmed") || key(entry).equals("resource-state");
+    }
+
+    private static List<String> rootTokens(List<String> identity) {
+        List<String> tokens = new ArrayList<>();
+        for (String entry : identity) {
+            if (POLICY_KEYS.contains(key(entry))) {
+                continue;
+            }
+            List<String> subjects = values(List.of(value(entry).split("\t", -1)), "subject");
+            if (subjects.size() != 1 || !subjects.getFirst().startsWith("root@pam!")) {
+                return List.of();
+            }
+            tokens.add("token:" + subjects.getFirst());
+        }
+        return tokens;
+    }
+
+    /** Whether an open port is reached without a NAT rule. The fourth part of its id is the redirected port. */
+    private static boolean isDirectPort(String entry) {
+        String[] parts = value(entry).split(" ", -1);
+        return parts.length > 3 && parts[3].isEmpty();
+    }
+
+    /** Members without a view explain a low margin if only their votes are missing, and those would be enough. */
+    private static List<String> margin(List<String> identity) {
+        List<String> absent = values(identity, "no-view");
+        List<String> wanted = values(identity, "min-margin");
+        boolean explained = wanted.size() == 1
+                && values(identity, "view").stream().allMatch(view -> {
+                    // The node, whether it is quorate, and the present, expected and needed votes.
+                    String[] parts = view.split(" ", -1);
+                    if (parts.length < 5
+                            || !Stream.of(parts[2], parts[3], parts[4], wanted.getFirst())
+                                    .allMatch(part -> part.matches("\\d{1,9}"))) {
+                        return false;
+                    }
+                    int expected = Integer.parseInt(parts[3]);
+                    return expected - Integer.parseInt(parts[2]) == absent.size()
+                            && expected - Integer.parseInt(parts[4]) >= Integer.parseInt(wanted.getFirst());
+                });
+        return explained ? members(absent) : List.of();
+    }
+
+    private static List<String> members(List<String> names) {
+        return names.stream().map(name -> "absent-member:" + name).toList();
+    }
+
+    private static List<String> values(List<String> entries, String key) {
+        return entries.stream()
+                .filter(entry -> key(entry).equals(key))
+                .map(Causes::value)
+                .toList();
+    }
+
+    private static String key(String entry) {
+        int equals = entry.indexOf('=');
+        return equals < 0 ? entry : entry.substring(0, equals);
+    }
+
+    private static String value(String entry) {
+        return entry.substring(entry.indexOf('=') + 1);
+    }
+}

@@ -1,0 +1,245 @@
+package holdfast.audit.result;
+
+import holdfast.audit.check.ChecksVersion;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.model.policy.Waiver;
+import holdfast.remote.remedy.Remedy;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The result of a check on a node or cluster, as shown in reports.
+ *
+ * @param check the check id
+ * @param title the desired state
+ * @param severity the severity of a failure
+ * @param status the outcome
+ * @param message one sentence
+ * @param expected the value that the policy requires; empty unless failed
+ * @param actual the value on the node; empty unless failed
+ * @param evidence the data that was read
+ * @param advice the steps to fix the failure
+ * @param snippet the rendered file that the advice refers to
+ * @param remedy the automatic fix; retained only when a fix is planned
+ * @param waiver the matching waiver: valid if the status is waived, expired if the status is fail
+ * @param fixable whether {@code holdfast fix} can fix it
+ * @param fingerprint identifies the result across runs; see {@link Fingerprint}
+ * @param triage what resolves a failure and what causes it; empty for other results and for runs of older versions
+ */
+public record Finding(
+        String check,
+        String title,
+        Severity severity,
+        Status status,
+        String message,
+        String expected,
+        String actual,
+        List<String> evidence,
+        List<String> advice,
+        Optional<RenderedFile> snippet,
+        Optional<Remedy> remedy,
+        Optional<Waiver> waiver,
+        boolean fixable,
+        String fingerprint,
+        Optional<Triage> triage) {
+
+    private static final Pattern MEASUREMENT = Pattern.compile(" \\(as of [^)]*\\)|[-+]?\\b\\d[\\d.]*");
+
+    private static final Pattern EXEMPTION = Pattern.compile(Verdict.EXEMPTED + " \\(([^)]*)");
+
+    public Finding {
+        evidence = List.copyOf(evidence);
+        advice = List.copyOf(advice);
+    }
+
+    /** Creates a finding without a triage. */
+    public Finding(
+            String check,
+            String title,
+            Severity severity,
+            Status status,
+            String message,
+            String expected,
+            String actual,
+            List<String> evidence,
+            List<String> advice,
+            Optional<RenderedFile> snippet,
+            Optional<Remedy> remedy,
+            Optional<Waiver> waiver,
+            boolean fixable,
+            String fingerprint) {
+        this(
+                check,
+                title,
+                severity,
+                status,
+                message,
+                expected,
+                actual,
+                evidence,
+                advice,
+                snippet,
+                remedy,
+                waiver,
+                fixable,
+                fingerprint,
+                Optional.empty());
+    }
+
+    /**
+     * What it takes to resolve this failure; empty unless the status is fail. Runs of older versions recorded only
+     * whether a failure is fixable, so it is also empty for their other failures.
+     */
+    public Optional<Resolution> resolution() {
+        return triage.map(Triage::resolution).or(() -> fixable ? Optional.of(Resolution.FIXABLE) : Optional.empty());
+    }
+
+    /** See {@link Triage#causes}. */
+    public List<String> causes() {
+        return triage.map(Triage::causes).orElse(List.of());
+    }
+
+    /**
+     * A key for grouping the findings of one check within a run. The fingerprint of a result other than a failure has
+     * no values, so its message is added, without numbers and without the time of cached output.
+     */
+    public String groupingKey() {
+        return failing() && !undetermined()
+                ? fingerprint
+                : fingerprint + MEASUREMENT.matcher(message).replaceAll("");
+    }
+
+    /** Returns a copy for a fix that the plan has refused, with the advice that lets it proceed. */
+    public Finding refused(String why, List<String> instead) {
+        return new Finding(
+                check,
+                title,
+                severity,
+                status,
+                message,
+                expected,
+                actual,
+                Stream.concat(evidence.stream(), Stream.of(why)).toList(),
+                instead,
+                Optional.empty(),
+                Optional.of(new Remedy.Refused(why, instead, Optional.empty())),
+                waiver,
+                false,
+                fingerprint,
+                Optional.of(new Triage(Resolution.DECISION, causes())));
+    }
+
+    /** Returns a copy with another remedy. */
+    public Finding withRemedy(Remedy other) {
+        return new Finding(
+                check,
+                title,
+                severity,
+                status,
+                message,
+                expected,
+                actual,
+                evidence,
+                advice,
+                snippet,
+                Optional.of(other),
+                waiver,
+                other instanceof Remedy.Steps,
+                fingerprint,
+                triage);
+    }
+
+    /** Whether the status is fail or waived. */
+    public boolean failing() {
+        return status == Status.FAIL || status == Status.WAIVED;
+    }
+
+    /** Returns the policy key and values that this pass or skip depends on, if it is exempted. */
+    public Optional<String> exemption() {
+        return (status == Status.PASS || status == Status.SKIP) && message.contains(Verdict.EXEMPTED)
+                ? EXEMPTION.matcher(message).results().findFirst().map(match -> match.group(1))
+                : Optional.empty();
+    }
+
+    /** Starts the message of a waived finding whose result was unknown. */
+    public static final String UNKNOWN_PREFIX = "unknown: ";
+
+    /** Whether the check's own result is unknown, waived or not. */
+    public boolean undetermined() {
+        return status == Status.UNKNOWN || (status == Status.WAIVED && message.startsWith(UNKNOWN_PREFIX));
+    }
+
+    /** Whether the check is later than the policy's {@code checks_version}. */
+    public boolean uncounted() {
+        return status == Status.SKIP && message.startsWith(ChecksVersion.NEW);
+    }
+
+    /** Whether this is a failure whose waiver has expired. */
+    public boolean waiverExpired() {
+        return status == Status.FAIL && waiver.isPresent();
+    }
+
+    /** Returns all files that the advice says to write. */
+    public List<RenderedFile> files() {
+        return snippet.stream()
+                .flatMap(first -> Stream.concat(Stream.of(first), first.others().stream()))
+                .toList();
+    }
+
+    /**
+     * What resolves a failure, and what causes it.
+     *
+     * @param causes the causes that it can share with failures of other checks; empty if they do not explain all of it
+     * @param faults the entries of its fingerprint; retained only when a change is planned, and never stored
+     */
+    public record Triage(Resolution resolution, List<String> causes, List<String> faults) {
+        public Triage {
+            causes = List.copyOf(causes);
+            faults = List.copyOf(faults);
+        }
+
+        public Triage(Resolution resolution, List<String> causes) {
+            this(resolution, causes, List.of());
+        }
+    }
+
+    /**
+     * A file as it would be written to the node.
+     *
+     * @param others the other files of the same fix
+     */
+    public record RenderedFile(String path, String content, List<RenderedFile> others) {
+        public RenderedFile {
+            others = List.copyOf(others);
+        }
+
+        public RenderedFile(String path, String content) {
+            this(path, content, List.of());
+        }
+
+        /** The first of these files, with the rest as its {@link #others}. */
+        public static Optional<RenderedFile> of(List<RenderedFile> files) {
+            return files.stream()
+                    .findFirst()
+                    .map(first -> new RenderedFile(first.path(), first.content(), files.subList(1, files.size())));
+        }
+    }
+
+    /** The outcome of a check. */
+    public enum Status {
+        PASS,
+        FAIL,
+        SKIP,
+        UNKNOWN,
+        WAIVED;
+
+        /** Returns the name used in reports. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package holdfast.audit.scan;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The scanned nodes that share one {@code /etc/pve} and are evaluated as a unit: the members of a cluster, or a single
+ * node that is standalone or whose membership is unknown.
+ *
+ * @param nodes in inventory order
+ * @param key its key in the history: CA and name, since a cloned node has the CA of the original
+ */
+record Datacenter(List<ScannedNode> nodes, Optional<Clusters.Group<ScannedNode>> cluster, Optional<String> key) {
+
+    /** Groups nodes into datacenters: clusters in the order of their first members, then the other nodes. */
+    static List<Datacenter> among(List<ScannedNode> scanned) {
+        List<Datacenter> all = new ArrayList<>();
+        for (Clusters.Group<ScannedNode> group : Clusters.group(
+                scanned.stream().filter(node -> node.clustered().isPresent()).toList(),
+                node -> node.clustered().orElseThrow(),
+                node -> node.cluster.authority())) {
+            all.add(new Datacenter(
+                    group.members(), Optional.of(group), group.id().map(authority -> authority + " " + group.name())));
+        }
+        for (ScannedNode node : scanned) {
+            if (node.clustered().isEmpty()) {
+                all.add(new Datacenter(
+                        List.of(node),
+                        Optional.empty(),
+                        node.membership
+                                .toOptional()
+                                .flatMap(known -> node.cluster
+                                        .authority()
+                                        .map(authority -> authority + " " + known.nodeName()))));
+            }
+        }
+        return all.size() == 1 ? all : withoutSharedKeys(all, new HashSet<>(ScannedNode.machines(scanned)));
+    }
+
+    /**
+     * Removes the keys of clones with the same name and CA, whose stored API usage could not be distinguished later.
+     */
+    private static List<Datacenter> withoutSharedKeys(List<Datacenter> all, Set<ScannedNode> machines) {
+        Set<String> taken = new HashSet<>();
+        Set<String> shared = new HashSet<>();
+        for (Datacenter one : all) {
+            if (one.nodes.stream().anyMatch(machines::contains)) {
+                one.key.filter(key -> !taken.add(key)).ifPresent(shared::add);
+            }
+        }
+        return all.stream()
+                .map(one -> new Datacenter(one.nodes, one.cluster, one.key.filter(key -> !shared.contains(key))))
+                .toList();
+    }
+}

@@ -1,0 +1,186 @@
+package holdfast.audit.scan;
+
+import holdfast.base.text.Clean;
+import holdfast.inventory.discovery.Discovered;
+import holdfast.inventory.discovery.KeyCheck;
+import holdfast.inventory.discovery.Roster;
+import holdfast.model.proxmox.Certificates;
+import holdfast.model.proxmox.ClusterKeys;
+import holdfast.model.proxmox.Membership;
+import holdfast.model.proxmox.NodeFacts;
+import holdfast.remote.node.HostKeyScanner;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import holdfast.remote.node.ScannedHostKeys;
+import holdfast.remote.node.Target;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Source;
+import holdfast.remote.session.Parallel;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/**
+ * Discovers a cluster through one of its members: one login and one round trip to that member, then parallel key
+ * exchanges with all members, without logging in.
+ */
+public final class Discovery {
+
+    private final Sessions sessions;
+    private final HostKeyScanner scanner;
+    private final int forks;
+    private final Progress progress;
+
+    /**
+     * Creates a discovery.
+     *
+     * @param scanner collects the members' host keys
+     * @param forks the number of members scanned concurrently, at least 1
+     * @param progress receives each member's phases
+     */
+    public Discovery(Sessions sessions, HostKeyScanner scanner, int forks, Progress progress) {
+        this.sessions = sessions;
+        this.scanner = scanner;
+        this.forks = forks;
+        this.progress = progress;
+    }
+
+    /** The first member's response, and how it was reached. */
+    private record FirstMember(Roster roster, String address, String user) {}
+
+    /**
+     * Reads the cluster from its member {@code first} and verifies every member's host keys.
+     *
+     * @throws NodeException if the first member cannot be reached or read, in which case there is no result
+     * @throws InterruptedException if the thread is interrupted; running scans are canceled
+     */
+    public Discovered run(Target first) throws NodeException, InterruptedException {
+        FirstMember firstMember = readFirstMember(first);
+        OptionalInt port =
+                OptionalInt.of(scanner.endpoint(first, OptionalInt.empty()).port());
+        List<Roster.Entry> entries = firstMember.roster().entries();
+        List<Discovered.Member> members = Parallel.map(
+                forks,
+                entries,
+                entry -> member(
+                        entry, entry.name().equals(firstMember.roster().self()), first, firstMember.user(), port));
+        return new Discovered(firstMember.roster(), firstMember.address(), firstMember.user(), members);
+    }
+
+    private FirstMember readFirstMember(Target first) throws NodeException {
+        List<ProbeCommand> commands = Stream.of(
+                        NodeFacts.PROBE, Membership.PROBE, ClusterKeys.PROBE, Certificates.PROBE)
+                .flatMap(Probe::commands)
+                .distinct()
+                .toList();
+        try (RootSession session = sessions.open(first, phase -> progress.reached(first.name(), phase))) {
+            progress.reached(first.name(), Phase.PROBE);
+            Source source = session.read(commands);
+            if (NodeFacts.PROBE.read(source).matches(facts -> !facts.isProxmox())) {
+                throw new NodeException(
+                        Phase.PROBE,
+                        "%s is not a Proxmox VE node: the pve-manager package is not installed",
+                        first.name());
+            }
+            Reading<Roster> roster = Membership.PROBE
+                    .read(source)
+                    .then(membership -> Roster.of(
+                            membership,
+                            ClusterKeys.PROBE.read(source),
+                            Certificates.PROBE.read(source).then(Certificates::authority)));
+            progress.reached(first.name(), Phase.DONE);
+            return switch (roster) {
+                case Reading.Known<Roster>(var known) ->
+                    new FirstMember(known, session.address(), session.login().user());
+                case Reading.Unknown<Roster>(var why) ->
+                    throw new NodeException(
+                            Phase.PROBE,
+                            "cannot read the cluster membership of %s: %s",
+                            first.name(),
+                            Clean.line(why, 400));
+            };
+        }
+    }
+
+    private Discovered.Member member(Roster.Entry entry, boolean self, Target first, String user, OptionalInt port) {
+        try {
+            return entry.address().isEmpty() && !self
+                    ? new Discovered.Member(
+                            entry,
+                            entry.name(),
+                            Optional.empty(),
+                            KeyCheck.unreachable(
+                                    entry, "the node's address is unknown: the cluster has never seen it online"))
+                    : compared(entry, self, first, user, port);
+        } finally {
+            progress.reached(entry.name(), Phase.DONE);
+        }
+    }
+
+    private Discovered.Member compared(Roster.Entry entry, boolean self, Target first, String user, OptionalInt port) {
+        // The first member is reachable at the given address, which may differ from the one that the other members use.
+        String host = entry.address().orElse(first.host());
+        Target target = target(entry.name(), host, first, user);
+        Optional<HostKeyScanner.Endpoint> endpoint = Optional.empty();
+        try {
+            endpoint = Optional.of(scanner.endpoint(target, port));
+            return new Discovered.Member(entry, host, endpoint, KeyCheck.of(entry, scanKeys(entry, target, port)));
+        } catch (NodeException e) {
+            if (self && !host.equals(first.host())) {
+                return asGiven(entry, first, user, port, e);
+            }
+            String hint = endpoint.isPresent() && !endpoint.get().jumps() && jumps(first)
+                    ? "; %s is reached through a jump host: configure one for %s in your SSH configuration too"
+                            .formatted(first.host(), host)
+                    : "";
+            return new Discovered.Member(entry, host, endpoint, KeyCheck.unreachable(entry, e.why() + hint));
+        } catch (RuntimeException e) {
+            // A bug in holdfast or a library must not affect the results of other nodes.
+            return new Discovered.Member(
+                    entry,
+                    host,
+                    endpoint,
+                    KeyCheck.unreachable(entry, "internal error in holdfast, please report it: " + e));
+        }
+    }
+
+    private Discovered.Member asGiven(
+            Roster.Entry entry, Target first, String user, OptionalInt port, NodeException problem) {
+        Target target = target(entry.name(), first.host(), first, user);
+        Optional<HostKeyScanner.Endpoint> endpoint = Optional.empty();
+        try {
+            endpoint = Optional.of(scanner.endpoint(target, port));
+            return new Discovered.Member(
+                    entry,
+                    first.host(),
+                    endpoint,
+                    KeyCheck.of(entry, scanKeys(entry, target, port))
+                            .with(
+                                    "using the address you specified, because the node's cluster address is unreachable from this machine: "
+                                            + Clean.line(problem.why(), 300)));
+        } catch (NodeException e) {
+            return new Discovered.Member(entry, first.host(), endpoint, KeyCheck.unreachable(entry, e.why()));
+        }
+    }
+
+    private ScannedHostKeys scanKeys(Roster.Entry entry, Target target, OptionalInt port) throws NodeException {
+        return scanner.scanKeys(target, port, KeyCheck.types(entry), phase -> progress.reached(entry.name(), phase));
+    }
+
+    private boolean jumps(Target target) {
+        try {
+            return scanner.endpoint(target, OptionalInt.empty()).jumps();
+        } catch (NodeException e) {
+            return false;
+        }
+    }
+
+    private static Target target(String name, String host, Target first, String user) {
+        return new Target(name, host, first.port(), Optional.of(user), first.privateKey(), first.become(), false);
+    }
+}

@@ -1,0 +1,247 @@
+package holdfast.audit.scan;
+
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckDefinition;
+import holdfast.audit.check.ChecksVersion;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.audit.result.Causes;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.Fingerprint;
+import holdfast.audit.result.Resolution;
+import holdfast.base.template.Templates;
+import holdfast.base.text.Clean;
+import holdfast.model.policy.Policy;
+import holdfast.model.policy.Waiver;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.session.TimeFactor;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * Converts verdicts to findings: sanitizes them, applies waivers and notes the age and coverage of their data. Nodes
+ * with identical results share one instance.
+ */
+final class Findings {
+
+    private static final DateTimeFormatter AS_OF = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm");
+
+    private static final Pattern TIMEOUT = Pattern.compile(
+            "timed out|exit (status|code) 124|storage .*did not respond|no response within|took too long");
+
+    private static final int EVIDENCE = 40;
+    private static final int CACHE_SIZE = 2000;
+
+    private final Templates templates;
+    private final Clock time;
+    private final boolean isForFix;
+    private final Interner interner;
+    private final Map<FindingKey, Finding> plain = new ConcurrentHashMap<>();
+
+    /** Everything that determines a finding other than a failure. */
+    private record FindingKey(Check<?> check, Verdict verdict, String suffix) {}
+
+    /**
+     * Creates a converter.
+     *
+     * @param isForFix whether findings retain their remedies and faults
+     */
+    Findings(Templates templates, Clock time, boolean isForFix, Interner interner) {
+        this.templates = templates;
+        this.time = time;
+        this.isForFix = isForFix;
+        this.interner = interner;
+    }
+
+    /**
+     * Creates a finding.
+     *
+     * @param applies whether a waiver applies to the evaluated node or cluster
+     * @param evaluated the nodes whose output the verdict is based on
+     */
+    Finding of(Check<?> check, Verdict result, Predicate<Waiver> applies, Policy policy, List<ScannedNode> evaluated) {
+        Verdict verdict = ChecksVersion.apply(check.definition(), result, policy);
+        boolean isCurrent = verdict instanceof Verdict.Fail && !check.failsOnCachedOutput();
+        String suffix = (isCurrent ? "" : asOf(check, evaluated))
+                .concat(coverage(check, verdict, evaluated))
+                .concat(timeAdvice(verdict, evaluated));
+        Optional<Waiver> waiver = verdict instanceof Verdict.Fail || verdict instanceof Verdict.Unknown
+                ? waiver(check.id(), applies, policy)
+                : Optional.empty();
+        return convert(new FindingKey(check, verdict, suffix), waiver, evaluated);
+    }
+
+    private Finding convert(FindingKey key, Optional<Waiver> waiver, List<ScannedNode> evaluated) {
+        return switch (key.verdict()) {
+            case Verdict.Pass pass -> plain(key, Finding.Status.PASS);
+            case Verdict.NotApplicable skipped -> plain(key, Finding.Status.SKIP);
+            case Verdict.Unknown unknown ->
+                // A waiver accepts a result; it does not hide an unreachable node.
+                waiver.filter(accepted -> !accepted.expiredOn(today())
+                                && evaluated.stream().allMatch(ScannedNode::wasRead))
+                        .map(accepted -> waivedUnknown(key, accepted))
+                        .orElseGet(() -> plain(key, Finding.Status.UNKNOWN));
+            case Verdict.Fail fail -> {
+                Finding made = failure(key, fail, waiver);
+                yield isForFix ? made : interner.intern(made);
+            }
+        };
+    }
+
+    private Finding failure(FindingKey key, Verdict.Fail fail, Optional<Waiver> waiver) {
+        Finding.Status status =
+                waiver.filter(accepted -> !accepted.expiredOn(today())).isPresent()
+                        ? Finding.Status.WAIVED
+                        : Finding.Status.FAIL;
+        Severity severity = fail.severity().orElse(key.check().definition().severity());
+        return new Finding(
+                key.check().id(),
+                key.check().definition().title(),
+                severity,
+                status,
+                message(key),
+                interner.intern(Clean.line(fail.expected(), 400)),
+                Clean.line(fail.actual(), 400),
+                evidence(fail.evidence()),
+                fail.advice().stream().map(Clean::block).map(interner::intern).toList(),
+                Finding.RenderedFile.of(fail.snippets().stream()
+                                .map(file -> new Finding.RenderedFile(
+                                        file.path(), templates.render(file.template(), file.model())))
+                                .toList())
+                        .map(interner::intern),
+                isForFix ? fail.remedy() : Optional.empty(),
+                waiver,
+                status == Finding.Status.FAIL && fail.remedy().orElse(null) instanceof Remedy.Steps,
+                Fingerprint.of(status, severity, fail.identity()),
+                status == Finding.Status.FAIL
+                        ? Optional.of(new Finding.Triage(
+                                Resolution.of(fail),
+                                Causes.of(key.check().id(), fail.identity()).stream()
+                                        .map(cause -> Clean.line(cause, 400))
+                                        .toList(),
+                                isForFix ? fail.identity() : List.of()))
+                        : Optional.empty());
+    }
+
+    private List<String> evidence(List<String> lines) {
+        return lines.stream()
+                .limit(EVIDENCE)
+                .map(line -> interner.intern(Clean.line(line, 400)))
+                .toList();
+    }
+
+    private Finding waivedUnknown(FindingKey key, Waiver waiver) {
+        return withoutAdvice(key, Finding.Status.WAIVED, Finding.UNKNOWN_PREFIX + message(key), Optional.of(waiver));
+    }
+
+    private Finding withoutAdvice(FindingKey key, Finding.Status status, String message, Optional<Waiver> waiver) {
+        CheckDefinition info = key.check().definition();
+        return new Finding(
+                key.check().id(),
+                info.title(),
+                info.severity(),
+                status,
+                message,
+                "",
+                "",
+                evidence(
+                        switch (key.verdict()) {
+                            case Verdict.Pass pass -> pass.evidence();
+                            case Verdict.Unknown unknown -> unknown.evidence();
+                            default -> List.of();
+                        }),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                waiver,
+                false,
+                Fingerprint.of(status, info.severity(), List.of()));
+    }
+
+    private Finding plain(FindingKey key, Finding.Status status) {
+        Finding known = plain.get(key);
+        if (known != null) {
+            return known;
+        }
+        Finding made = withoutAdvice(key, status, message(key), Optional.empty());
+        // Messages that name a node occur only once and would fill up the cache.
+        if (plain.size() >= CACHE_SIZE) {
+            plain.clear();
+        }
+        plain.put(key, made);
+        return made;
+    }
+
+    private static String message(FindingKey key) {
+        return Clean.line(key.verdict().because(), 1000).concat(key.suffix());
+    }
+
+    /** For a limit inside a probe, which only its check reports. */
+    private static String timeAdvice(Verdict verdict, List<ScannedNode> evaluated) {
+        return verdict instanceof Verdict.Unknown unknown
+                        && TIMEOUT.matcher(unknown.because()).find()
+                        && !unknown.because().contains(TimeFactor.ADVICE)
+                        && evaluated.stream().allMatch(ScannedNode::wasRead)
+                ? "; " + TimeFactor.ADVICE
+                : "";
+    }
+
+    /** For a cluster's pass or skip that is based on only some of its members. */
+    private static String coverage(Check<?> check, Verdict verdict, List<ScannedNode> evaluated) {
+        if (!(check instanceof Check.OfCluster<?>)
+                || !(verdict instanceof Verdict.Pass || verdict instanceof Verdict.NotApplicable)) {
+            return "";
+        }
+        long read = evaluated.stream().filter(ScannedNode::wasRead).count();
+        long members = evaluated.stream()
+                .flatMap(node -> node.clustered().stream())
+                .flatMap(membership -> membership.memberNames().stream())
+                .distinct()
+                .count();
+        return read < members ? " (checked on %d of %d members)".formatted(read, members) : "";
+    }
+
+    /** Returns the suffix with the time of the oldest cached output that the verdict is based on, if any. */
+    private static String asOf(Check<?> check, List<ScannedNode> evaluated) {
+        Instant oldest = Instant.MAX;
+        for (ScannedNode node : evaluated) {
+            if (node.asOf.isEmpty()) {
+                continue;
+            }
+            for (String name : node.probePlan.names(check)) {
+                Instant given = node.asOf.getOrDefault(name, Instant.MAX);
+                oldest = given.isBefore(oldest) ? given : oldest;
+            }
+        }
+        return oldest.equals(Instant.MAX) ? "" : " (as of " + AS_OF.format(oldest.atOffset(ZoneOffset.UTC)) + " UTC)";
+    }
+
+    /** Returns the waiver that is valid today (UTC), otherwise the one that expired last. */
+    private Optional<Waiver> waiver(String check, Predicate<Waiver> applies, Policy policy) {
+        if (policy.waivers().isEmpty()) {
+            return Optional.empty();
+        }
+        LocalDate today = today();
+        List<Waiver> about = policy.waivers().stream()
+                .filter(waiver -> waiver.isAbout(check) && applies.test(waiver))
+                .toList();
+        return about.stream()
+                .filter(waiver -> !waiver.expiredOn(today))
+                .findFirst()
+                .or(() -> about.stream().max(Comparator.comparing(Waiver::expires)));
+    }
+
+    LocalDate today() {
+        return LocalDate.ofInstant(time.instant(), ZoneOffset.UTC);
+    }
+}

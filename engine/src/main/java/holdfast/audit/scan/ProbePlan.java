@@ -1,0 +1,105 @@
+package holdfast.audit.scan;
+
+import holdfast.audit.check.Check;
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.Certificates;
+import holdfast.model.proxmox.Membership;
+import holdfast.model.proxmox.NodeFacts;
+import holdfast.model.proxmox.Quorum;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ProbeCommand;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** The probes that the selected checks need from the nodes of one policy. */
+final class ProbePlan {
+
+    /** The probes that every report needs, regardless of the selected checks. */
+    private static final List<Probe<?>> ALWAYS =
+            List.of(NodeFacts.PROBE, Machine.PROBE, Membership.PROBE, Quorum.PROBE, Certificates.PROBE);
+
+    private final Map<Check<?>, Probe<?>> probes = new HashMap<>();
+    private final Map<Check<?>, List<String>> names = new HashMap<>();
+    private final List<ProbeCommand> commands = new ArrayList<>();
+    private final List<ProbeCommand> all;
+    private final List<Probe.Logins<?>> logins;
+    private final List<Probe.Local<?>> locals;
+    private final List<CheckGroup> groups;
+    private final Policy policy;
+
+    /**
+     * Collects the probes of the checks.
+     *
+     * @param interner shared by the entire scan
+     */
+    ProbePlan(List<Check<?>> checks, Policy policy, Interner interner) {
+        this.policy = policy;
+        ALWAYS.forEach(probe -> add(shared(probe, interner)));
+        for (Check<?> check : checks) {
+            Probe<?> probe = shared(check.probe(policy), interner);
+            probes.put(check, probe);
+            names.put(check, add(probe));
+        }
+        all = ProbeCommand.merge(commands);
+        logins = probes.values().stream().flatMap(Probe::logins).toList();
+        locals = probes.values().stream().flatMap(Probe::locals).toList();
+        groups = CheckGroup.of(checks, this);
+    }
+
+    /** Parsed results are cached by probe identity, so equal probes from different checks must share one instance. */
+    private static <T> Probe<T> shared(Probe<T> probe, Interner interner) {
+        return interner.intern(probe instanceof Probe.Both<?, ?, T> both ? ofShared(both, interner) : probe);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // identity is intended here
+    private static <A, B, T> Probe<T> ofShared(Probe.Both<A, B, T> both, Interner interner) {
+        Probe<A> first = shared(both.first(), interner);
+        Probe<B> second = shared(both.second(), interner);
+        // Preserve the identity of constants, which are also read directly by other code.
+        return first == both.first() && second == both.second() ? both : Probe.both(first, second, both.combine());
+    }
+
+    /** Adds a probe and returns the names of its commands. */
+    private List<String> add(Probe<?> probe) {
+        List<ProbeCommand> own = probe.commands().toList();
+        commands.addAll(own);
+        return own.stream().map(ProbeCommand::name).distinct().sorted().toList();
+    }
+
+    Policy policy() {
+        return policy;
+    }
+
+    /** All commands to run, without duplicates. */
+    List<ProbeCommand> commands() {
+        return all;
+    }
+
+    /** All node checks, grouped by what they read. */
+    List<CheckGroup> groups() {
+        return groups;
+    }
+
+    /** The probes that need real logins. */
+    List<Probe.Logins<?>> logins() {
+        return logins;
+    }
+
+    /** The probes that run on the controller. */
+    List<Probe.Local<?>> locals() {
+        return locals;
+    }
+
+    @SuppressWarnings("unchecked") // each probe is keyed by the check that created it
+    <F> Probe<F> probe(Check<F> check) {
+        return (Probe<F>) Objects.requireNonNull(probes.get(check));
+    }
+
+    /** The names of the commands that a check's result is based on. */
+    List<String> names(Check<?> check) {
+        return Objects.requireNonNull(names.get(check));
+    }
+}

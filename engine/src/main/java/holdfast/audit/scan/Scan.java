@@ -1,0 +1,262 @@
+package holdfast.audit.scan;
+
+import holdfast.audit.check.Check;
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.NodeResult;
+import holdfast.base.template.Templates;
+import holdfast.base.text.Clean;
+import holdfast.inventory.Assignment;
+import holdfast.model.access.ApiUse;
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.cached.ApiUsageHistory;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Source;
+import holdfast.remote.session.Parallel;
+import holdfast.remote.session.Sessions;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/** Checks all selected nodes in parallel without changing anything, and evaluates each cluster as a unit. */
+public final class Scan {
+
+    private static final Reading<Source> NOT_KEPT = Reading.unknown("probe output is retained only for a fix");
+
+    /**
+     * Evaluation uses at most half of the cores. If it falls behind collection, it catches up while the slowest nodes
+     * finish.
+     */
+    private static final int EVALUATOR_THREADS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
+
+    private final NodeReader reader;
+    private final List<Check<?>> checks;
+    private final Clock time;
+    private final Templates templates;
+    private final ScanCache past;
+    private final boolean isForFix;
+
+    /**
+     * Creates a scan.
+     *
+     * @param checks the selected checks, in catalog order
+     * @param forks the maximum number of concurrent connections, at least 1
+     * @param progress receives each node's phases
+     * @param templates renders the files that a failed check suggests
+     */
+    public Scan(Sessions sessions, List<Check<?>> checks, int forks, Progress progress, Templates templates) {
+        this(
+                new NodeReader(sessions, forks, progress),
+                List.copyOf(checks),
+                sessions.time(),
+                templates,
+                ScanCache.NONE,
+                false);
+    }
+
+    private Scan(
+            NodeReader reader,
+            List<Check<?>> checks,
+            Clock time,
+            Templates templates,
+            ScanCache past,
+            boolean isForFix) {
+        this.reader = reader;
+        this.checks = checks;
+        this.time = time;
+        this.templates = templates;
+        this.past = past;
+        this.isForFix = isForFix;
+    }
+
+    /** Returns a copy that uses data stored by earlier scans. */
+    public Scan remembering(ScanCache known) {
+        return new Scan(reader.withCache(known), checks, time, templates, known, isForFix);
+    }
+
+    /** Returns a copy whose result retains everything needed to plan a fix. */
+    public Scan forFix() {
+        return new Scan(reader, checks, time, templates, past, true);
+    }
+
+    /**
+     * The result of a scan.
+     *
+     * @param nodes in the given order
+     * @param clusters in the order of their first members
+     * @param seen the data collected from each node, in the same order as {@code nodes}
+     * @param aliases the nodes that are the same machine as another; evaluated individually, but counted as one cluster
+     *     member
+     * @param uses the API usage of each cluster and standalone node, to be stored for later scans; keyed by CA and
+     *     name, since a cloned node has the CA of the original
+     */
+    public record Result(
+            List<NodeResult> nodes,
+            List<ClusterResult> clusters,
+            List<Seen> seen,
+            List<Alias> aliases,
+            Map<String, ApiUse> uses) {
+        public Result {
+            aliases = List.copyOf(aliases);
+            nodes = List.copyOf(nodes);
+            clusters = List.copyOf(clusters);
+            seen = List.copyOf(seen);
+            uses = Map.copyOf(uses);
+        }
+    }
+
+    /**
+     * A node's collected data, from which a fix is planned.
+     *
+     * @param assignment the node and its policy
+     * @param source the collected data, or why there is none; retained only if the scan was for a fix
+     * @param membership the cluster it belongs to
+     */
+    public record Seen(Assignment assignment, Reading<Source> source, Reading<Membership> membership) {}
+
+    /**
+     * Collects from all nodes and evaluates the checks. A failing node never stops the others.
+     *
+     * @throws InterruptedException if the thread is interrupted; running collections are canceled
+     */
+    public Result run(List<Assignment> assignments) throws InterruptedException {
+        ExecutorService evaluators = Executors.newFixedThreadPool(
+                EVALUATOR_THREADS,
+                Thread.ofPlatform().daemon().name("evaluate-", 0).factory());
+        try (Spool spool = new Spool()) {
+            return new Pass(assignments, spool, evaluators).result();
+        } finally {
+            evaluators.shutdownNow();
+        }
+    }
+
+    /** A node and the pending findings of its node checks. */
+    private record Evaluated(ScannedNode node, Future<List<Finding>> findings) {}
+
+    /**
+     * One pass over all nodes. Evaluation runs while other nodes are still being collected.
+     */
+    private final class Pass {
+        private final List<Assignment> assignments;
+        private final Spool spool;
+        private final ExecutorService evaluators;
+        private final Arrivals arrivals;
+        private final Interner interner = new Interner();
+        private final Assessor assessor;
+
+        /** Keyed by identity, since comparing policies is slow. Fully populated before the first connection. */
+        private final IdentityHashMap<Policy, ProbePlan> probePlans = new IdentityHashMap<>();
+
+        /** An early evaluation is used only if the datacenter is unchanged once all nodes have responded. */
+        private final Map<Datacenter, Future<Assessor.DatacenterResult>> assessed = new ConcurrentHashMap<>();
+
+        Pass(List<Assignment> assignments, Spool spool, ExecutorService evaluators) {
+            this.assignments = assignments;
+            this.spool = spool;
+            this.evaluators = evaluators;
+            this.arrivals = new Arrivals(assignments);
+            Map<Policy, ProbePlan> distinct = new HashMap<>();
+            for (Assignment assignment : assignments) {
+                probePlans.computeIfAbsent(
+                        assignment.policy(),
+                        policy -> distinct.computeIfAbsent(policy, first -> new ProbePlan(checks, first, interner)));
+            }
+            this.assessor = new Assessor(checks, distinct.size(), new Findings(templates, time, isForFix, interner));
+        }
+
+        private ProbePlan probePlans(Assignment assignment) {
+            return Objects.requireNonNull(probePlans.get(assignment.policy()));
+        }
+
+        private Evaluated startEvaluation(NodeReader.NodeReading reading) {
+            ScannedNode node = new ScannedNode(reading, probePlans(reading.assignment()), spool, interner);
+            Future<List<Finding>> findings = evaluators.submit(() -> assessor.assessNode(node));
+            Datacenter.among(arrivals.completedBy(node)).forEach(this::assess);
+            return new Evaluated(node, findings);
+        }
+
+        private void assess(Datacenter datacenter) {
+            if (!assessed.containsKey(datacenter)) {
+                assessed.put(
+                        datacenter,
+                        evaluators.submit(() -> assessor.assessDatacenter(
+                                datacenter,
+                                memory(datacenter),
+                                // A fix must not fail for the differences that it makes itself.
+                                datacenter.key().filter(key -> !isForFix).flatMap(past::approvedConfig),
+                                past.review())));
+            }
+        }
+
+        private Assessor.DatacenterResult together(Datacenter datacenter) throws InterruptedException {
+            return Parallel.outcome(Objects.requireNonNull(assessed.get(datacenter)));
+        }
+
+        private ApiUsageHistory memory(Datacenter datacenter) {
+            return datacenter.key().map(past::ofCluster).orElse(ApiUsageHistory.NONE);
+        }
+
+        Result result() throws InterruptedException {
+            List<Evaluated> all = reader.readAll(
+                    assignments,
+                    assignment -> probePlans(assignment).commands(),
+                    assignment -> probePlans(assignment).logins(),
+                    reading -> startEvaluation(
+                            LocalCommands.run(probePlans(reading.assignment()).locals(), reading)));
+            List<ScannedNode> scanned = all.stream().map(Evaluated::node).toList();
+            List<Datacenter> datacenters = Datacenter.among(scanned);
+            datacenters.forEach(this::assess);
+            // Store only now, so that no login waits for a lock on the history. Data read for a fix is about to change.
+            if (!isForFix) {
+                scanned.forEach(node -> node.saveTo(past));
+            }
+            Map<ScannedNode, Datacenter> homes = new HashMap<>();
+            List<ClusterResult> clusters = new ArrayList<>();
+            Map<String, ApiUse> uses = new HashMap<>();
+            for (Datacenter datacenter : datacenters) {
+                Assessor.DatacenterResult together = together(datacenter);
+                datacenter.nodes().forEach(node -> homes.put(node, datacenter));
+                datacenter.key().ifPresent(key -> together.use().ifPresent(use -> uses.put(key, use)));
+                datacenter
+                        .key()
+                        .filter(key -> !isForFix)
+                        .ifPresent(key -> together.config().ifPresent(config -> past.keepConfig(key, config)));
+                datacenter
+                        .cluster()
+                        .ifPresent(group -> clusters.add(new ClusterResult(
+                                name(group),
+                                group.id(),
+                                group.members().stream().map(ScannedNode::name).toList(),
+                                together.count(),
+                                together.findings(),
+                                List.of())));
+            }
+            List<NodeResult> nodes = new ArrayList<>();
+            List<Seen> seen = new ArrayList<>();
+            for (Evaluated one : all) {
+                ScannedNode node = one.node();
+                Datacenter home = Objects.requireNonNull(homes.get(node));
+                List<Finding> own = Parallel.outcome(one.findings());
+                // For a cluster member, the findings of cluster checks belong to the cluster.
+                nodes.add(node.result(
+                        home.cluster().map(Scan::name),
+                        home.cluster().isPresent() ? own : assessor.merged(own, together(home))));
+                seen.add(new Seen(node.assignment, isForFix ? node.source(memory(home)) : NOT_KEPT, node.membership));
+            }
+            return new Result(nodes, clusters, seen, ScannedNode.aliases(scanned), uses);
+        }
+    }
+
+    private static String name(Clusters.Group<ScannedNode> cluster) {
+        return Clean.line(cluster.name(), 100);
+    }
+}

@@ -1,0 +1,5 @@
+/** A run over a fleet: connect, collect, evaluate. */
+@NullMarked
+package holdfast.audit.scan;
+
+import org.jspecify.annotations.NullMarked;

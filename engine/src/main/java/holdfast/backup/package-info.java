@@ -1,5 +1,0 @@
-/** Reads configuration backups and verifies their integrity. */
-@NullMarked
-package holdfast.backup;
-
-import org.jspecify.annotations.NullMarked;

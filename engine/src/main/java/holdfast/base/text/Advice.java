@@ -1,0 +1,143 @@
+package holdfast.base.text;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * One step of advice. A command or policy snippet comes last, after a colon or on its own, and can be copied as is.
+ *
+ * @param instruction the instruction; empty if the command is self-explanatory
+ * @param command a shell command for the node, a holdfast command or a policy snippet; empty if there is none
+ */
+public record Advice(String instruction, String command) {
+
+    private static final Pattern POLICY = Pattern.compile("[a-z_]+: \\{[^{}]*}");
+
+    /** The programs that advice refers to, as named on a Proxmox VE node. */
+    private static final Set<String> PROGRAMS = Set.of(
+            "apt",
+            "btrfs",
+            "cat",
+            "chronyc",
+            "chronyd",
+            "corosync-cfgtool",
+            "corosync-cmapctl",
+            "corosync-keygen",
+            "cp",
+            "df",
+            "diff",
+            "dpkg",
+            "du",
+            "echo",
+            "fail2ban-client",
+            "false",
+            "findmnt",
+            "grep",
+            "holdfast",
+            "install",
+            "ip",
+            "journalctl",
+            "ls",
+            "lvs",
+            "mdadm",
+            "mv",
+            "openssl",
+            "printf",
+            "proxmox-backup-client",
+            "proxmox-boot-tool",
+            "pve-firewall",
+            "pvecm",
+            "pvenode",
+            "pvesh",
+            "pvesm",
+            "pveum",
+            "readlink",
+            "rm",
+            "sed",
+            "sgdisk",
+            "sha256sum",
+            "smartctl",
+            "ss",
+            "ssh-copy-id",
+            "ssh-keygen",
+            "ssh-keyscan",
+            "sshd",
+            "su",
+            "systemctl",
+            "test",
+            "timedatectl",
+            "timeout",
+            "update-grub",
+            "update-initramfs",
+            "useradd",
+            "visudo",
+            "zfs",
+            "zpool");
+
+    private static final Pattern QUOTED = Pattern.compile("'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"");
+
+    /** Common English words. Text that contains one of them is a sentence, not a command. */
+    private static final Set<String> PROSE =
+            Set.of("on", "each", "it", "there", "and", "with", "which", "that", "them");
+
+    /** Splits a step into its two parts. */
+    public static Advice of(String step) {
+        for (int at = 0; at >= 0; at = after(step, at)) {
+            String rest = step.substring(at);
+            if (POLICY.matcher(rest).matches() || isCommand(rest)) {
+                return new Advice(at == 0 ? "" : step.substring(0, at - 2), rest);
+            }
+        }
+        return new Advice(step, "");
+    }
+
+    private static int after(String step, int at) {
+        int colon = step.indexOf(": ", at);
+        return colon < 0 ? -1 : colon + 2;
+    }
+
+    /** Whether every command in the text starts a known program. An unquoted comma indicates a sentence. */
+    private static boolean isCommand(String text) {
+        List<String> parts = parts(text);
+        return !parts.isEmpty() && parts.stream().allMatch(Advice::startsProgram);
+    }
+
+    private static boolean startsProgram(String part) {
+        // Quoted text is a value, regardless of its content.
+        String bare = QUOTED.matcher(part).replaceAll("x");
+        List<String> words = List.of(
+                bare.replaceFirst("^[{(!\\s]*(?:[A-Z_]+=\\S+ +(?=\\S))*", "").split("[\\s)]+"));
+        String first = words.get(0);
+        return first.isEmpty()
+                || first.equals("}")
+                || (PROGRAMS.contains(first) && words.stream().noneMatch(PROSE::contains));
+    }
+
+    /** Splits the text into simple commands at {@code ;}, {@code &&} and similar operators; empty for a sentence. */
+    private static List<String> parts(String text) {
+        List<String> parts = new ArrayList<>();
+        StringBuilder part = new StringBuilder();
+        char quote = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (quote == 0 && c == ',' && text.startsWith(", ", i)) {
+                return List.of();
+            }
+            if (quote == 0 && ";&|\n".indexOf(c) >= 0) {
+                parts.add(part.toString());
+                part.setLength(0);
+                continue;
+            }
+            if (quote == 0 && (c == '\'' || c == '"')) {
+                quote = c;
+            } else if (c == quote) {
+                quote = 0;
+            }
+            part.append(c);
+        }
+        parts.add(part.toString());
+        return quote == 0 ? parts : List.of();
+    }
+}

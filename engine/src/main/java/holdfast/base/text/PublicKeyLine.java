@@ -1,0 +1,102 @@
+package holdfast.base.text;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** An OpenSSH public key as in a {@code .pub} file: type, key and optional comment, without options. */
+public final class PublicKeyLine {
+
+    /** The syntax of a line. The comment has no control characters. */
+    public static final String SYNTAX =
+            "^([a-z][a-z0-9@.-]+) ([A-Za-z0-9+/]{40,4000}={0,2})( [^\\x00-\\x1f\\x7f]{0,200})?$";
+
+    private static final Pattern LINE = Pattern.compile(SYNTAX);
+
+    /** The number of fields in each type of key, including the type (RFC 4253, 5656 and 8709, PROTOCOL.u2f). */
+    private static final Map<String, Integer> FIELDS = Map.of(
+            "ssh-ed25519", 2,
+            "ssh-rsa", 3,
+            "ecdsa-sha2-nistp256", 3,
+            "ecdsa-sha2-nistp384", 3,
+            "ecdsa-sha2-nistp521", 3,
+            "sk-ssh-ed25519@openssh.com", 3,
+            "sk-ecdsa-sha2-nistp256@openssh.com", 4);
+
+    private final String text;
+    private final String fingerprint;
+
+    private PublicKeyLine(String text, String fingerprint) {
+        this.text = text;
+        this.fingerprint = fingerprint;
+    }
+
+    /** Returns the key; empty if the line has options, an unknown type, or a truncated key. */
+    public static Optional<PublicKeyLine> parse(String text) {
+        Matcher line = LINE.matcher(text);
+        if (!line.matches() || !Clean.line(text.strip(), 5000).equals(text.strip())) {
+            return Optional.empty();
+        }
+        try {
+            byte[] key = Base64.getDecoder().decode(line.group(2));
+            List<String> fields = fields(ByteBuffer.wrap(key));
+            return fields.size() == FIELDS.getOrDefault(line.group(1), -1)
+                            && fields.getFirst().equals(line.group(1))
+                    ? Optional.of(new PublicKeyLine(
+                            text,
+                            "SHA256:"
+                                    + Base64.getEncoder()
+                                            .withoutPadding()
+                                            .encodeToString(Digests.newSha256().digest(key))))
+                    : Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the length-prefixed fields; none if the last one is incomplete. */
+    private static List<String> fields(ByteBuffer key) {
+        List<String> fields = new ArrayList<>();
+        while (key.hasRemaining()) {
+            int length = key.remaining() < Integer.BYTES ? -1 : key.getInt();
+            if (length < 0 || length > key.remaining()) {
+                return List.of();
+            }
+            byte[] field = new byte[length];
+            key.get(field);
+            fields.add(new String(field, ISO_8859_1));
+        }
+        return fields;
+    }
+
+    public String text() {
+        return text;
+    }
+
+    /** The fingerprint as {@code ssh-keygen -l} prints it. */
+    public String fingerprint() {
+        return fingerprint;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof PublicKeyLine key && key.text.equals(text);
+    }
+
+    @Override
+    public int hashCode() {
+        return text.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}

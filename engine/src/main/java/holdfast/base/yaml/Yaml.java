@@ -1,0 +1,326 @@
+package holdfast.base.yaml;
+
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.yaml.Value.Entry;
+import holdfast.base.yaml.Value.Kind;
+import holdfast.base.yaml.Value.Mapping;
+import holdfast.base.yaml.Value.Scalar;
+import holdfast.base.yaml.Value.Sequence;
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.reader.ReaderException;
+
+/** Parses one YAML document of limited size into values. The document cannot instantiate classes. */
+public final class Yaml {
+
+    /** The maximum document length, in characters. */
+    public static final int MAX_LENGTH = 1 << 20;
+
+    private static final int MAX_DEPTH = 40;
+    private static final int MAX_VALUES = 200_000;
+    private static final String GLOBAL_TAG = "Global tag is not allowed: ";
+    private static final String TAB = "tabs are not allowed here: YAML requires spaces";
+    private static final String ALIAS_LIMIT_MESSAGE = "the aliases in this document expand to more than " + MAX_VALUES
+            + " values: replace them with explicit values";
+
+    private final SourceLocation start;
+    private final Problems problems;
+    private final BiConsumer<SourceLocation, String> repeated;
+    private final Set<Node> open = Collections.newSetFromMap(new IdentityHashMap<>());
+    private int values;
+    private String body = "";
+    /** The lines of the body, split lazily for error messages. */
+    private List<String> lines = List.of();
+
+    private Yaml(SourceLocation start, Problems problems, BiConsumer<SourceLocation, String> repeated) {
+        this.start = start;
+        this.problems = problems;
+        this.repeated = repeated;
+    }
+
+    /** Returns the document's value, or empty after adding at least one problem. An empty document is a null scalar. */
+    public static Optional<Value> read(String file, String text, Problems problems) {
+        return read(new SourceLocation(file, 1, 1), text, problems);
+    }
+
+    /** Like {@link #read(String, String, Problems)}, for text that starts in the middle of a file. */
+    public static Optional<Value> read(SourceLocation start, String text, Problems problems) {
+        return new Yaml(start, problems, problems::add).document(text);
+    }
+
+    /**
+     * Like {@link #read(String, String, Problems)}, but allows duplicate keys: the last value wins, and maps are
+     * merged.
+     *
+     * @param repeated receives the location of each overriding key and a message
+     */
+    public static Optional<Value> read(
+            String file, String text, Problems problems, BiConsumer<SourceLocation, String> repeated) {
+        return new Yaml(new SourceLocation(file, 1, 1), problems, repeated).document(text);
+    }
+
+    private Optional<Value> document(String text) {
+        if (text.length() > MAX_LENGTH) {
+            problems.add(SourceLocation.in(start.file()), "longer than " + MAX_LENGTH + " characters: split the file");
+            return Optional.empty();
+        }
+        LoaderOptions options = new LoaderOptions();
+        options.setNestingDepthLimit(MAX_DEPTH);
+        options.setCodePointLimit(MAX_LENGTH);
+        // The limit on values below protects against alias bombs.
+        options.setMaxAliasesForCollections(Integer.MAX_VALUE);
+        body = text.startsWith("\uFEFF") ? text.substring(1) : text;
+        @Nullable Node root;
+        try {
+            root = new org.yaml.snakeyaml.Yaml(new SafeConstructor(options)).compose(new StringReader(body));
+        } catch (MarkedYAMLException e) {
+            Mark mark = e.getProblemMark() == null ? e.getContextMark() : e.getProblemMark();
+            if (mark == null || !reportConfusable(e.getContextMark(), mark)) {
+                problems.add(mark == null ? SourceLocation.in(start.file()) : where(mark), explain(e, body, mark));
+            }
+            return Optional.empty();
+        } catch (ReaderException e) {
+            int at = Math.min(Math.max(0, e.getPosition()), body.length());
+            String before = body.substring(0, at);
+            int line = (int) before.chars().filter(c -> c == '\n').count();
+            problems.add(
+                    where(line, at - (before.lastIndexOf('\n') + 1)),
+                    "the character U+%04X is not allowed in YAML".formatted(e.getCodePoint()));
+            return Optional.empty();
+        } catch (RuntimeException e) {
+            // The parser's other exceptions (depth, numbers in directives) have no location.
+            String message = String.valueOf(e.getMessage());
+            problems.add(
+                    SourceLocation.in(start.file()),
+                    message.contains("Nesting Depth")
+                            ? "nested deeper than " + MAX_DEPTH + " levels"
+                            : "not valid YAML: " + message);
+            return Optional.empty();
+        }
+        if (root == null) {
+            return Optional.of(new Scalar(start, "", Kind.NULL));
+        }
+        int before = problems.size();
+        try {
+            Value value = value(root);
+            return problems.size() == before ? Optional.of(value) : Optional.empty();
+        } catch (TooManyValuesException e) {
+            problems.add(SourceLocation.in(start.file()), ALIAS_LIMIT_MESSAGE);
+            return Optional.empty();
+        }
+    }
+
+    /** Reports a look-alike space or quote that explains the parse error, and returns whether there is one. */
+    private boolean reportConfusable(@Nullable Mark from, Mark to) {
+        // A line without a real separator continues on the next line, where the parser then fails.
+        int first = Math.min(from == null ? to.getLine() : from.getLine(), to.getLine() - 1);
+        for (int line = Math.max(Math.max(first, to.getLine() - 3), 0); line <= to.getLine(); line++) {
+            String text = line(line);
+            Optional<Confusables.Found> found = Confusables.inYaml(text).or(() -> Confusables.quote(text));
+            if (found.isPresent()) {
+                problems.add(where(line, found.get().column()), found.get().message());
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private String line(int number) {
+        lines = lines.isEmpty() ? body.lines().toList() : lines;
+        return number < lines.size() ? lines.get(number) : "";
+    }
+
+    private static String explain(MarkedYAMLException e, String text, @Nullable Mark mark) {
+        String problem = String.valueOf(e.getProblem());
+        if (problem.contains("(TAB)") || (mark != null && charAt(text, mark.getIndex()) == '\t')) {
+            return TAB;
+        }
+        if (problem.contains("mapping values are not allowed")) {
+            return "unexpected second \": \" on this line: quote the value, start a new line, or reduce the indentation";
+        }
+        if (problem.startsWith("expected <block end>")) {
+            return "not valid YAML: this line does not continue the list or map above it; check its indentation and quotes";
+        }
+        if (problem.startsWith(GLOBAL_TAG)) {
+            return "the tag " + problem.substring(GLOBAL_TAG.length()).replace("tag:yaml.org,2002:", "!!")
+                    + " is not supported: remove it";
+        }
+        if (problem.contains("character '`'")) {
+            return "a value cannot start with a backtick: quote the value, or remove the backtick if it was copied from Markdown";
+        }
+        if (problem.contains("unknown escape character")) {
+            return "unknown escape sequence in double quotes: use single quotes, or double the backslash";
+        }
+        if (problem.contains("undefined alias")) {
+            return problem.replace("found ", "");
+        }
+        String context = e.getContext() == null ? "" : " " + e.getContext();
+        if (context.contains("expected a single document")) {
+            return "only one YAML document is allowed: remove the \"---\" that starts a second one";
+        }
+        return "not valid YAML" + context + ": " + problem;
+    }
+
+    private static int charAt(String text, int codePointIndex) {
+        return text.codePoints().skip(Math.max(0, codePointIndex)).findFirst().orElse(-1);
+    }
+
+    private Value value(Node node) {
+        if (++values > MAX_VALUES) {
+            throw new TooManyValuesException();
+        }
+        SourceLocation where = where(node.getStartMark());
+        if (node instanceof ScalarNode scalar) {
+            return new Scalar(where, text(scalar), kind(scalar, where));
+        }
+        if (!open.add(node)) {
+            problems.add(where, "recursive aliases are not allowed");
+            return new Scalar(where, "", Kind.NULL);
+        }
+        try {
+            checkTag(node, where);
+            if (node instanceof SequenceNode sequence) {
+                List<Value> items = new ArrayList<>();
+                sequence.getValue().forEach(item -> items.add(value(item)));
+                return new Sequence(where, items);
+            }
+            return node instanceof MappingNode mapping ? mapping(mapping, where) : new Scalar(where, "", Kind.NULL);
+        } finally {
+            open.remove(node);
+        }
+    }
+
+    /**
+     * Returns a scalar's text. In an unquoted scalar, a look-alike space is neither a separator nor part of the value.
+     */
+    private String text(ScalarNode node) {
+        String text = node.getValue();
+        if (!node.isPlain() || !Confusables.hasBlank(text)) {
+            return text;
+        }
+        int line = node.getStartMark().getLine();
+        Confusables.inYaml(line(line)).ifPresent(found -> problems.add(where(line, found.column()), found.message()));
+        return Confusables.strip(text);
+    }
+
+    private Mapping mapping(MappingNode node, SourceLocation where) {
+        Map<String, Entry> entries = new LinkedHashMap<>();
+        List<Mapping> inherited = new ArrayList<>();
+        for (NodeTuple tuple : node.getValue()) {
+            SourceLocation keyWhere = where(tuple.getKeyNode().getStartMark());
+            Value value = value(tuple.getValueNode());
+            if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
+                problems.add(keyWhere, "a key must be plain text, not a list or map");
+                continue;
+            }
+            if (key.getTag().equals(Tag.MERGE)) {
+                inherited.addAll(merged(value));
+                continue;
+            }
+            kind(key, keyWhere);
+            String name = text(key);
+            Entry earlier = entries.get(name);
+            if (earlier != null) {
+                repeated.accept(
+                        keyWhere,
+                        "duplicate key \"" + name + "\": first defined on line "
+                                + earlier.where().line());
+                value = earlier.value() instanceof Mapping lower && value instanceof Mapping upper
+                        ? lower.merge(upper)
+                        : value;
+            }
+            entries.put(name, new Entry(keyWhere, value));
+        }
+        for (Mapping parent : inherited) {
+            parent.entries().forEach((key, entry) -> {
+                if (++values > MAX_VALUES) {
+                    throw new TooManyValuesException();
+                }
+                entries.putIfAbsent(key, entry);
+            });
+        }
+        return new Mapping(where, entries);
+    }
+
+    private List<Mapping> merged(Value value) {
+        List<Mapping> found = new ArrayList<>();
+        for (Value parent : value instanceof Sequence several ? several.items() : List.of(value)) {
+            if (parent instanceof Mapping mapping) {
+                found.add(mapping);
+            } else {
+                problems.add(parent.where(), "\"<<\" can only merge maps, not " + parent.what());
+            }
+        }
+        return found;
+    }
+
+    private Kind kind(ScalarNode node, SourceLocation where) {
+        return switch (node.getTag().getValue()) {
+            case "tag:yaml.org,2002:bool" -> Kind.BOOL;
+            case "tag:yaml.org,2002:int" -> Kind.INT;
+            case "tag:yaml.org,2002:float" -> Kind.FLOAT;
+            case "tag:yaml.org,2002:null" -> Kind.NULL;
+            case "tag:yaml.org,2002:str",
+                    "tag:yaml.org,2002:timestamp",
+                    "tag:yaml.org,2002:merge",
+                    "tag:yaml.org,2002:value",
+                    "!" -> Kind.STRING;
+            case "!vault", "!vault-encrypted" -> Kind.VAULT;
+            case "!unsafe" -> Kind.UNSAFE;
+            default -> {
+                refuse(node, where);
+                yield Kind.STRING;
+            }
+        };
+    }
+
+    private void checkTag(Node node, SourceLocation where) {
+        Tag tag = node.getTag();
+        if (!tag.equals(Tag.MAP)
+                && !tag.equals(Tag.SEQ)
+                && !tag.getValue().equals("!")
+                && !tag.getValue().equals("!unsafe")) {
+            refuse(node, where);
+        }
+    }
+
+    private void refuse(Node node, SourceLocation where) {
+        String tag = node.getTag().getValue().replace("tag:yaml.org,2002:", "!!");
+        problems.add(where, "the tag " + tag + " is not supported: remove it");
+    }
+
+    private SourceLocation where(Mark mark) {
+        return where(mark.getLine(), mark.getColumn());
+    }
+
+    private SourceLocation where(int line, int column) {
+        return new SourceLocation(start.file(), start.line() + line, (line == 0 ? start.column() : 1) + column);
+    }
+
+    /** Aborts parsing when the limit on values is exceeded. */
+    private static final class TooManyValuesException extends RuntimeException {
+        TooManyValuesException() {
+            super(null, null, false, false);
+        }
+    }
+}

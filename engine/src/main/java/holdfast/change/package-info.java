@@ -1,5 +1,0 @@
-/** The changes of a fix, as data that can be shown, compared, saved, applied and undone. */
-@NullMarked
-package holdfast.change;
-
-import org.jspecify.annotations.NullMarked;

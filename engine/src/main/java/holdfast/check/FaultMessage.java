@@ -1,4 +1,0 @@
-package holdfast.check;
-
-/** The description of a fault, with the id that it is compared on across runs. */
-public record FaultMessage(FaultId id, String text) {}

@@ -1,5 +1,0 @@
-/** The check interface and the results that a check can return. */
-@NullMarked
-package holdfast.check;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Compares the member lists of clusters with the members' host keys and with the inventory. No I/O. */
-@NullMarked
-package holdfast.discovery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The facts of a Debian system. Each has one class and one script. */
-@NullMarked
-package holdfast.fact.linux;
-
-import org.jspecify.annotations.NullMarked;

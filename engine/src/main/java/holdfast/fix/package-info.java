@@ -1,5 +1,0 @@
-/** Plans fixes, applies them with a rollback timer, verifies them, and undoes them. */
-@NullMarked
-package holdfast.fix;
-
-import org.jspecify.annotations.NullMarked;

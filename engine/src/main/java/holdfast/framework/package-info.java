@@ -1,5 +1,0 @@
-/** Benchmarks and hardening guides, as lists of controls that refer to checks. */
-@NullMarked
-package holdfast.framework;
-
-import org.jspecify.annotations.NullMarked;

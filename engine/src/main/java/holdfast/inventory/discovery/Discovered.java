@@ -1,0 +1,274 @@
+package holdfast.inventory.discovery;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.remote.node.HostKey;
+import holdfast.remote.node.HostKeyScanner;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A discovered cluster: the member list from one member, and the host keys that each member presented.
+ *
+ * @param roster the member list
+ * @param address the address of the member that was queried, such as {@code 192.0.2.1:22}
+ * @param user the login user on that member
+ * @param members in roster order
+ */
+public record Discovered(Roster roster, String address, String user, List<Member> members) {
+
+    public Discovered {
+        members = List.copyOf(members);
+    }
+
+    /**
+     * A member after host key verification.
+     *
+     * @param entry the cluster's information about it
+     * @param host the name or address to pass to ssh
+     * @param endpoint the resolved endpoint; empty if its address is unknown
+     * @param check the result of the verification
+     */
+    public record Member(Roster.Entry entry, String host, Optional<HostKeyScanner.Endpoint> endpoint, KeyCheck check) {
+
+        /** The name of the node. */
+        public String name() {
+            return entry.name();
+        }
+
+        private String line(HostKey key) {
+            return "%s %s %s %s"
+                    .formatted(
+                            endpoint.map(HostKeyScanner.Endpoint::knownAs).orElse(name()),
+                            key.type(),
+                            key.base64(),
+                            name());
+        }
+    }
+
+    /**
+     * Returns the exit code: 3 if anything could not be determined, 1 for a key mismatch, 0 if all keys were verified.
+     */
+    public int exitCode() {
+        boolean unknown = !roster.warnings().isEmpty()
+                || members.stream()
+                        .anyMatch(member -> member.check().state() == KeyCheck.State.UNVERIFIED
+                                || member.check().state() == KeyCheck.State.UNANSWERED);
+        boolean wrong = members.stream().anyMatch(member -> member.check().state() == KeyCheck.State.MISMATCH);
+        return unknown ? 3 : wrong ? 1 : 0;
+    }
+
+    /** How many members are in a state. */
+    public long count(KeyCheck.State state) {
+        return members.stream()
+                .filter(member -> member.check().state() == state)
+                .count();
+    }
+
+    /** The verified keys as lines of {@code known_hosts}. */
+    public List<String> keyLines() {
+        return members.stream()
+                .filter(member -> member.check().state() == KeyCheck.State.VERIFIED)
+                .flatMap(member -> member.check().keys().stream().map(member::line))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns a complete {@code known_hosts} file: the verified keys, with comments on what was omitted and why. */
+    public String knownHosts(Instant now, String version) {
+        StringBuilder text = new StringBuilder();
+        text.append("# Host keys of %s, written by holdfast %s on %s.\n".formatted(title(), version, time(now)));
+        text.append("# Each key was presented by the node and verified against a trusted copy.\n");
+        for (Member member : members) {
+            switch (member.check().state()) {
+                case VERIFIED ->
+                    member.check()
+                            .keys()
+                            .forEach(key -> text.append(member.line(key)).append('\n'));
+                case UNANSWERED -> {
+                    text.append("# %s did not respond. Its key as stored in the cluster could not be verified:\n"
+                            .formatted(member.name()));
+                    member.check()
+                            .keys()
+                            .forEach(key ->
+                                    text.append("# ").append(member.line(key)).append('\n'));
+                }
+                case MISMATCH ->
+                    text.append("# %s presented an unexpected host key: all of its keys are omitted.\n"
+                            .formatted(member.name()));
+                case UNVERIFIED ->
+                    text.append("# %s presented host keys that could not be verified: all are omitted.\n"
+                            .formatted(member.name()));
+            }
+        }
+        return text.toString();
+    }
+
+    private String title() {
+        return roster.cluster()
+                .map(name -> "the cluster " + (name.isEmpty() ? "of " + roster.self() : Clean.line(name, 60)))
+                .orElse("the node " + roster.self());
+    }
+
+    private static String time(Instant now) {
+        return now.truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    // ------------------------------------------------------------------ the inventory
+
+    /** Values that need no quotes in YAML 1.1, except for the words below. */
+    private static final Pattern PLAIN = Pattern.compile("[A-Za-z][A-Za-z0-9_.-]*|(\\d{1,3}\\.){3}\\d{1,3}");
+
+    private static final Set<String> NO_TEXT = Set.of("y", "n", "yes", "no", "true", "false", "on", "off", "null");
+
+    /**
+     * Returns the inventory in Ansible's YAML format.
+     *
+     * @param become whether to become root with sudo
+     * @param keysIn the file with the verified keys; empty if they are not saved
+     */
+    public String inventory(Instant now, String version, boolean become, Optional<String> keysIn) {
+        StringBuilder text = new StringBuilder();
+        comment(
+                text,
+                "",
+                "%s, as reported by %s: %s."
+                        .formatted(capital(title()), roster.self(), Plural.count(members.size(), "member")));
+        comment(
+                text,
+                "",
+                "Written by holdfast %s on %s, read from %s as %s."
+                        .formatted(version, time(now), Clean.line(address, 100), Clean.line(user, 64)));
+        roster.authority().ifPresent(id -> comment(text, "", "SHA-256 fingerprint of the CA certificate: " + id));
+        comment(
+                text,
+                "",
+                "Host keys: %d of %d verified%s."
+                        .formatted(
+                                count(KeyCheck.State.VERIFIED),
+                                members.size(),
+                                keysIn.map(file -> ", saved in " + Clean.line(file, 300))
+                                        .orElse(", not saved")));
+        roster.warnings().forEach(warning -> comment(text, "", "Warning: " + warning));
+        text.append("all:\n");
+        if (roster.cluster().isEmpty()) {
+            // Variables of the "all" group would also apply to other files of the same inventory.
+            text.append("  hosts:\n");
+            members.forEach(member -> host(text, member, "    ", 22, true, become));
+            return text.toString();
+        }
+        int port = commonPort();
+        text.append("  children:\n    ").append(scalar(group())).append(":\n      vars:\n");
+        text.append("        ansible_user: ").append(scalar(user)).append('\n');
+        if (port != 22) {
+            text.append("        ansible_port: ").append(port).append('\n');
+        }
+        if (become) {
+            text.append("        ansible_become: true\n");
+        }
+        text.append("      hosts:\n");
+        members.forEach(member -> host(text, member, "        ", port, false, become));
+        return text.toString();
+    }
+
+    /** Returns the port of most members, which is set once in the group's variables. */
+    private int commonPort() {
+        Map<Integer, Long> counts = members.stream()
+                .flatMap(member -> member.endpoint().stream())
+                .collect(Collectors.groupingBy(
+                        HostKeyScanner.Endpoint::port, LinkedHashMap::new, Collectors.counting()));
+        return counts.entrySet().stream()
+                .filter(entry -> 2 * entry.getValue() > members.size())
+                .findFirst()
+                .map(Map.Entry::getKey)
+                .orElse(22);
+    }
+
+    /**
+     * Appends one host.
+     *
+     * @param common the port already set in the group's variables
+     */
+    private void host(StringBuilder text, Member member, String indent, int common, boolean login, boolean become) {
+        KeyCheck check = member.check();
+        String keys = check.keys().stream().map(HostKey::toString).collect(Collectors.joining(", "));
+        comment(
+                text,
+                indent,
+                switch (check.state()) {
+                    case VERIFIED -> "verified: " + keys;
+                    case MISMATCH -> "HOST KEY MISMATCH, do not log in until you know the cause:";
+                    case UNVERIFIED -> "host key not verified:";
+                    case UNANSWERED ->
+                        keys.isEmpty()
+                                ? "did not respond:"
+                                : "did not respond; unverified key stored in the cluster: " + keys;
+                });
+        check.remarks().forEach(remark -> comment(text, indent, "  " + remark));
+        text.append(indent).append(scalar(member.name())).append(":\n");
+        String deeper = indent + "  ";
+        text.append(deeper)
+                .append("ansible_host: ")
+                .append(scalar(member.host()))
+                .append('\n');
+        int port = member.endpoint().map(HostKeyScanner.Endpoint::port).orElse(common);
+        if (port != common) {
+            text.append(deeper).append("ansible_port: ").append(port).append('\n');
+        }
+        if (login) {
+            text.append(deeper).append("ansible_user: ").append(scalar(user)).append('\n');
+            if (become) {
+                text.append(deeper).append("ansible_become: true\n");
+            }
+        }
+        for (int ring = 0; ring < member.entry().rings().size(); ring++) {
+            String address = member.entry().rings().get(ring);
+            if (!address.isEmpty()) {
+                text.append(deeper)
+                        .append("ring%d_addr: ".formatted(ring))
+                        .append(scalar(address))
+                        .append('\n');
+            }
+        }
+    }
+
+    /**
+     * Returns a group name that Ansible accepts without a warning: letters, digits and underscores, not starting with a
+     * digit, and neither a host's name nor a reserved one.
+     */
+    String group() {
+        String name = roster.cluster().orElse("").replaceAll("[^A-Za-z0-9_]", "_");
+        name = name.substring(0, Math.min(60, name.length()));
+        if (name.isEmpty()) {
+            name = "cluster";
+        }
+        if (!name.matches("[A-Za-z_].*") || Set.of("all", "ungrouped").contains(name.toLowerCase(Locale.ROOT))) {
+            name = "cluster_" + name;
+        }
+        String free = name;
+        return members.stream().anyMatch(member -> member.name().equals(free)) ? name + "_cluster" : name;
+    }
+
+    private static void comment(StringBuilder text, String indent, String line) {
+        text.append(indent).append("# ").append(Clean.line(line, 900)).append('\n');
+    }
+
+    /** Quotes a value if needed so that every YAML parser reads it as a string. */
+    private static String scalar(String value) {
+        return PLAIN.matcher(value).matches() && !NO_TEXT.contains(value.toLowerCase(Locale.ROOT))
+                ? value
+                : "'" + value.replace("'", "''") + "'";
+    }
+
+    private static String capital(String text) {
+        return Character.toUpperCase(text.charAt(0)) + text.substring(1);
+    }
+}

@@ -1,5 +1,0 @@
-/** The journal of changes, stored on the controller with enough detail to explain and undo them. */
-@NullMarked
-package holdfast.journal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,132 @@
+package holdfast.model.access;
+
+import holdfast.remote.probe.ExpectedLines;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The failed SSH and API logins on one node, counted from its journal.
+ *
+ * @param failures ordered by descending frequency
+ * @param breaches passwords that were accepted after many failures
+ * @param unblocked sources that made 100 attempts in an hour without being blocked
+ * @param since the start of the period that was read
+ * @param omitted the number of omitted rows, each with fewer failures
+ */
+public record FailedLogins(
+        List<Failure> failures, List<Breach> breaches, List<Guesser> unblocked, Instant since, int omitted) {
+
+    /** The placeholder for a missing address or an unknown user. */
+    public static final String UNKNOWN = "-";
+
+    /** The reserved address in the test lines that the fail2ban fix logs; they are not counted. */
+    public static final String TEST_ADDRESS = "240.0.0.1";
+
+    /** The command that shows the counted lines on a node. */
+    public static final String SOURCE = "journalctl --since -24h -t sshd -t sshd-session -t pvedaemon -t pveproxy";
+
+    /** The login method. */
+    public enum LoginMethod {
+        SSH("SSH"),
+        API("web interface and API"),
+        /** An API token. The journal has neither its name nor the address. */
+        TOKEN("API token");
+
+        public final String label;
+
+        LoginMethod(String label) {
+            this.label = label;
+        }
+    }
+
+    /**
+     * The failures for one user from one address.
+     *
+     * @param user an existing user, or {@link #UNKNOWN}
+     * @param address the source address, or {@link #UNKNOWN}
+     */
+    public record Failure(LoginMethod method, String user, String address, long count, Instant first, Instant last) {}
+
+    /**
+     * A successful login after many failures.
+     *
+     * @param user the user who logged in
+     * @param failures the failures from that address in the preceding hour
+     */
+    public record Breach(String user, String address, Instant time, long failures) {}
+
+    /**
+     * A source of password guessing.
+     *
+     * @param since the time of the first failure in the latest series of 100
+     */
+    public record Guesser(LoginMethod method, String address, Instant since) {}
+
+    private static final String SCRIPT = ScriptFile.beside(FailedLogins.class, "failed-logins.pl");
+
+    public FailedLogins {
+        failures = List.copyOf(failures);
+        breaches = List.copyOf(breaches);
+        unblocked = List.copyOf(unblocked);
+    }
+
+    /**
+     * Counts the failed logins.
+     *
+     * @param hours the length of the period
+     */
+    public static Probe<FailedLogins> probe(int hours) {
+        Probe<FailedLogins> probe = Probe.command(
+                "access.failed-logins",
+                Perl.command(SCRIPT, Integer.toString(hours), TEST_ADDRESS),
+                Duration.ofSeconds(20),
+                output -> parse(Sections.parse(output.stdout()).finished()));
+        return ExpectedLines.of(probe, "access.failed-logins", Map.of("unrecognized", ""));
+    }
+
+    private static FailedLogins parse(Sections sections) {
+        return new FailedLogins(
+                rows(sections, "failed")
+                        .map(row -> new Failure(
+                                method(row[0]),
+                                row[1],
+                                row[2],
+                                Long.parseLong(row[3]),
+                                Instant.ofEpochSecond(Long.parseLong(row[4])),
+                                Instant.ofEpochSecond(Long.parseLong(row[5]))))
+                        .toList(),
+                rows(sections, "broken")
+                        .map(row -> new Breach(
+                                row[0], row[1], Instant.ofEpochSecond(Long.parseLong(row[2])), Long.parseLong(row[3])))
+                        .toList(),
+                rows(sections, "unstopped")
+                        .map(row -> new Guesser(method(row[0]), row[1], Instant.ofEpochSecond(Long.parseLong(row[2]))))
+                        .toList(),
+                Instant.ofEpochSecond(Long.parseLong(text(sections, "since"))),
+                Integer.parseInt(text(sections, "left")));
+    }
+
+    private static LoginMethod method(String word) {
+        return LoginMethod.valueOf(word.toUpperCase(Locale.ROOT));
+    }
+
+    private static Stream<String[]> rows(Sections sections, String name) {
+        return text(sections, name).lines().filter(line -> !line.isBlank()).map(line -> line.split("\t", -1));
+    }
+
+    private static String text(Sections sections, String name) {
+        return sections.section(name)
+                .filter(Sections.Section::ok)
+                .map(Sections.Section::text)
+                .orElseThrow(() -> new IllegalArgumentException("the failed-login data lacks the section " + name))
+                .strip();
+    }
+}

@@ -1,0 +1,62 @@
+package holdfast.model.access;
+
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The role of one temporary grant. Its name holds the end time, because roles and ACL entries have no comment. Deleting
+ * the role ends the grant, and cannot affect an entry that names any other role.
+ */
+public record TemporaryRole(String name, Instant end) {
+
+    private static final String PREFIX = "holdfast-until-";
+    private static final Pattern NAME = Pattern.compile(PREFIX + "(\\d{8}T\\d{6}Z)-.*");
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+    /**
+     * Names a new grant.
+     *
+     * @param end in whole seconds
+     * @param id distinguishes grants that are otherwise equal
+     */
+    public static TemporaryRole of(Instant end, String role, String reason, String id) {
+        String label = (role + "-" + reason).replaceAll("[^A-Za-z0-9._]+", "-");
+        return new TemporaryRole(
+                "%s%s-%s-%s".formatted(PREFIX, TIME.format(end), label.substring(0, Math.min(60, label.length())), id),
+                end);
+    }
+
+    /** Returns empty for an ordinary role. */
+    public static Optional<TemporaryRole> parse(String name) {
+        Matcher matcher = NAME.matcher(name);
+        try {
+            return matcher.matches()
+                    ? Optional.of(new TemporaryRole(name, TIME.parse(matcher.group(1), Instant::from)))
+                    : Optional.empty();
+        } catch (DateTimeParseException e) {
+            return Optional.empty();
+        }
+    }
+
+    public static boolean isOne(String name) {
+        return parse(name).isPresent();
+    }
+
+    /** The configuration after all grants have ended. */
+    public static UserConfig without(UserConfig config) {
+        ConfigEdit edit = new ConfigEdit(config);
+        config.roles().keySet().stream().filter(TemporaryRole::isOne).forEach(edit::removeRole);
+        return edit.result();
+    }
+
+    /** The command that ends the grant. Proxmox VE drops the entries of a deleted role with its next write. */
+    public String endCommand() {
+        return "pveum role delete %s && pveum user modify root@pam".formatted(name);
+    }
+}

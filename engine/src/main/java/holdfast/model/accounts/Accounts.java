@@ -1,0 +1,177 @@
+package holdfast.model.accounts;
+
+import holdfast.model.accounts.Account.Password;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The accounts of a node, including system accounts.
+ *
+ * @param all sorted by name
+ * @param timedOut named users whose lookup timed out
+ * @param isComplete whether the list is complete: a directory may not list its users, or be down
+ * @param pam PAM modules that may refuse a user; read only where the policy names break-glass users
+ * @param nologin the files that block all logins but root's; likewise
+ */
+public record Accounts(
+        List<Account> all,
+        Set<String> timedOut,
+        boolean isComplete,
+        List<PamModule> pam,
+        List<String> nologin,
+        SudoRules sudo) {
+
+    private static final String SCRIPT = SourceReader.code(SourceReader.ACCOUNT_FILES, SourceReader.PAM)
+            + ScriptFile.beside(Accounts.class, "pam.pl")
+            + ScriptFile.beside(Accounts.class, "accounts.pl");
+
+    /**
+     * A PAM module that may refuse a user.
+     *
+     * @param service {@code sshd} or {@code sudo}
+     * @param checksPassword whether it is used only when a password is entered
+     */
+    public record PamModule(String service, boolean checksPassword, String name) {}
+
+    public Accounts {
+        all = List.copyOf(all);
+        timedOut = Set.copyOf(timedOut);
+        pam = List.copyOf(pam);
+        nologin = List.copyOf(nologin);
+    }
+
+    public static Probe<Accounts> probe(Policy policy) {
+        List<String> users = policy.loginUsers();
+        return Probe.both(
+                Probe.command(
+                        "accounts",
+                        Perl.command(SCRIPT, users.toArray(String[]::new)),
+                        Duration.ofSeconds(25),
+                        output -> Sections.parse(output.stdout()).finished()),
+                SudoRules.probe(users, policy.host().acceptedSudoCommands()),
+                (sections, sudo) -> parse(sections, sudo, !users.isEmpty()));
+    }
+
+    private static Accounts parse(Sections sections, SudoRules sudo, boolean withLogins) {
+        Sections.Section lines = sections.section("accounts")
+                .orElseThrow(() -> new IllegalArgumentException("the list of accounts is missing"));
+        List<Account> all = lines.text().lines().map(Accounts::account).toList();
+        Set<String> timedOut = Set.copyOf(words(text(sections, "silent")));
+        Set<String> names = new HashSet<>(timedOut);
+        all.forEach(account -> names.add(account.name()));
+        return new Accounts(
+                all,
+                timedOut,
+                lines.ok()
+                        && all.stream().anyMatch(Account::isRoot)
+                        && sudo.rules().stream().allMatch(rule -> names.contains(rule.user())),
+                withLogins ? text(sections, "pam").lines().map(Accounts::module).toList() : List.of(),
+                withLogins ? words(text(sections, "nologin")) : List.of(),
+                sudo);
+    }
+
+    private static String text(Sections sections, String name) {
+        return switch (sections.text(name)) {
+            case Reading.Known<String>(var text) -> text;
+            case Reading.Unknown<String>(var why) -> throw new IllegalArgumentException(why);
+        };
+    }
+
+    private static Account account(String line) {
+        String[] field = fields(line, 11);
+        return new Account(
+                field[0],
+                Long.parseLong(field[1]),
+                field[2],
+                Password.valueOf(field[3].toUpperCase(Locale.ROOT)),
+                flag(field[4]),
+                flag(field[5]),
+                flag(field[6]),
+                words(field[7]),
+                words(field[8]),
+                words(field[9]),
+                field[10]);
+    }
+
+    private static PamModule module(String line) {
+        if (!line.matches("(sshd|sudo) (auth|account|session) \\S+")) {
+            throw new IllegalArgumentException("invalid PAM module line: " + line);
+        }
+        String[] word = line.split(" ");
+        return new PamModule(word[0], word[1].equals("auth"), word[2]);
+    }
+
+    private static boolean flag(String text) {
+        if (!text.matches("[01]")) {
+            throw new IllegalArgumentException("expected 0 or 1, got: " + text);
+        }
+        return text.equals("1");
+    }
+
+    static String[] fields(String line, int count) {
+        String[] fields = line.split("\t", -1);
+        if (fields.length != count) {
+            throw new IllegalArgumentException("%d fields instead of %d: %s".formatted(fields.length, count, line));
+        }
+        return fields;
+    }
+
+    static List<String> words(String text) {
+        return Stream.of(text.split(" "))
+                .filter(word -> !word.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    /** Looks up an account by name; unknown if the lookup timed out, empty if it does not exist. */
+    public Reading<Optional<Account>> named(String user) {
+        return timedOut.contains(user)
+                ? Reading.unknown("the lookup of user %s timed out", user)
+                : Reading.known(all.stream()
+                        .filter(account -> account.name().equals(user))
+                        .findFirst());
+    }
+
+    /** The names of the accounts that can become root, directly or through another account. */
+    public Set<String> privileged() {
+        Set<String> found = new HashSet<>(Set.of("root"));
+        all.stream()
+                .filter(account ->
+                        account.isRoot() || !account.privilegedGroups().isEmpty())
+                .forEach(account -> found.add(account.name()));
+        for (int before = 0; before < found.size(); ) {
+            before = found.size();
+            sudo.rules().stream().filter(rule -> leadsTo(rule, found)).forEach(rule -> found.add(rule.user()));
+        }
+        return found;
+    }
+
+    /** Whether a rule gives control of one of these accounts, other than the user's own. */
+    public static boolean leadsTo(SudoRules.Rule rule, Set<String> accounts) {
+        return rule.givesControl()
+                && accounts.stream()
+                        .filter(name -> !name.equals(rule.user()))
+                        .anyMatch(name -> rule.targets().contains(name)
+                                || (rule.targets().contains("*") && !name.equals("root")));
+    }
+
+    /** The names of the accounts whose sudo rules are not known. */
+    public List<String> withUnknownRules() {
+        return all.stream()
+                .filter(account -> !sudo.isKnown(account))
+                .map(Account::name)
+                .toList();
+    }
+}

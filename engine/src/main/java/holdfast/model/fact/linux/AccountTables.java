@@ -1,0 +1,203 @@
+package holdfast.model.fact.linux;
+
+import holdfast.model.fact.Observation;
+import holdfast.model.fact.Rows;
+import holdfast.model.fact.ValueType;
+import holdfast.remote.probe.Reading;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The output of {@code accounts.pl} as observations. All rows are validated at once. An attribute is computed only
+ * when a check reads it, because there are more than a thousand, and the tables can differ on every node.
+ */
+public final class AccountTables {
+
+    private static final Pattern NO_LOGIN = Pattern.compile("/(usr/)?s?bin/(nologin|false|true|sync|shutdown|halt)");
+    private static final long NOBODY = 65_534;
+
+    private final Table users;
+    private final Table groups;
+    private final long today;
+    private final Map<Long, List<String>> usersByPrimaryGroup = new HashMap<>();
+    private final Map<String, List<Long>> primaryGroupsByUser = new HashMap<>();
+    private final Map<String, List<String>> groupsByListedMember = new HashMap<>();
+
+    /** What the users and the groups have in common. */
+    private static final class Table {
+        final List<Observation> found = new ArrayList<>();
+        final Map<Long, List<String>> namesById = new HashMap<>();
+        private final Map<String, Integer> countByName = new HashMap<>();
+        private final long firstId;
+
+        Table(String firstId) {
+            this.firstId = Long.parseLong(firstId);
+        }
+
+        /** Counts a row, and returns its id. */
+        long add(List<String> row) {
+            long id = Long.parseLong(row.get(3));
+            append(namesById, id, row.get(2));
+            countByName.merge(row.get(2), 1, Integer::sum);
+            return id;
+        }
+
+        @Nullable
+        Object value(List<String> row, long id, String attribute) {
+            return switch (attribute) {
+                case "name" -> row.get(2);
+                case "system" -> id < firstId || id == NOBODY;
+                case "shadowed" -> row.get(4);
+                case "password" -> row.get(5);
+                case "password_algorithm" -> row.get(6);
+                case "duplicate_name" -> countByName.getOrDefault(row.get(2), 0) > 1;
+                case "duplicate_id" -> namesById.getOrDefault(id, List.of()).size() > 1;
+                default -> null;
+            };
+        }
+    }
+
+    /** The days of shadow(5). An empty field and a negative number both turn a limit off. */
+    private record Aging(long changed, long min, long max, long warn, long inactive, long expires) {
+
+        static Aging of(List<String> row) {
+            return new Aging(
+                    Math.max(0, days(row, 10)),
+                    days(row, 11),
+                    days(row, 12),
+                    days(row, 13),
+                    days(row, 14),
+                    days(row, 15));
+        }
+
+        private static long days(List<String> row, int column) {
+            return row.get(column).isEmpty() ? -1 : Long.parseLong(row.get(column));
+        }
+
+        @Nullable
+        Object value(String attribute, long today) {
+            return switch (attribute) {
+                case "password_age" -> Math.max(0, today - changed) * 86_400;
+                case "password_changed_in_future" -> changed > today;
+                case "password_min_days" -> Math.max(0, min);
+                case "password_max_days" -> max < 0 ? ValueType.UNLIMITED : max;
+                case "password_warn_days" -> Math.max(0, warn);
+                case "password_inactive_days" -> inactive < 0 ? ValueType.UNLIMITED : inactive;
+                case "expired" -> expires >= 0 && expires <= today;
+                default -> null;
+            };
+        }
+    }
+
+    private record Home(boolean exists, long owner, int mode) {
+
+        static Home of(List<String> row) {
+            return row.size() == 3
+                    ? new Home(true, Long.parseLong(row.get(1)), Integer.parseInt(row.get(2)))
+                    : new Home(false, 0, 0);
+        }
+    }
+
+    private AccountTables(List<List<String>> rows, Map<String, Home> homes) {
+        users = new Table(rows.getFirst().get(1));
+        groups = new Table(rows.getFirst().get(2));
+        today = Long.parseLong(rows.getFirst().get(3));
+        for (List<String> row : rows) {
+            if (row.getFirst().equals("user")) {
+                addUser(row, homes.get(row.get(1)));
+            } else if (row.getFirst().equals("group")) {
+                addGroup(row);
+            }
+        }
+        if (users.found.isEmpty() || users.found.size() + groups.found.size() + 1 != rows.size()) {
+            throw new IllegalArgumentException("the list of accounts is empty or has an unrecognized row");
+        }
+    }
+
+    static Reading<AccountTables> parse(Rows output) {
+        Map<String, Home> homes = new HashMap<>();
+        output.of("homes").ifKnown(rows -> rows.forEach(row -> homes.put(row.getFirst(), Home.of(row))));
+        return output.of("tables").map(rows -> new AccountTables(rows, homes));
+    }
+
+    List<Observation> users() {
+        return List.copyOf(users.found);
+    }
+
+    List<Observation> groups() {
+        return List.copyOf(groups.found);
+    }
+
+    /** Without a home, the directory could not be read, and its attributes are unknown. */
+    private void addUser(List<String> row, @Nullable Home home) {
+        long uid = users.add(row);
+        long gid = Long.parseLong(row.get(7));
+        String shell = row.get(9).isEmpty() ? "/bin/sh" : row.get(9);
+        Aging aging = Aging.of(row);
+        append(usersByPrimaryGroup, gid, row.get(2));
+        append(primaryGroupsByUser, row.get(2), gid);
+        users.found.add(new Observation(
+                "user ".concat(row.get(2)),
+                "",
+                "/etc/passwd:".concat(row.get(1)),
+                new ComputedValues(AccountsFact.SCHEMA, attribute -> switch (attribute) {
+                    case "uid" -> uid;
+                    case "gid" -> gid;
+                    case "groups" -> String.join(" ", groupsOf(row.get(2)));
+                    case "primary_group_exists" -> groups.namesById.containsKey(gid);
+                    case "shell" -> shell;
+                    case "login_shell" -> !NO_LOGIN.matcher(shell).matches();
+                    case "home" -> row.get(8);
+                    case "home_exists" -> home == null ? null : home.exists();
+                    case "home_owned" -> home == null ? null : home.exists() && home.owner() == uid;
+                    case "home_mode" -> home == null ? null : ValueType.mode(home.mode());
+                    default -> {
+                        Object value = aging.value(attribute, today);
+                        yield value == null ? users.value(row, uid, attribute) : value;
+                    }
+                })));
+    }
+
+    private void addGroup(List<String> row) {
+        long gid = groups.add(row);
+        List<String> listed = ValueType.words(row.get(7));
+        for (String member : listed) {
+            append(groupsByListedMember, member, row.get(2));
+        }
+        groups.found.add(new Observation(
+                "group ".concat(row.get(2)),
+                "",
+                "/etc/group:".concat(row.get(1)),
+                new ComputedValues(AccountsFact.SCHEMA, attribute -> switch (attribute) {
+                    case "gid" -> gid;
+                    case "members" -> String.join(" ", members(gid, listed));
+                    case "member_count" -> members(gid, listed).size();
+                    default -> groups.value(row, gid, attribute);
+                })));
+    }
+
+    /** Entries with the same name have the same groups, because a group lists its members by name. */
+    private Set<String> groupsOf(String user) {
+        Set<String> names = new TreeSet<>(groupsByListedMember.getOrDefault(user, List.of()));
+        for (long gid : primaryGroupsByUser.getOrDefault(user, List.of())) {
+            names.addAll(groups.namesById.getOrDefault(gid, List.of()));
+        }
+        return names;
+    }
+
+    private Set<String> members(long gid, List<String> listed) {
+        Set<String> names = new TreeSet<>(listed);
+        names.addAll(usersByPrimaryGroup.getOrDefault(gid, List.of()));
+        return names;
+    }
+
+    private static <K, V> void append(Map<K, List<V>> lists, K key, V value) {
+        lists.computeIfAbsent(key, first -> new ArrayList<>(1)).add(value);
+    }
+}

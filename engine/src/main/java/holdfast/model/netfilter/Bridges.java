@@ -1,0 +1,273 @@
+package holdfast.model.netfilter;
+
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Determines which of the node's interfaces its guests' frames reach, from the kernel's bridges and VLANs (net/bridge:
+ * br_input.c, br_vlan.c). A guest can put any tag on a frame. A bridge without VLAN filtering passes it; one with
+ * filtering accepts the tags allowed on the guest's port, which is all of them if the guest's configuration has no tag
+ * (pve-common, PVE/Network.pm, {@code bridge_add_interface}). Physical cables and switches are not followed.
+ */
+public final class Bridges {
+
+    /**
+     * A guest's network interface.
+     *
+     * @param guest its VMID
+     * @param name such as {@code tap100i0}
+     * @param reached the node's interfaces that its frames reach
+     */
+    public record Nic(int guest, String name, Reading<SortedSet<String>> reached) {}
+
+    private record Vlan(String name, int tag, String lower) {}
+
+    /** Which VLANs may pass a port of a bridge that filters them. */
+    private record Vlans(BitSet allowed, BitSet untagged, Optional<Integer> own) {
+
+        /** Maps the tags of incoming frames (0 for untagged) to VLANs. */
+        BitSet in(BitSet tags) {
+            BitSet inside = (BitSet) allowed.clone();
+            inside.and(tags);
+            own.filter(vlan -> tags.get(UNTAGGED)).ifPresent(inside::set);
+            return inside;
+        }
+
+        BitSet out(BitSet inside) {
+            BitSet tags = (BitSet) allowed.clone();
+            tags.and(inside);
+            boolean bare = tags.intersects(untagged);
+            tags.andNot(untagged);
+            tags.set(UNTAGGED, bare);
+            return tags;
+        }
+    }
+
+    private static final int UNTAGGED = 0;
+    private static final int TAGS = 4095;
+
+    /** SDN creates at most one veth pair per network. */
+    private static final int MAX_VETH_PAIRS = 1000;
+
+    /** More than the largest real hosts need; limits the work that a malicious node can cause. */
+    private static final long MAX_STEPS = 50_000_000;
+
+    private static final Pattern NIC = Pattern.compile("(?:tap|veth)(\\d{1,9})i\\d+");
+
+    private static final Pattern LINE = Pattern.compile(
+            "bridge \\S+ [01]|(?:port|peer) \\S+ \\S+|vlan \\S+ \\d{1,4} \\S+|ovs \\S+|nic " + NIC + " \\S+ \\S+");
+
+    private final Map<String, Boolean> bridges = new HashMap<>();
+    private final Map<String, String> ports = new HashMap<>();
+    private final Map<String, String> peers = new HashMap<>();
+    private final List<Vlan> vlans = new ArrayList<>();
+    private final Map<String, Vlans> filters = new HashMap<>();
+    private final List<Nic> nics = new ArrayList<>();
+
+    /** Open vSwitch ports that appear as normal interfaces: frames sent on them enter the switch. */
+    private final Set<String> switched = new HashSet<>();
+
+    private long steps;
+
+    private Bridges() {}
+
+    /** Parses the sections {@code links} and {@code vlans} of {@code rules.pl}. */
+    static Reading<Bridges> of(Sections sections) {
+        return sections.text("links").then(links -> {
+            Bridges bridges = new Bridges();
+            List<String[]> plugged = new ArrayList<>();
+            for (String line : links.lines().toList()) {
+                if (!LINE.matcher(line).matches()) {
+                    return Reading.unknown("unrecognized input: %s", line);
+                }
+                String[] words = line.split(" ", -1);
+                switch (words[0] + words.length) {
+                    case "bridge3" -> bridges.bridges.put(words[1], words[2].equals("1"));
+                    case "port3" -> bridges.ports.put(words[1], words[2]);
+                    case "peer3" -> bridges.peers.put(words[1], words[2]);
+                    case "vlan4" ->
+                        bridges.vlans.add(new Vlan(words[1], Math.max(1, Integer.parseInt(words[2])), words[3]));
+                    case "ovs2" -> bridges.switched.add(words[1]);
+                    case "nic4" -> plugged.add(words);
+                    default -> {}
+                }
+            }
+            if (bridges.peers.size() > MAX_VETH_PAIRS) {
+                return Reading.unknown("too many veth pairs between bridges to analyze");
+            }
+            if (bridges.bridges.containsValue(true)) {
+                switch (sections.text("vlans")) {
+                    case Reading.Unknown<String>(var why) -> {
+                        return new Reading.Unknown<>(why);
+                    }
+                    case Reading.Known<String>(var json) -> bridges.filter(json);
+                }
+            }
+            bridges.plug(plugged);
+            return Reading.known(bridges);
+        });
+    }
+
+    /**
+     * Parses the VLAN filters.
+     *
+     * @param json the output of {@code bridge -j -compressvlans vlan show}
+     */
+    private void filter(String json) {
+        for (JsonNode port : JsonTree.parse(json)) {
+            BitSet allowed = new BitSet();
+            BitSet untagged = new BitSet();
+            Optional<Integer> own = Optional.empty();
+            for (JsonNode vlan : port.path("vlans")) {
+                if (!vlan.path("vlan").isInt()) {
+                    throw new IllegalArgumentException("unrecognized VLAN " + vlan);
+                }
+                int first = Math.clamp(vlan.path("vlan").asInt(0), 1, TAGS);
+                int last = Math.clamp(vlan.path("vlanEnd").asInt(first), first, TAGS);
+                allowed.set(first, last + 1);
+                for (JsonNode flag : vlan.path("flags")) {
+                    switch (flag.asString("")) {
+                        case "PVID" -> own = Optional.of(first);
+                        case "Egress Untagged" -> untagged.set(first, last + 1);
+                        default -> throw new IllegalArgumentException("unrecognized VLAN flag " + flag);
+                    }
+                }
+            }
+            filters.put(port.path("ifname").asString(""), new Vlans(allowed, untagged, own));
+        }
+    }
+
+    /** Hundreds of guests can be connected identically, so each path is traced once. */
+    private void plug(List<String[]> plugged) {
+        Map<List<Object>, Reading<SortedSet<String>>> known = new HashMap<>();
+        for (String[] nic : plugged) {
+            Matcher name = NIC.matcher(nic[1]);
+            if (name.matches()) {
+                String port = nic[2];
+                String bridge = nic[3];
+                List<Object> trace =
+                        List.of(bridge, bridges.containsKey(bridge) ? Optional.ofNullable(filters.get(port)) : port);
+                nics.add(new Nic(
+                        Integer.parseInt(name.group(1)),
+                        nic[1],
+                        known.computeIfAbsent(trace, unused -> reached(nic[1], port, bridge))));
+            }
+        }
+    }
+
+    private Reading<SortedSet<String>> reached(String name, String port, String bridge) {
+        BitSet everything = new BitSet();
+        everything.set(UNTAGGED, TAGS);
+        FrameTrace trace = new FrameTrace();
+        if (bridges.containsKey(bridge)) {
+            trace.enter(port, bridge, everything);
+        } else if (bridge.equals("-") && name.equals(port)) {
+            trace.arrive(port, everything);
+        } else {
+            return Reading.unknown(
+                    "%s is connected to %s, which is not a Linux bridge",
+                    name, bridge.equals("-") ? "Open vSwitch" : bridge);
+        }
+        return trace.unknown.isEmpty()
+                ? Reading.known(Collections.unmodifiableSortedSet(trace.reached))
+                : Reading.unknown("could not trace traffic through %s", trace.unknown.first());
+    }
+
+    /** The path of a guest's frames. */
+    private final class FrameTrace {
+        private final SortedSet<String> reached = new TreeSet<>();
+        private final SortedSet<String> unknown = new TreeSet<>();
+        private final Map<String, BitSet> seen = new HashMap<>();
+
+        void enter(String port, String bridge, BitSet tags) {
+            if (isTooFar(1 + peers.size() + switched.size())) {
+                return;
+            }
+            BitSet before = seen.computeIfAbsent(port, unused -> new BitSet());
+            BitSet fresh = (BitSet) tags.clone();
+            fresh.andNot(before);
+            if (fresh.isEmpty()) {
+                return;
+            }
+            before.or(fresh);
+            boolean filtering = bridges.getOrDefault(bridge, false);
+            if (filtering && !filters.containsKey(port)) {
+                unknown.add(port);
+            }
+            BitSet inside = filtering ? vlans(port).in(fresh) : fresh;
+            arrive(bridge, filtering ? vlans(bridge).out(inside) : inside);
+            peers.forEach((out, peer) -> {
+                if (bridge.equals(ports.get(out)) && !out.equals(port)) {
+                    arrive(peer, filtering ? vlans(out).out(inside) : inside);
+                }
+            });
+            for (String out : switched) {
+                if (bridge.equals(ports.get(out)) && !out.equals(port)) {
+                    unknown.add(out);
+                }
+            }
+        }
+
+        private boolean isTooFar(int further) {
+            steps += further;
+            if (steps > MAX_STEPS) {
+                unknown.add("a network with too many bridges and VLANs");
+            }
+            return steps > MAX_STEPS;
+        }
+
+        private Vlans vlans(String port) {
+            // A port without VLANs is not listed (iproute2, bridge/vlan.c).
+            return filters.getOrDefault(port, new Vlans(new BitSet(), new BitSet(), Optional.empty()));
+        }
+
+        /** Traces frames that arrive on an interface. A bridge receives those of its ports, whatever their tags. */
+        void arrive(String link, BitSet tags) {
+            if (isTooFar(1 + vlans.size())) {
+                return;
+            }
+            for (Vlan vlan : vlans) {
+                if (vlan.lower().equals(link) && tags.get(vlan.tag())) {
+                    BitSet bare = new BitSet();
+                    bare.set(UNTAGGED);
+                    arrive(vlan.name(), bare);
+                }
+            }
+            String master = ports.get(link);
+            if (master == null) {
+                if (tags.get(UNTAGGED)) {
+                    reached.add(link);
+                }
+            } else if (bridges.containsKey(master)) {
+                enter(link, master, tags);
+            } else if (master.equals("ovs-system")) {
+                unknown.add(link);
+            }
+            // Anything else is in a VRF, as used by SDN EVPN zones.
+        }
+    }
+
+    /** Whether an interface is a VLAN interface. */
+    public boolean isVlan(String link) {
+        return vlans.stream().anyMatch(vlan -> vlan.name().equals(link));
+    }
+
+    /** Returns the network interfaces of the running guests. */
+    public List<Nic> nics() {
+        return List.copyOf(nics);
+    }
+}

@@ -1,0 +1,103 @@
+package holdfast.model.netfilter;
+
+import holdfast.model.netfilter.Condition.Fit;
+import holdfast.model.netfilter.Condition.Side;
+
+/** Tests the conditions of rules for one client, and records which other clients would get the same results. */
+final class Matching {
+
+    /**
+     * The result of a match.
+     *
+     * @param who the source addresses that {@code fit} applies to; all others do not match
+     */
+    record Match(Fit fit, AddressSet who) {}
+
+    private final Netfilter netfilter;
+    private final Connection connection;
+    private final int sourcePort;
+    private final boolean adjusting;
+    private int lastSourcePort = Condition.Ports.ALL.to();
+    private int lastPort = Condition.Ports.ALL.to();
+    private boolean adjustable;
+
+    /**
+     * Creates a matcher for one client.
+     *
+     * @param adjusting whether the client tries to influence rate limits and similar conditions
+     */
+    Matching(Netfilter netfilter, Connection connection, int sourcePort, boolean adjusting) {
+        this.netfilter = netfilter;
+        this.connection = connection;
+        this.sourcePort = sourcePort;
+        this.adjusting = adjusting;
+    }
+
+    /** All source ports from the given one to this one had the same results. */
+    int lastSourcePort() {
+        return lastSourcePort;
+    }
+
+    /** All destination ports from the connection's to this one had the same results. */
+    int lastPort() {
+        return lastPort;
+    }
+
+    /** Whether a condition was tested that the client can influence. */
+    boolean metAdjustable() {
+        return adjustable;
+    }
+
+    Match match(Rule rule, Packet packet, AddressSet all) {
+        AddressSet who = all;
+        Fit fit = Fit.YES;
+        for (Condition written : rule.conditions()) {
+            Condition condition = written instanceof Condition.Adjustable some ? adjusted(some, rule) : written;
+            if (condition instanceof Condition.Sources(AddressSet sources)) {
+                who = who.and(sources);
+            } else {
+                Fit one = fit(condition, packet);
+                fit = one.compareTo(fit) < 0 ? one : fit;
+            }
+            if (fit == Fit.NO || who.isEmpty()) {
+                return new Match(Fit.NO, all);
+            }
+        }
+        return new Match(fit, who);
+    }
+
+    private Condition adjusted(Condition.Adjustable condition, Rule rule) {
+        // Matching a drop rule more often does not help a client.
+        boolean helps = !(condition.widens() && rule.action() instanceof Action.Drop);
+        adjustable |= helps;
+        return helps && adjusting ? Condition.UNDECIDED : condition.usual();
+    }
+
+    private Fit fit(Condition condition, Packet packet) {
+        return switch (condition) {
+            case Condition.Always(Fit fit) -> fit;
+            case Condition.LargeSet set -> netfilter.outsideLargeSets() ? Fit.of(set.not()) : Fit.PERHAPS;
+            case Condition.Destinations(AddressSet where, boolean original) ->
+                Fit.of(where.contains(original ? connection.to() : packet.to().address()));
+            case Condition.Local(boolean not) ->
+                Fit.of(netfilter.routing().interfaces().isOwn(packet.to().address()) != not);
+            case Condition.Port port -> Fit.of(port.matches(port(port, packet)));
+            case Condition.Link link -> Fit.of(link.matches(link.outgoing() ? packet.exit() : connection.arrival()));
+            case Condition.Marked marked -> packet.marks().fit(marked);
+            case Condition.State(var states) -> Fit.of(states.contains(packet.tracking()));
+            default -> Fit.PERHAPS;
+        };
+    }
+
+    private int port(Condition.Port condition, Packet packet) {
+        if (condition.side() == Side.SOURCE) {
+            lastSourcePort = Math.min(lastSourcePort, condition.sameUpTo(sourcePort));
+            return sourcePort;
+        }
+        if (condition.side() == Side.DESTINATION && packet.nat() == Packet.Nat.PORT) {
+            return packet.to().port();
+        }
+        lastPort = Math.min(lastPort, condition.sameUpTo(connection.port()));
+        return connection.port();
+    }
+}

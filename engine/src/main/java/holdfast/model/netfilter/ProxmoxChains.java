@@ -1,0 +1,264 @@
+package holdfast.model.netfilter;
+
+import holdfast.model.policy.InputPolicy;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The state of the Proxmox VE firewall's own chains in the kernel.
+ *
+ * @param hooked whether incoming packets enter these chains
+ * @param bypass a rule before the hook, or where Proxmox VE would append it, that accepts any address on a management port
+ * @param hostChain whether the host's rules are reached; with iptables they are not while host.fw has {@code enable: 0}
+ * @param open a rule in these chains that accepts any address on every port, so that the policy never applies
+ * @param policy what happens to packets that match no rule; empty if the last rule is not recognized
+ * @param unrecognized rules that are not understood and could be a {@code bypass} or {@code open} rule
+ */
+public record ProxmoxChains(
+        boolean hooked,
+        Optional<String> bypass,
+        boolean hostChain,
+        Optional<String> open,
+        Optional<InputPolicy> policy,
+        List<String> unrecognized) {
+
+    /** No chains are loaded. */
+    public static final ProxmoxChains NONE =
+            new ProxmoxChains(false, Optional.empty(), false, Optional.empty(), Optional.empty(), List.of());
+
+    /** SSH, the API, SPICE and a console. */
+    private static final List<Integer> MANAGEMENT = List.of(22, 8006, 3128, 5900);
+
+    private static final String HOOK = "filter PVEFW-INPUT";
+    private static final String HOST = "filter PVEFW-HOST-IN";
+    private static final String NFT = "inet proxmox-firewall ";
+
+    private static final Set<String> REJECTS = Set.of("filter PVEFW-reject", NFT + "do-reject");
+
+    /** A security group cannot accept by itself: it sets a mark, which the next rule tests. */
+    private static final String ACCEPT_MARK = "filter PVEFW-SET-ACCEPT-MARK";
+
+    /** Chains nested deeper than this are not followed. */
+    private static final int DEPTH = 16;
+
+    public ProxmoxChains {
+        unrecognized = List.copyOf(unrecognized);
+    }
+
+    /**
+     * Analyzes the iptables chains.
+     *
+     * @param save the table {@code filter} as iptables-save(8) prints it
+     */
+    static ProxmoxChains ofIptables(String save, boolean ipv6, IpSets sets) {
+        List<Ruleset> rulesets = Stream.of(Transport.values())
+                .map(transport -> IptablesSave.parse(save, ipv6, transport, sets))
+                .toList();
+        Ruleset any = rulesets.getFirst();
+        List<Rule> host = rules(any, HOST);
+        Function<Search, Optional<String>> bypass =
+                search -> search.bypass("filter INPUT", 0).or(() -> search.bypass(HOOK, 0));
+        Function<Search, Optional<String>> open =
+                search -> search.open(withoutPolicy(rules(search.ruleset(), HOST)), true);
+        return new ProxmoxChains(
+                rules(any, "filter INPUT").stream().anyMatch(leadsTo(HOOK)),
+                first(rulesets, false, bypass),
+                rules(any, HOOK).stream().anyMatch(leadsTo(HOST)),
+                first(rulesets, false, open),
+                host.isEmpty() ? Optional.empty() : policy(host.getLast()),
+                Stream.of(
+                                any.unrecognized().stream(),
+                                first(rulesets, true, bypass).stream(),
+                                first(rulesets, true, open).stream())
+                        .flatMap(Function.identity())
+                        .toList());
+    }
+
+    /** The host's rules are in the chain host-in, the datacenter's in cluster-in. */
+    static ProxmoxChains ofNftables(String json) {
+        List<Ruleset> rulesets = Stream.of(false, true)
+                .flatMap(ipv6 -> Stream.of(Transport.values())
+                        .map(transport -> NftRuleset.parse(json, ipv6, transport, Set.of())))
+                .toList();
+        List<Ruleset.Hook> hooks = rulesets.getFirst().hooks().stream()
+                .filter(hook -> hook.chain().equals(NFT + "input"))
+                .toList();
+        Function<Search, Optional<String>> open = search -> search.open(rules(search.ruleset(), NFT + "host-in"), true)
+                .or(() -> search.open(withoutPolicy(rules(search.ruleset(), NFT + "cluster-in")), true));
+        return new ProxmoxChains(
+                !hooks.isEmpty(),
+                Optional.empty(),
+                !hooks.isEmpty(),
+                first(rulesets, false, open),
+                rules(rulesets.getFirst(), NFT + "cluster-in").reversed().stream()
+                        .findFirst()
+                        .filter(last -> last.conditions().isEmpty()
+                                && rules(rulesets.getFirst(), NFT + "input").stream()
+                                        .anyMatch(leadsTo(NFT + "cluster-in")))
+                        .flatMap(ProxmoxChains::nftPolicy),
+                Stream.of(
+                                rulesets.getFirst().unrecognized().stream(),
+                                hooks.stream().filter(hook -> !hook.sure()).map(hook -> "the flags of " + hook.chain()),
+                                first(rulesets, true, open).stream())
+                        .flatMap(Function.identity())
+                        .toList());
+    }
+
+    /**
+     * A search for accepting rules.
+     *
+     * @param suspicious whether an unrecognized condition or target is assumed to accept everything
+     */
+    private record Search(Ruleset ruleset, boolean suspicious) {
+
+        /** Searches a chain up to the jump into the firewall's next chain. */
+        Optional<String> bypass(String chain, int depth) {
+            for (Rule rule : rules(ruleset, chain)) {
+                if (depth > DEPTH || Set.of(HOOK, HOST).contains(target(rule))) {
+                    // A conditional jump lets all other packets bypass the firewall.
+                    return depth == 0 && suspicious && !rule.conditions().isEmpty()
+                            ? Optional.of(rule.texts().getFirst().text())
+                            : Optional.empty();
+                }
+                Optional<String> text =
+                        matchingAnyAddress(rule, ports -> MANAGEMENT.stream().anyMatch(ports::has));
+                if (text.isEmpty()) {
+                    continue;
+                }
+                if (accepts(rule) || (suspicious && depth == 0 && rule.action() instanceof Action.Return)) {
+                    return text;
+                }
+                if (endsChain(rule)) {
+                    return Optional.empty();
+                }
+                Optional<String> below = bypass(target(rule), depth + 1);
+                if (below.isPresent()) {
+                    return below;
+                }
+            }
+            return Optional.empty();
+        }
+
+        Optional<String> open(List<Rule> rules, boolean followGroups) {
+            for (Rule rule : rules) {
+                Optional<String> text =
+                        matchingAnyAddress(rule, ports -> ports.from() <= 1 && ports.to() >= Condition.Ports.ALL.to());
+                if (text.isEmpty()) {
+                    continue;
+                }
+                // pve-firewall accepts by returning to INPUT.
+                boolean returns =
+                        rule.action() instanceof Action.Return && text.get().startsWith("-A ");
+                if (accepts(rule) || returns || target(rule).equals(ACCEPT_MARK)) {
+                    return text;
+                }
+                if (endsChain(rule)) {
+                    return Optional.empty();
+                }
+                if (followGroups
+                        && (target(rule).startsWith("filter GROUP-")
+                                || target(rule).startsWith(NFT + "group-"))) {
+                    Optional<String> group = open(rules(ruleset, target(rule)), false);
+                    if (group.isPresent()) {
+                        return group;
+                    }
+                }
+            }
+            return Optional.empty();
+        }
+
+        private boolean accepts(Rule rule) {
+            return rule.action() instanceof Action.Accept || (suspicious && ruleset.isUnknown(rule.action()));
+        }
+
+        /** Returns the rule's text if it matches new connections from most addresses, on all ports or on a relevant one. */
+        private Optional<String> matchingAnyAddress(Rule rule, Predicate<Condition.Ports> relevant) {
+            boolean matches = rule.conditions().stream().allMatch(condition -> matches(condition, relevant));
+            return rule.texts().stream()
+                    .filter(text -> matches && text.who().stream().allMatch(AddressSet::isMajority))
+                    .map(text -> text.text().strip())
+                    .findFirst();
+        }
+
+        private boolean matches(Condition condition, Predicate<Condition.Ports> relevant) {
+            return switch (condition) {
+                case Condition.Always(var fit) -> fit == Condition.Fit.YES;
+                case Condition.Sources(var sources) -> sources.isMajority();
+                case Condition.LargeSet set -> set.not() && set.share() < 0.5;
+                case Condition.State(var states) -> states.contains(Packet.Tracking.NEW);
+                case Condition.Local(var not) -> !not;
+                case Condition.Adjustable(var usual, var widens) -> matches(usual, relevant);
+                // A client chooses its source port, but not port 0.
+                case Condition.Port(var side, var ports, var not)
+                when side == Condition.Side.SOURCE -> not || ports.stream().anyMatch(range -> range.to() > 0);
+                case Condition.Port(var side, var ports, var not) ->
+                    !not && ports.stream().anyMatch(relevant);
+                case Condition.Unrecognized() -> suspicious;
+                default -> false;
+            };
+        }
+    }
+
+    /** Whether a rule that matches any address leaves no connection for the rules after it. */
+    private static boolean endsChain(Rule rule) {
+        return rule.conditions().stream()
+                        .noneMatch(condition -> condition instanceof Condition.Port
+                                || condition instanceof Condition.Adjustable
+                                || condition instanceof Condition.Unrecognized)
+                && (rule.action() instanceof Action.Drop
+                        || rule.action() instanceof Action.Return
+                        || REJECTS.contains(target(rule)));
+    }
+
+    private static Optional<InputPolicy> nftPolicy(Rule last) {
+        return switch (last.action()) {
+            case Action.Accept() -> Optional.of(InputPolicy.ACCEPT);
+            case Action.Drop() -> Optional.of(InputPolicy.DROP);
+            default -> Optional.of(InputPolicy.REJECT).filter(policy -> REJECTS.contains(target(last)));
+        };
+    }
+
+    private static Optional<InputPolicy> policy(Rule last) {
+        return switch (last.texts().getFirst().text().strip().substring("-A PVEFW-HOST-IN ".length())) {
+            case "-j DROP", "-g PVEFW-drop" -> Optional.of(InputPolicy.DROP);
+            case "-g PVEFW-reject", "-j PVEFW-reject", "-j REJECT" -> Optional.of(InputPolicy.REJECT);
+            case "-j ACCEPT", "-j RETURN" -> Optional.of(InputPolicy.ACCEPT);
+            default -> Optional.empty();
+        };
+    }
+
+    /** The rules of a chain, without those that only count or log. */
+    private static List<Rule> rules(Ruleset ruleset, String chain) {
+        return ruleset.chain(chain).stream()
+                .filter(rule -> !(rule.action() instanceof Action.Nothing))
+                .toList();
+    }
+
+    /** The last rule of these chains is the input policy. */
+    private static List<Rule> withoutPolicy(List<Rule> rules) {
+        return rules.subList(0, Math.max(0, rules.size() - 1));
+    }
+
+    private static String target(Rule rule) {
+        return switch (rule.action()) {
+            case Action.Jump(var chain) -> chain;
+            case Action.Goto(var chain) -> chain;
+            default -> "";
+        };
+    }
+
+    private static Predicate<Rule> leadsTo(String chain) {
+        return rule -> target(rule).equals(chain);
+    }
+
+    private static Optional<String> first(
+            List<Ruleset> rulesets, boolean suspicious, Function<Search, Optional<String>> search) {
+        return rulesets.stream()
+                .flatMap(ruleset -> search.apply(new Search(ruleset, suspicious)).stream())
+                .findFirst();
+    }
+}

@@ -1,0 +1,37 @@
+package holdfast.model.netfilter;
+
+import holdfast.model.netfilter.Condition.Fit;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What the kernel does with a packet apart from its rules.
+ *
+ * @param switches the enabled kernel settings, such as {@code forwarding vmbr1}; empty if they were not read
+ * @param transparent the sockets that TPROXY can use; empty if they were not read
+ */
+record Routing(Interfaces interfaces, Optional<Set<String>> switches, Optional<List<ListeningSocket>> transparent) {
+
+    Fit forwards(String link, boolean ipv6) {
+        return enabled(ipv6 ? "forwarding6 all" : "forwarding " + link);
+    }
+
+    /** Whether a packet from this interface may be translated to a loopback address. */
+    Fit routesToLoopback(String link, boolean ipv6) {
+        return ipv6
+                ? Fit.PERHAPS
+                : enabled("route_localnet all") == Fit.YES ? Fit.YES : enabled("route_localnet " + link);
+    }
+
+    Fit isTransparent(Transport transport, Endpoint endpoint) {
+        return transparent
+                .map(sockets -> Fit.of(sockets.stream()
+                        .anyMatch(socket -> socket.transport() == transport && socket.listensOn(endpoint))))
+                .orElse(Fit.PERHAPS);
+    }
+
+    private Fit enabled(String setting) {
+        return switches.map(all -> Fit.of(all.contains(setting))).orElse(Fit.PERHAPS);
+    }
+}

@@ -1,0 +1,334 @@
+package holdfast.model.netfilter;
+
+import holdfast.model.netfilter.Condition.Fit;
+import holdfast.model.netfilter.Packet.Tracking;
+import holdfast.model.netfilter.Reachability.Effect;
+import holdfast.model.netfilter.Ruleset.Hook;
+import holdfast.model.netfilter.Ruleset.Stage;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Sends one packet from all source addresses at once through the rules. For an unrecognized rule, every possible
+ * outcome is followed, and an address is uncertain only if its outcomes differ.
+ */
+final class RuleTraversal {
+
+    /** The kernel allows 16 nested jumps; blocks count as well. */
+    private static final int DEPTH = 96;
+
+    private static final int DECISIONS = 10_000;
+
+    /** Applying a rule takes about as long as testing this many. */
+    private static final int MATCH_COST = 5;
+
+    /** The priority of connection tracking in the prerouting hook. */
+    private static final int CONNTRACK = -200;
+
+    /**
+     * The chain that is running.
+     *
+     * @param accepted the packets that its base chain has accepted
+     * @param returned the packets that have left this chain early
+     */
+    private record Frame(Ruleset rules, Stage stage, PacketGroups accepted, PacketGroups returned, int depth) {
+        Frame nested(PacketGroups back) {
+            return new Frame(rules, stage, accepted, back, depth + 1);
+        }
+    }
+
+    private final Netfilter netfilter;
+    private final Interfaces interfaces;
+    private final Connection connection;
+    private final Goal goal;
+    private final Matching matching;
+    private final boolean ipv6;
+    private final List<Reachability.Decision> decisions = new ArrayList<>();
+    private AddressSet reached;
+    private AddressSet missed;
+
+    RuleTraversal(Netfilter netfilter, Connection connection, Goal goal, Matching matching) {
+        this.netfilter = netfilter;
+        this.interfaces = netfilter.routing().interfaces();
+        this.connection = connection;
+        this.goal = goal;
+        this.matching = matching;
+        this.ipv6 = netfilter.ipv6();
+        this.reached = AddressSet.none(ipv6);
+        this.missed = AddressSet.none(ipv6);
+    }
+
+    Reachability evaluate() {
+        PacketGroups arriving =
+                PacketGroups.of(new Packet(new Endpoint(connection.to(), connection.port())), AddressSet.all(ipv6));
+        PacketGroups local = new PacketGroups();
+        PacketGroups forwarded = new PacketGroups();
+        tracked(stage(Stage.PREROUTING, stage(Stage.INGRESS, arriving)))
+                .forEach((packet, addresses) -> route(packet, addresses, local, forwarded));
+        PacketGroups through = stage(Stage.INPUT, local);
+        through.add(stage(Stage.POSTROUTING, stage(Stage.FORWARD, forwarded)));
+        through.forEach((packet, addresses) -> {
+            if (goal.source().test(packet)) {
+                reached = reached.or(addresses);
+            } else {
+                missed = missed.or(addresses);
+            }
+        });
+        return netfilter.isExhausted()
+                ? new Reachability(AddressSet.none(ipv6), AddressSet.all(ipv6), decisions)
+                : new Reachability(reached.minus(missed), reached.and(missed), decisions);
+    }
+
+    private void route(Packet packet, AddressSet addresses, PacketGroups local, PacketGroups forwarded) {
+        InetAddress to = packet.to().address();
+        Routing routing = netfilter.routing();
+        if (interfaces.isOwn(to) || packet.proxy().isPresent()) {
+            Fit routed = to.isLoopbackAddress() ? routing.routesToLoopback(connection.arrival(), ipv6) : Fit.YES;
+            deliver(packet, addresses, routed, "the kernel setting route_localnet", local);
+            return;
+        }
+        List<String> exits = interfaces.exits(to);
+        if (exits.isEmpty()) {
+            missed = missed.or(addresses);
+        }
+        Fit forwards = routing.forwards(connection.arrival(), ipv6);
+        exits.forEach(
+                exit -> deliver(packet.leaving(exit), addresses, forwards, "the kernel's IP forwarding", forwarded));
+    }
+
+    private void deliver(Packet packet, AddressSet addresses, Fit allowed, String setting, PacketGroups into) {
+        if (!goal.destination().test(packet)) {
+            missed = missed.or(addresses);
+            return;
+        }
+        if (allowed == Fit.PERHAPS) {
+            decided(text(setting), addresses, Effect.PERHAPS);
+        }
+        if (allowed != Fit.YES) {
+            drop(text(setting), addresses);
+        }
+        if (allowed != Fit.NO) {
+            into.add(packet, addresses);
+        }
+    }
+
+    private static PacketGroups tracked(PacketGroups packets) {
+        PacketGroups tracked = new PacketGroups();
+        packets.forEach((packet, addresses) -> tracked.add(packet.tracked(Tracking.NEW), addresses));
+        return tracked;
+    }
+
+    private PacketGroups stage(Stage stage, PacketGroups arriving) {
+        PacketGroups packets = arriving;
+        for (Netfilter.BaseChain base : netfilter.baseChains()) {
+            Hook hook = base.hook();
+            if (hook.stage() == stage && (hook.links().isEmpty() || hook.links().contains(connection.arrival()))) {
+                packets = hook(
+                        base.rules(),
+                        hook,
+                        stage == Stage.PREROUTING && hook.position() >= CONNTRACK ? tracked(packets) : packets);
+            }
+        }
+        return packets;
+    }
+
+    private PacketGroups hook(Ruleset rules, Hook hook, PacketGroups packets) {
+        PacketGroups accepted = new PacketGroups();
+        PacketGroups entering = new PacketGroups();
+        packets.forEach((packet, addresses) -> {
+            // A connection is translated once in each direction, and only if it is tracked.
+            boolean skips = hook.nat()
+                    && (packet.tracking() == Tracking.UNTRACKED
+                            || (hook.stage() == Stage.PREROUTING
+                                    ? packet.nat() != Packet.Nat.NONE
+                                    : packet.source().isPresent()));
+            (skips ? accepted : entering).add(packet, addresses);
+            if (!hook.sure()) {
+                decided(text("whether the chain " + hook.chain() + " is active"), addresses, Effect.PERHAPS);
+                accepted.add(packet, addresses);
+            }
+        });
+        Frame frame = new Frame(rules, hook.stage(), accepted, new PacketGroups(), 0);
+        List<Rule.Text> policy = text(Ruleset.POLICY + hook.chain());
+        chain(hook.chain(), entering, frame)
+                .forEach((packet, addresses) ->
+                        apply(policy, hook.policy(), packet, addresses, frame, new PacketGroups()));
+        return accepted;
+    }
+
+    /** Returns the packets that reach the end of the chain or return from it. */
+    private PacketGroups chain(String name, PacketGroups arriving, Frame caller) {
+        PacketGroups back = new PacketGroups();
+        back.add(run(caller.rules().chain(name), false, arriving, caller.nested(back)));
+        return back;
+    }
+
+    private PacketGroups run(List<Rule> rules, boolean firstMatch, PacketGroups arriving, Frame frame) {
+        PacketGroups done = new PacketGroups();
+        PacketGroups here = arriving;
+        for (Rule rule : rules) {
+            if (here.isEmpty() || !netfilter.spend(here.size())) {
+                break;
+            }
+            if ((!firstMatch && rule.action() instanceof Action.Nothing)
+                    || !here.anyMatch(
+                            (packet, all) -> matching.match(rule, packet, all).fit() != Fit.NO)) {
+                continue;
+            }
+            netfilter.spend(MATCH_COST);
+            PacketGroups next = new PacketGroups();
+            here.forEach((packet, all) -> {
+                Matching.Match match = matching.match(rule, packet, all);
+                if (match.fit() == Fit.PERHAPS) {
+                    decided(rule.texts(), match.who(), Effect.PERHAPS);
+                }
+                next.add(packet, match.fit() == Fit.YES ? all.minus(match.who()) : all);
+                if (match.fit() != Fit.NO) {
+                    apply(rule.texts(), rule.action(), packet, match.who(), frame, firstMatch ? done : next);
+                }
+            });
+            here = next;
+        }
+        done.add(here);
+        return done;
+    }
+
+    /**
+     * Applies an action.
+     *
+     * @param onward receives the packets that continue with the next rule
+     */
+    private void apply(
+            List<Rule.Text> rule,
+            Action action,
+            Packet packet,
+            AddressSet addresses,
+            Frame frame,
+            PacketGroups onward) {
+        Action known = frame.depth() > DEPTH || frame.rules().isUnknown(action) ? new Action.Unknown() : action;
+        switch (known) {
+            case Action.Accept() -> {
+                decided(rule, addresses, Effect.ACCEPTED);
+                frame.accepted().add(packet, addresses);
+            }
+            case Action.Drop() -> drop(rule, addresses);
+            case Action.Jump(String chain) -> onward.add(chain(chain, PacketGroups.of(packet, addresses), frame));
+            case Action.Goto(String chain) ->
+                frame.returned().add(chain(chain, PacketGroups.of(packet, addresses), frame));
+            case Action.Return() -> {
+                decided(rule, addresses, Effect.RETURNED);
+                frame.returned().add(packet, addresses);
+            }
+            case Action.Block(List<Rule> rules, boolean firstMatch) ->
+                onward.add(run(rules, firstMatch, PacketGroups.of(packet, addresses), frame.nested(frame.returned())));
+            case Action.Mark mark -> onward.add(packet.marked(mark), addresses);
+            case Action.Untrack() -> onward.add(packet.tracked(Tracking.UNTRACKED), addresses);
+            case Action.Translate translate ->
+                translated(rule, translate, packet, addresses)
+                        .forEach(one -> frame.accepted().add(one, addresses));
+            case Action.Divert divert -> divert(rule, divert, packet, addresses, frame, onward);
+            case Action.Masquerade masquerade -> masquerade(rule, masquerade, packet, addresses, frame);
+            case Action.Nothing() -> onward.add(packet, addresses);
+            case Action.Unknown() -> unknown(rule, packet, addresses, frame, onward);
+        }
+    }
+
+    private void unknown(List<Rule.Text> rule, Packet packet, AddressSet addresses, Frame frame, PacketGroups onward) {
+        decided(rule, addresses, Effect.PERHAPS);
+        drop(rule, addresses);
+        Packet marked = packet.marked(Action.Mark.UNKNOWN);
+        List<Packet> outcomes = new ArrayList<>(List.of(marked, marked.tracked(Tracking.UNTRACKED)));
+        if (frame.stage().compareTo(Stage.PREROUTING) <= 0) {
+            outcomes.addAll(translated(rule, Action.Translate.unknown(ipv6), marked, addresses));
+        } else if (frame.stage() == Stage.POSTROUTING) {
+            interfaces.addresses(packet.exit(), ipv6).forEach(address -> outcomes.add(marked.from(address)));
+        }
+        for (PacketGroups packets : List.of(frame.accepted(), frame.returned(), onward)) {
+            outcomes.forEach(outcome -> packets.add(outcome, addresses));
+        }
+    }
+
+    /** The kernel picks one address or port of a range: the goal's if it is in the range, or another. */
+    private List<Packet> translated(List<Rule.Text> rule, Action.Translate nat, Packet packet, AddressSet addresses) {
+        decided(rule, addresses, Effect.TRANSLATED);
+        InetAddress wanted = goal.endpoint().address();
+        Optional<InetAddress> address = nat.redirect()
+                ? interfaces.addresses(connection.arrival(), ipv6).stream().findFirst()
+                : nat.addresses().isEmpty()
+                        ? Optional.of(packet.to().address())
+                        : Stream.concat(Stream.of(wanted), interfaces.own(connection.arrival(), ipv6).stream())
+                                .filter(nat.addresses().get()::contains)
+                                .findFirst()
+                                .or(nat.addresses().get()::first);
+        int port = nat.ports()
+                .map(range ->
+                        range.has(goal.endpoint().port()) ? goal.endpoint().port() : range.from())
+                .orElse(packet.to().port());
+        if (address.isEmpty()
+                || nat.addresses().filter(range -> !range.isSingle()).isPresent()
+                || nat.ports().filter(range -> range.from() != range.to()).isPresent()) {
+            decided(rule, addresses, Effect.PERHAPS);
+            missed = missed.or(addresses);
+        }
+        return address.stream()
+                .map(to -> packet.translated(new Endpoint(to, port), nat.ports().isPresent()))
+                .toList();
+    }
+
+    private void divert(
+            List<Rule.Text> rule,
+            Action.Divert divert,
+            Packet packet,
+            AddressSet addresses,
+            Frame frame,
+            PacketGroups onward) {
+        Endpoint socket = new Endpoint(
+                divert.address()
+                        .or(() -> interfaces.addresses(connection.arrival(), ipv6).stream()
+                                .findFirst())
+                        .orElse(packet.to().address()),
+                divert.port() == 0 ? packet.to().port() : divert.port());
+        Fit listens = netfilter.routing().isTransparent(netfilter.transport(), socket);
+        if (listens == Fit.PERHAPS) {
+            decided(rule, addresses, Effect.PERHAPS);
+        }
+        if (listens != Fit.NO) {
+            decided(rule, addresses, Effect.TRANSLATED);
+            apply(rule, divert.then(), packet.diverted(socket), addresses, frame, onward);
+        }
+        if (listens != Fit.YES) {
+            apply(rule, divert.otherwise(), packet, addresses, frame, onward);
+        }
+    }
+
+    private void masquerade(
+            List<Rule.Text> rule, Action.Masquerade nat, Packet packet, AddressSet addresses, Frame frame) {
+        decided(rule, addresses, Effect.TRANSLATED);
+        frame.accepted()
+                .add(
+                        nat.address()
+                                .or(() -> interfaces.source(
+                                        packet.exit(), packet.to().address()))
+                                .map(packet::from)
+                                .orElse(packet),
+                        addresses);
+    }
+
+    private static List<Rule.Text> text(String text) {
+        return List.of(new Rule.Text(text, List.of()));
+    }
+
+    private void drop(List<Rule.Text> rule, AddressSet addresses) {
+        decided(rule, addresses, Effect.DROPPED);
+        missed = missed.or(addresses);
+    }
+
+    private void decided(List<Rule.Text> rule, AddressSet addresses, Effect effect) {
+        if (!addresses.isEmpty() && decisions.size() < DECISIONS) {
+            decisions.add(new Reachability.Decision(rule, addresses, effect));
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package holdfast.model.policy;
+
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Digests;
+import holdfast.base.yaml.TextFile;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Value.Kind;
+import holdfast.base.yaml.Value.Scalar;
+import holdfast.base.yaml.Yaml;
+import holdfast.model.policy.PolicyReader.Setting;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** A profile with the policy files merged over it. The inventory's {@code holdfast:} maps refine it per host. */
+public final class Policies {
+
+    private static final String DEFAULT_PROFILE = "baseline";
+    private static final Map<String, Map<String, Setting>> PROFILES =
+            PolicyKeys.PROFILES.stream().collect(Collectors.toUnmodifiableMap(name -> name, Policies::profile));
+
+    private static final Pattern LATER_KEYS = Pattern.compile(
+            "host\\.(?:admin_|root_password)|access\\.re(?:view|quire)_|vars:|frameworks:|checks_version:|updates\\.|guests\\.|logging\\.(?!max_failed_logins)");
+
+    private final Map<String, Setting> file;
+    private final List<String> notices = new ArrayList<>();
+
+    /** Caches policies by their inventory settings, since thousands of hosts share a few. */
+    private final Map<Map<String, Setting>, Policy> cache = new ConcurrentHashMap<>();
+
+    private Policies(Map<String, Setting> file) {
+        this.file = file;
+    }
+
+    /** Returns the baseline profile without overrides. */
+    public static Policies builtIn() {
+        return new Policies(Map.of());
+    }
+
+    /** A built-in profile, one of {@link PolicyKeys#PROFILES}. */
+    public static Policies builtIn(String profile) {
+        return new Policies(Map.of("profile", new Setting(profile, SourceLocation.in("built-in"))));
+    }
+
+    /**
+     * Reads the files given with {@code --policy}. Later files override earlier ones key by key. Errors are added to
+     * {@code problems}.
+     */
+    public static Policies read(List<Path> files, Problems problems) {
+        List<Value> layers = new ArrayList<>();
+        List<String> notices = new ArrayList<>();
+        for (Path file : files) {
+            Optional<Value> layer = TextFile.read(file, problems).flatMap(text -> TextFile.parse(file, text, problems));
+            // A failed export leaves an empty file. Warn, so that the bare profile is not mistaken for a custom policy.
+            layer.filter(Value::isNull)
+                    .ifPresent(
+                            nothing -> notices.add(Clean.line(file.toString()) + " is empty and sets no policy keys"));
+            layer.ifPresent(layers::add);
+        }
+        Policies read = of(layers, problems);
+        read.notices.addAll(notices);
+        return read;
+    }
+
+    /** Returns warnings about the files, which are safe to print. */
+    public List<String> notices() {
+        return List.copyOf(notices);
+    }
+
+    /** Creates an instance from an already parsed policy. */
+    public static Policies of(Value policy, Problems problems) {
+        return of(List.of(policy), problems);
+    }
+
+    private static Policies of(List<Value> layers, Problems problems) {
+        Map<String, Setting> settings = new LinkedHashMap<>();
+        layers.forEach(layer -> settings.putAll(PolicyReader.read(layer, "", problems)));
+        Policies read = new Policies(settings);
+        if (!layers.isEmpty()) {
+            read.merge(new Scalar(layers.get(layers.size() - 1).where(), "", Kind.NULL), problems);
+        }
+        return read;
+    }
+
+    /** Returns the policy without inventory overrides. */
+    public Policy base() {
+        return merge(new Scalar(SourceLocation.in("built-in"), "", Kind.NULL), new Problems());
+    }
+
+    /** Reports the errors in one {@code holdfast:} map, even if another map overrides it. */
+    public void check(Value holdfast, Problems problems) {
+        PolicyReader.read(holdfast, "holdfast.", problems);
+    }
+
+    /** Returns the policy with the merged {@code holdfast:} maps applied. Invalid settings are reported and ignored. */
+    public Policy merge(Value holdfast, Problems problems) {
+        Map<String, Setting> over = PolicyReader.read(holdfast, "holdfast.", problems);
+        Map<String, Setting> merged = new LinkedHashMap<>(file);
+        merged.putAll(over);
+        Policy policy = cache.computeIfAbsent(over, first -> applyToProfile(merged));
+        int warn = policy.certificates().warnDays();
+        int fail = policy.certificates().failDays();
+        if (fail > warn) {
+            Setting violation = merged.getOrDefault(
+                    "certificates.fail_days",
+                    merged.getOrDefault("certificates.warn_days", new Setting("", holdfast.where())));
+            problems.add(
+                    violation.where(),
+                    "certificates.fail_days (%d) must not exceed certificates.warn_days (%d)".formatted(fail, warn));
+        }
+        Setting admin = merged.get("host.admin_user");
+        if (admin != null
+                && policy.host().adminUser().isPresent()
+                && policy.host().adminKeys().isEmpty()) {
+            problems.add(
+                    admin.where(),
+                    "host.admin_user needs at least one key in host.admin_keys: add the line from your .pub file");
+        }
+        return policy;
+    }
+
+    private Policy applyToProfile(Map<String, Setting> settings) {
+        Setting named = settings.get("profile");
+        String profile = named == null ? DEFAULT_PROFILE : (String) named.value();
+        Map<String, Setting> all = new LinkedHashMap<>(PROFILES.getOrDefault(profile, Map.of()));
+        all.putAll(settings);
+        return PolicyReader.policy(all);
+    }
+
+    /** Returns one line per policy key, in reference order. Equal policies produce equal lines. */
+    public static List<String> canonical(Policy policy) {
+        return PolicyKeys.all().stream()
+                .map(key -> key.path() + ": " + quoted(key.get().apply(policy)))
+                .toList();
+    }
+
+    /** Returns the hexadecimal SHA-256 of the canonical form of these per-node policies, as stored in reports. */
+    public static String digest(Map<String, Policy> byNode) {
+        MessageDigest digest = Digests.newSha256();
+        IdentityHashMap<Policy, byte[]> texts = new IdentityHashMap<>();
+        new TreeMap<>(byNode).forEach((node, policy) -> {
+            digest.update((quoted(node) + "\n").getBytes(StandardCharsets.UTF_8));
+            digest.update(texts.computeIfAbsent(policy, first -> digested(first).getBytes(StandardCharsets.UTF_8)));
+        });
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    /** Omits the later keys that have their default, so that a policy written before they existed keeps its digest. */
+    private static String digested(Policy policy) {
+        List<String> defaults = canonical(builtIn(policy.profile()).base());
+        return canonical(policy).stream()
+                .filter(line ->
+                        !defaults.contains(line) || !LATER_KEYS.matcher(line).lookingAt())
+                .collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    private static String quoted(Object value) {
+        return switch (value) {
+            case String text ->
+                "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + "\"";
+            case Collection<?> items ->
+                items.stream().map(Policies::quoted).toList().toString();
+            case Map<?, ?> map -> {
+                Map<String, String> fields = new LinkedHashMap<>();
+                map.forEach((key, field) -> fields.put(String.valueOf(key), quoted(field)));
+                yield fields.toString();
+            }
+            default -> value.toString();
+        };
+    }
+
+    private static Map<String, Setting> profile(String name) {
+        try (InputStream in = Policies.class.getResourceAsStream(name + ".yml")) {
+            if (in == null) {
+                throw new IllegalStateException("profile " + name + " is missing from the class path");
+            }
+            String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            Problems problems = new Problems();
+            Map<String, Setting> settings = new LinkedHashMap<>();
+            settings.put("profile", new Setting(name, SourceLocation.in(name)));
+            Yaml.read(name + ".yml", text, problems)
+                    .ifPresent(value -> settings.putAll(PolicyReader.read(value, "", problems)));
+            problems.throwIfAny();
+            return settings;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

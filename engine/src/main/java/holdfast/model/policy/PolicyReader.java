@@ -1,0 +1,595 @@
+package holdfast.model.policy;
+
+import holdfast.base.problem.Problems;
+import holdfast.base.problem.SourceLocation;
+import holdfast.base.text.BackupTarget;
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.base.text.PublicKeyLine;
+import holdfast.base.text.Recipient;
+import holdfast.base.yaml.Confusables;
+import holdfast.base.yaml.Value;
+import holdfast.base.yaml.Value.Entry;
+import holdfast.base.yaml.Value.Kind;
+import holdfast.base.yaml.Value.Mapping;
+import holdfast.base.yaml.Value.Scalar;
+import holdfast.base.yaml.Value.Sequence;
+import holdfast.model.access.AccessList;
+import holdfast.model.access.Principal;
+import holdfast.model.access.Tenant;
+import holdfast.model.policy.PolicyKeys.Item;
+import java.time.DateTimeException;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads one layer of a policy into settings by path and reports all errors in it. */
+final class PolicyReader {
+
+    /** A validated value. */
+    record Setting(Object value, SourceLocation where) {}
+
+    private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d{0,8})");
+    private static final Pattern CHECK = Pattern.compile("[a-z0-9.*?-]{1,80}");
+    private static final Pattern NODE = Pattern.compile("[A-Za-z0-9_*?][A-Za-z0-9_.:*?-]{0,252}");
+    private static final Pattern DATE = Pattern.compile("\\d{4}-\\d{2}-\\d{2}");
+
+    private static final String VARIABLE = "vars.";
+
+    private final String prefix;
+    private final Problems problems;
+
+    private PolicyReader(String prefix, Problems problems) {
+        this.prefix = prefix;
+        this.problems = problems;
+    }
+
+    /**
+     * Reads one layer.
+     *
+     * @param prefix the prefix of keys in messages: empty or {@code holdfast.}
+     */
+    static Map<String, Setting> read(Value layer, String prefix, Problems problems) {
+        return new PolicyReader(prefix, problems).layer(layer);
+    }
+
+    private Map<String, Setting> layer(Value layer) {
+        Map<String, Setting> settings = new LinkedHashMap<>();
+        if (layer.isNull()) {
+            return settings;
+        }
+        if (!(layer instanceof Mapping top)) {
+            problems.add(
+                    layer.where(),
+                    (prefix.isEmpty() ? "a policy" : "holdfast") + " must be a map with keys such as 'sshd', not "
+                            + layer.what());
+            return settings;
+        }
+        Set<String> known = PolicyKeys.all().stream()
+                .map(key -> key.section().isEmpty() ? key.name() : key.section())
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+        top.entries().forEach((name, entry) -> {
+            if (!known.contains(name)) {
+                unknown(entry, "", name, known);
+            } else {
+                key(name)
+                        .ifPresentOrElse(
+                                key -> setting(key, entry, settings), () -> section(name, entry.value(), settings));
+            }
+        });
+        return settings;
+    }
+
+    private void section(String section, Value value, Map<String, Setting> settings) {
+        if (value.isNull()) {
+            return;
+        }
+        List<String> names = PolicyKeys.all().stream()
+                .filter(key -> key.section().equals(section))
+                .map(PolicyKeys.Key::name)
+                .toList();
+        if (!(value instanceof Mapping map)) {
+            problems.add(
+                    value.where(),
+                    prefix + section + " must be a map with " + String.join(", ", names) + ", not " + value.what());
+            return;
+        }
+        map.entries()
+                .forEach((name, entry) -> key(section + "." + name)
+                        .ifPresentOrElse(
+                                key -> setting(key, entry, settings),
+                                () -> unknown(entry, section + ".", name, names)));
+    }
+
+    private static Optional<PolicyKeys.Key> key(String path) {
+        return PolicyKeys.all().stream().filter(key -> key.path().equals(path)).findFirst();
+    }
+
+    private void unknown(Entry entry, String section, String name, java.util.Collection<String> names) {
+        String suggestion = Problems.didYouMean(name, names)
+                .map(right -> "did you mean " + right + "?")
+                .or(() -> PolicyKeys.all().stream()
+                        .filter(key -> key.name().equals(name))
+                        .findFirst()
+                        .map(key -> "did you mean " + prefix + key.path() + "?"))
+                .orElseGet(() -> "valid keys are " + String.join(", ", names));
+        problems.add(entry.where(), "unknown key " + prefix + section + name + "; " + suggestion);
+    }
+
+    private void setting(PolicyKeys.Key key, Entry entry, Map<String, Setting> settings) {
+        Value value = entry.value();
+        read(key.path(), key.type(), value).ifPresent(right -> {
+            if (key.type() instanceof PolicyKeys.Type.Variables && right instanceof Map<?, ?> variables) {
+                // One setting for each variable, so that a layer overrides only the ones that it names.
+                variables.forEach((name, values) -> settings.put(VARIABLE + name, new Setting(values, value.where())));
+            } else {
+                settings.put(key.path(), new Setting(right, value.where()));
+            }
+        });
+    }
+
+    /** Returns the value if it is valid; otherwise reports the error. */
+    private Optional<Object> read(String path, PolicyKeys.Type type, Value value) {
+        Optional<Object> read = switch (type) {
+            case PolicyKeys.Type.Choice(List<String> words) ->
+                choice(words, value).map(word -> word);
+            case PolicyKeys.Type.Flag() -> flag(value).map(flag -> flag);
+            case PolicyKeys.Type.IntegerRange(int min, int max) ->
+                integer(value, min, max).map(number -> number);
+            case PolicyKeys.Type.One(Item item) ->
+                value instanceof Scalar scalar
+                                && scalar.kind() != Kind.VAULT
+                                && item.validationError(scalar.text()).isEmpty()
+                        ? Optional.of(scalar.text())
+                        : Optional.empty();
+            case PolicyKeys.Type.CaFilePath() -> {
+                if (!(value instanceof Scalar scalar) || scalar.kind() == Kind.VAULT || scalar.isNull()) {
+                    yield Optional.empty();
+                }
+                try {
+                    yield Optional.of(CaFile.read(scalar.text(), value.where().file()));
+                } catch (CaFile.InvalidCaFileException e) {
+                    problems.add(value.where(), prefix + path + ": " + Clean.line(e.why(), 300));
+                    yield Optional.of(CaFile.NONE);
+                }
+            }
+            case PolicyKeys.Type.ListOf(Item item) -> list(path, type, item, value);
+            case PolicyKeys.Type.Maps maps -> maps(path, maps, value);
+            case PolicyKeys.Type.Variables() ->
+                value instanceof Mapping map ? Optional.of(PolicyVariables.read(map, problems)) : Optional.empty();
+            case PolicyKeys.Type.Waivers() -> waivers(value);
+        };
+        if (read.isEmpty() && (value instanceof Scalar || !(isList(type) && value instanceof Sequence))) {
+            problems.add(value.where(), prefix + path + " must be " + type.expected() + ", not " + shown(value));
+        }
+        return read;
+    }
+
+    private static boolean isList(PolicyKeys.Type type) {
+        return type instanceof PolicyKeys.Type.ListOf
+                || type instanceof PolicyKeys.Type.Maps
+                || type instanceof PolicyKeys.Type.Waivers;
+    }
+
+    /** Returns the validated fields of each valid map; empty if {@code value} is not a list. */
+    private Optional<Object> maps(String path, PolicyKeys.Type.Maps type, Value value) {
+        if (!(value instanceof Sequence sequence)) {
+            return Optional.empty();
+        }
+        List<Map<String, Object>> all = new ArrayList<>();
+        List<String> names = type.fields().stream().map(PolicyKeys.Field::name).toList();
+        for (Value element : sequence.items()) {
+            if (!(element instanceof Mapping map)) {
+                problems.add(
+                        element.where(),
+                        prefix + path + ": " + type.one() + " must be a map with " + String.join(", ", names) + ", not "
+                                + shown(element));
+                continue;
+            }
+            int before = problems.size();
+            map.entries().forEach((name, entry) -> {
+                if (!names.contains(name)) {
+                    unknown(entry, path + ".", name, names);
+                }
+            });
+            Map<String, Object> fields = new LinkedHashMap<>();
+            for (PolicyKeys.Field field : type.fields()) {
+                Optional<Value> given = map.get(field.name()).filter(item -> !item.isNull());
+                if (given.isPresent()) {
+                    read(path + "." + field.name(), field.type(), given.get())
+                            .ifPresent(right -> fields.put(field.name(), right));
+                } else if (field.required()) {
+                    problems.add(
+                            map.where(),
+                            prefix + path + ": " + type.one() + " is missing the required field " + field.name());
+                }
+            }
+            if (problems.size() == before) {
+                all.add(fields);
+            }
+        }
+        return Optional.of(List.copyOf(all));
+    }
+
+    private static String shown(Value value) {
+        return value instanceof Scalar scalar && scalar.kind() != Kind.VAULT && !scalar.isNull()
+                ? "\"" + Clean.line(scalar.text(), 80) + "\"" + Confusables.remark(scalar.text())
+                : value.what();
+    }
+
+    private static Optional<String> choice(List<String> words, Value value) {
+        if (words.contains("yes")) {
+            Optional<Boolean> flag = flag(value);
+            if (flag.isPresent()) {
+                return Optional.of(flag.get() ? "yes" : "no");
+            }
+        }
+        return value instanceof Scalar scalar && words.contains(scalar.text())
+                ? Optional.of(scalar.text())
+                : Optional.empty();
+    }
+
+    private static Optional<Boolean> flag(Value value) {
+        return value instanceof Scalar scalar && scalar.kind() != Kind.VAULT
+                ? switch (scalar.text().toLowerCase(Locale.ROOT)) {
+                    case "true", "yes", "on" -> Optional.of(true);
+                    case "false", "no", "off" -> Optional.of(false);
+                    default -> Optional.empty();
+                }
+                : Optional.empty();
+    }
+
+    private static Optional<Integer> integer(Value value, int min, int max) {
+        return value instanceof Scalar scalar && NUMBER.matcher(scalar.text()).matches()
+                ? Optional.of(Integer.parseInt(scalar.text())).filter(number -> number >= min && number <= max)
+                : Optional.empty();
+    }
+
+    /** Returns the valid items and reports the others; empty if {@code value} is not a list. */
+    private Optional<Object> list(String path, PolicyKeys.Type type, Item item, Value value) {
+        if (!(value instanceof Sequence sequence)) {
+            return Optional.empty();
+        }
+        Set<String> items = new LinkedHashSet<>();
+        for (Value element : sequence.items()) {
+            if (!(element instanceof Scalar scalar) || scalar.kind() == Kind.VAULT || scalar.isNull()) {
+                problems.add(
+                        element.where(),
+                        prefix + path + " must be " + type.expected() + "; this item is " + element.what());
+                continue;
+            }
+            Optional<String> error = item.validationError(scalar.text());
+            if (error.isPresent()) {
+                problems.add(scalar.where(), prefix + path + ": " + Clean.line(error.get(), 300));
+            } else if (!items.add(scalar.text())) {
+                problems.add(scalar.where(), prefix + path + ": " + scalar.text() + " is listed twice");
+            }
+        }
+        return Optional.of(List.copyOf(items));
+    }
+
+    private Optional<Object> waivers(Value value) {
+        if (!(value instanceof Sequence sequence)) {
+            return Optional.empty();
+        }
+        List<Waiver> waivers = new ArrayList<>();
+        for (Value element : sequence.items()) {
+            if (element instanceof Mapping map) {
+                waiver(map).ifPresent(waivers::add);
+            } else {
+                problems.add(
+                        element.where(),
+                        prefix + "waivers: a waiver must be a map with " + String.join(", ", PolicyKeys.WAIVER_KEYS));
+            }
+        }
+        return Optional.of(List.copyOf(waivers));
+    }
+
+    private Optional<Waiver> waiver(Mapping map) {
+        int before = problems.size();
+        map.entries().forEach((name, entry) -> {
+            if (!PolicyKeys.WAIVER_KEYS.contains(name)) {
+                unknown(entry, "waivers.", name, PolicyKeys.WAIVER_KEYS);
+            }
+        });
+        List<String> missing = PolicyKeys.WAIVER_KEYS.stream()
+                .filter(name -> map.get(name).filter(value -> !value.isNull()).isEmpty())
+                .toList();
+        if (!missing.isEmpty()) {
+            problems.add(
+                    map.where(),
+                    prefix + "waivers: this waiver is missing " + String.join(", ", missing) + "; all of "
+                            + String.join(", ", PolicyKeys.WAIVER_KEYS) + " are required");
+            return Optional.empty();
+        }
+        String check = text(map, "check", CHECK, "a check ID or glob such as certificate.*");
+        String reason = text(map, "reason", null, "a single line of text");
+        String owner = text(map, "owner", null, "the person or team responsible, on one line");
+        String expires = text(map, "expires", DATE, "a date such as 2026-12-31");
+        List<String> nodes = nodes(map);
+        if (problems.size() > before) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new Waiver(check, nodes, reason, owner, LocalDate.parse(expires)));
+        } catch (DateTimeException e) {
+            problems.add(where(map, "expires"), prefix + "waivers.expires: invalid date " + expires);
+            return Optional.empty();
+        }
+    }
+
+    private List<String> nodes(Mapping map) {
+        Value value = map.get("nodes").orElse(map);
+        List<String> nodes = new ArrayList<>();
+        List<Value> items = value instanceof Sequence sequence ? sequence.items() : List.of(value);
+        for (Value item : items) {
+            if (item instanceof Scalar scalar && NODE.matcher(scalar.text()).matches()) {
+                nodes.add(scalar.text());
+            } else {
+                problems.add(item.where(), prefix + "waivers.nodes must be node names or globs, not " + shown(item));
+            }
+        }
+        if (items.isEmpty()) {
+            problems.add(
+                    value.where(), prefix + "waivers.nodes is empty: list the nodes, or use [\"*\"] for all nodes");
+        }
+        return nodes;
+    }
+
+    private String text(Mapping map, String name, @org.jspecify.annotations.Nullable Pattern pattern, String expected) {
+        Value value = map.get(name).orElse(map);
+        if (value instanceof Scalar scalar
+                && scalar.kind() != Kind.VAULT
+                && !scalar.text().isBlank()
+                && scalar.text().equals(Clean.line(scalar.text()))
+                && (pattern == null || pattern.matcher(scalar.text()).matches())) {
+            return scalar.text();
+        }
+        problems.add(value.where(), prefix + "waivers." + name + " must be " + expected + ", not " + shown(value));
+        return "";
+    }
+
+    private static SourceLocation where(Mapping map, String name) {
+        return map.get(name).map(Value::where).orElse(map.where());
+    }
+
+    /** Builds a policy from settings that contain every key. */
+    static Policy policy(Map<String, Setting> s) {
+        return new Policy(
+                text(s, "profile"),
+                new Policy.Sshd(
+                        rootLogin(text(s, "sshd.root_login")),
+                        rootLogin(text(s, "sshd.root_login_from_peers")),
+                        flag(s, "sshd.password_authentication"),
+                        number(s, "sshd.max_auth_tries"),
+                        texts(s, "sshd.break_glass"),
+                        texts(s, "sshd.authorized_keys")),
+                new Policy.Time(
+                        texts(s, "time.servers"), number(s, "time.max_offset_ms"), number(s, "time.max_skew_ms")),
+                new Policy.Pveproxy(number(s, "pveproxy.port"), texts(s, "pveproxy.addresses")),
+                new Policy.Firewall(
+                        flag(s, "firewall.enabled"),
+                        InputPolicy.valueOf(text(s, "firewall.input_policy")),
+                        texts(s, "firewall.admin_networks").stream()
+                                .map(Cidr::parse)
+                                .flatMap(Optional::stream)
+                                .toList(),
+                        texts(s, "firewall.public_ports").stream()
+                                .map(Integer::valueOf)
+                                .toList()),
+                new Policy.Certificates(
+                        number(s, "certificates.warn_days"),
+                        number(s, "certificates.fail_days"),
+                        flag(s, "certificates.require_trusted"),
+                        texts(s, "certificates.names"),
+                        (CaFile) get(s, "certificates.ca_file")),
+                new Policy.Host(
+                        texts(s, "host.root_users"),
+                        texts(s, "host.accepted_sudo_commands"),
+                        optional(s, "host.admin_user"),
+                        texts(s, "host.admin_keys").stream()
+                                .map(PublicKeyLine::parse)
+                                .flatMap(Optional::stream)
+                                .toList(),
+                        number(s, "host.root_password_days")),
+                new Policy.Logging(
+                        number(s, "logging.max_failed_logins"),
+                        number(s, "logging.days"),
+                        flag(s, "logging.require_forwarding"),
+                        optional(s, "logging.collector"),
+                        (CaFile) get(s, "logging.collector_ca"),
+                        optional(s, "logging.verify_command")),
+                new Policy.Cluster(
+                        flag(s, "cluster.require_quorum"),
+                        number(s, "cluster.min_margin"),
+                        number(s, "cluster.min_links")),
+                access(s),
+                new Policy.Backup(
+                        BackupTarget.parse(text(s, "backup.to")),
+                        number(s, "backup.keep"),
+                        texts(s, "backup.recipients").stream()
+                                .map(Recipient::parse)
+                                .flatMap(Optional::stream)
+                                .toList(),
+                        number(s, "backup.max_hours"),
+                        number(s, "backup.guests_days"),
+                        texts(s, "backup.guests_without"),
+                        texts(s, "backup.offsite"),
+                        texts(s, "backup.kept_keys")),
+                list(s, "waivers").stream().map(Waiver.class::cast).toList(),
+                s.keySet().stream()
+                        .filter(path -> path.startsWith(VARIABLE))
+                        .collect(Collectors.toMap(path -> path.substring(VARIABLE.length()), path -> texts(s, path))),
+                texts(s, "frameworks"),
+                new Policy.Updates(
+                        optional(s, "updates.channel"),
+                        number(s, "updates.max_days"),
+                        optional(s, "updates.supported_until").map(LocalDate::parse)),
+                new Policy.Guests(
+                        texts(s, "guests.unconfined"),
+                        flag(s, "guests.firewall"),
+                        flag(s, "guests.ip_filter"),
+                        texts(s, "guests.without_firewall"),
+                        flag(s, "guests.require_tenants")),
+                text(s, "checks_version"));
+    }
+
+    private static Policy.Access access(Map<String, Setting> s) {
+        return new Policy.Access(
+                texts(s, "access.administrators"),
+                number(s, "access.token_max_days"),
+                number(s, "access.token_warn_days"),
+                number(s, "access.token_rotation_days"),
+                SecondFactorRule.valueOf(text(s, "access.second_factor").toUpperCase(Locale.ROOT)),
+                texts(s, "access.without_second_factor"),
+                texts(s, "access.enforced_realms"),
+                number(s, "access.min_recovery_keys"),
+                number(s, "access.root_days"),
+                number(s, "access.unused_days"),
+                number(s, "access.review_days"),
+                flag(s, "access.require_pools"),
+                flag(s, "access.require_groups"),
+                list(s, "access.tenants").stream()
+                        .map(Fields::of)
+                        .map(PolicyReader::tenant)
+                        .toList(),
+                list(s, "access.lists").stream()
+                        .map(Fields::of)
+                        .map(PolicyReader::accessList)
+                        .toList(),
+                // Only the command line can allow this, for a single run.
+                /* revokeInUse= */ false);
+    }
+
+    private static Tenant tenant(Fields tenant) {
+        return new Tenant(
+                tenant.text("name"),
+                tenant.texts("members").stream()
+                        .map(Principal::parse)
+                        .flatMap(Optional::stream)
+                        .toList(),
+                tenant.texts("pools"),
+                tenant.texts("storages"),
+                tenant.texts("paths"),
+                new Tenant.Limits(
+                        tenant.number("max_memory_gib"), tenant.number("max_cores"), tenant.number("max_disk_gib")));
+    }
+
+    private static AccessList accessList(Fields list) {
+        return new AccessList(
+                list.maybe("cluster"),
+                list.maps("users")
+                        .map(user -> new AccessList.UserEntry(
+                                user.text("id"), user.flag("enabled", true), user.day("expires")))
+                        .toList(),
+                list.maps("groups")
+                        .map(group -> new AccessList.GroupEntry(group.text("name"), group.texts("members")))
+                        .toList(),
+                list.maps("tokens")
+                        .map(token -> new AccessList.TokenEntry(
+                                token.text("id"),
+                                token.maybe("owner"),
+                                token.maybe("purpose"),
+                                token.texts("scope"),
+                                token.day("created"),
+                                token.day("rotated"),
+                                token.day("expires"),
+                                token.flag("privilege_separation", true),
+                                token.flag("in_use", false),
+                                token.texts("from").stream()
+                                        .flatMap(network -> Cidr.parse(network).stream())
+                                        .toList(),
+                                token.number("rotate_days")))
+                        .toList(),
+                list.maps("roles")
+                        .map(role -> new AccessList.RoleEntry(role.text("name"), role.texts("privileges")))
+                        .toList(),
+                list.maps("acl")
+                        .map(acl -> new AccessList.AclEntry(
+                                acl.text("path"),
+                                Principal.parse(acl.text("subject")).orElseThrow(),
+                                acl.text("role"),
+                                acl.flag("propagate", true)))
+                        .toList());
+    }
+
+    /** A map with validated fields. */
+    private record Fields(Map<?, ?> map) {
+        static Fields of(Object item) {
+            return new Fields((Map<?, ?>) item);
+        }
+
+        String text(String name) {
+            return (String) Objects.requireNonNull(map.get(name), name);
+        }
+
+        Optional<String> maybe(String name) {
+            return Optional.ofNullable((String) map.get(name));
+        }
+
+        Optional<Integer> number(String name) {
+            return Optional.ofNullable((Integer) map.get(name));
+        }
+
+        Optional<LocalDate> day(String name) {
+            return maybe(name).map(LocalDate::parse);
+        }
+
+        boolean flag(String name, boolean defaultValue) {
+            Object value = map.get(name);
+            return value == null ? defaultValue : (Boolean) value;
+        }
+
+        List<String> texts(String name) {
+            return map.get(name) instanceof List<?> list
+                    ? list.stream().map(String.class::cast).toList()
+                    : List.of();
+        }
+
+        Stream<Fields> maps(String name) {
+            return map.get(name) instanceof List<?> list ? list.stream().map(Fields::of) : Stream.empty();
+        }
+    }
+
+    private static RootLogin rootLogin(String label) {
+        return RootLogin.valueOf(label.toUpperCase(Locale.ROOT).replace('-', '_'));
+    }
+
+    private static Object get(Map<String, Setting> settings, String path) {
+        return Objects.requireNonNull(settings.get(path), path).value();
+    }
+
+    private static String text(Map<String, Setting> settings, String path) {
+        return (String) get(settings, path);
+    }
+
+    private static Optional<String> optional(Map<String, Setting> settings, String path) {
+        return Optional.of(text(settings, path)).filter(text -> !text.isEmpty());
+    }
+
+    private static boolean flag(Map<String, Setting> settings, String path) {
+        return (Boolean) get(settings, path);
+    }
+
+    private static int number(Map<String, Setting> settings, String path) {
+        return (Integer) get(settings, path);
+    }
+
+    private static List<?> list(Map<String, Setting> settings, String path) {
+        return (List<?>) get(settings, path);
+    }
+
+    private static List<String> texts(Map<String, Setting> settings, String path) {
+        return list(settings, path).stream().map(String.class::cast).toList();
+    }
+}

@@ -1,0 +1,105 @@
+package holdfast.model.proxmox;
+
+import holdfast.base.text.Clean;
+import holdfast.remote.cached.ConfigSnapshot;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One member's view of the configuration that is compared with the approved run.
+ *
+ * @param shared the files of the cluster, by path
+ * @param own the items of this member and of its guests, named as in {@link ConfigSnapshot}
+ * @param ownGuests the VMIDs of its guests
+ * @param all the names of all members, and the VMIDs of all guests
+ */
+public record ConfigFiles(
+        String node,
+        boolean quorate,
+        Map<String, String> shared,
+        Map<String, String> own,
+        Set<String> ownGuests,
+        Set<String> all) {
+
+    public static final Probe<ConfigFiles> PROBE = Probe.both(
+            Probe.both(Membership.PROBE, ClusterFiles.PROBE, Map::entry),
+            Probe.both(
+                    Probe.command(
+                            "config.files",
+                            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(ConfigFiles.class, "config-files.pl")),
+                            Duration.ofSeconds(8),
+                            output -> Sections.parse(output.stdout()).finished()),
+                    GuestSettings.PROBE,
+                    Map::entry),
+            (cluster, read) ->
+                    of(cluster.getKey(), cluster.getValue().guests().orThrow(), read.getKey(), read.getValue()));
+
+    private static ConfigFiles of(
+            Membership membership, List<Guest> guests, Sections sections, List<GuestSettings> settings) {
+        String node = membership.nodeName();
+        Map<String, String> own = new HashMap<>(files(sections.text("guests").orThrow()));
+        files(sections.text("own").orThrow()).forEach((path, text) -> own.put(node + ":" + path, text));
+        own.put(node + ":/", "");
+        settings.stream()
+                .filter(guest -> !guest.nics().isEmpty())
+                .forEach(guest -> own.put(
+                        guest.name(),
+                        guest.nics().stream()
+                                .map(nic -> nic.name() + ": " + nic.text() + "\n")
+                                .collect(Collectors.joining())));
+        return new ConfigFiles(
+                node,
+                !membership.clustered() || membership.members().orThrow().quorate(),
+                files(sections.text("shared").orThrow()),
+                own,
+                settings.stream().map(GuestSettings::id).collect(Collectors.toSet()),
+                Stream.concat(
+                                membership.memberNames().stream(),
+                                guests.stream().map(guest -> Integer.toString(guest.id())))
+                        .collect(Collectors.toSet()));
+    }
+
+    static Map<String, String> files(String listing) {
+        Map<String, String> files = new HashMap<>();
+        for (String file : listing.isEmpty() ? new String[0] : listing.split("\n(?!\t)")) {
+            if (!file.startsWith("/")) {
+                throw new IllegalArgumentException("unrecognized line in the list of files");
+            }
+            files.put(
+                    file.lines().findFirst().orElseThrow(),
+                    file.lines()
+                            .skip(1)
+                            .map(line -> Clean.line(line.strip()) + "\n")
+                            .collect(Collectors.joining()));
+        }
+        return files;
+    }
+
+    /** Combines the views of at least one member. The shared files come from a member with quorum, if there is one. */
+    public static ConfigSnapshot snapshot(Collection<ConfigFiles> members) {
+        ConfigFiles current =
+                members.stream().max(Comparator.comparing(ConfigFiles::quorate)).orElseThrow();
+        SortedMap<String, String> items = new TreeMap<>(current.shared());
+        Set<String> unread = new HashSet<>(current.all());
+        for (ConfigFiles member : members) {
+            items.putAll(member.own());
+            unread.remove(member.node());
+            unread.removeAll(member.ownGuests());
+        }
+        return new ConfigSnapshot(items, unread);
+    }
+}

@@ -1,0 +1,132 @@
+package holdfast.model.proxmox;
+
+import holdfast.base.text.Clean;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The settings of one guest that matter for isolation and quotas.
+ *
+ * @param name as Proxmox VE writes it: {@code vm:100}, {@code ct:101}
+ * @param cores 0 for a container without a limit
+ * @param hostAccess the options that give it access to the host
+ */
+public record GuestSettings(
+        String name,
+        long memoryMib,
+        long cores,
+        long diskMib,
+        boolean template,
+        List<HostAccess> hostAccess,
+        List<Nic> nics) {
+
+    /** An option that gives a guest access to the host. That of a pending change begins with {@code pending:}. */
+    public record HostAccess(Kind kind, String option) {
+        public enum Kind {
+            PRIVILEGED,
+            CONFINEMENT,
+            DIRECTORY,
+            DEVICE,
+            ARGUMENTS,
+            HOOK
+        }
+    }
+
+    /**
+     * A network device.
+     *
+     * @param name such as {@code net0}
+     * @param text its options as they are configured
+     * @param onTrunkBridge whether its bridge is VLAN-aware or Open vSwitch
+     */
+    public record Nic(String name, String text, boolean onTrunkBridge) {
+        public Optional<String> option(String key) {
+            return Stream.of(text.split(","))
+                    .filter(part -> part.startsWith(key + "="))
+                    .map(part -> part.substring(key.length() + 1))
+                    .findFirst();
+        }
+    }
+
+    /** The guests of the node that is read. */
+    public static final Probe<List<GuestSettings>> PROBE = Probe.command(
+            "guest.settings",
+            Perl.command(ClusterFiles.COMMON + ScriptFile.beside(GuestSettings.class, "guest-settings.pl")),
+            Duration.ofSeconds(8),
+            output -> parse(Sections.parse(output.stdout()).finished()));
+
+    private static final Pattern START = Pattern.compile("(?:vm|ct):\\d{1,9}(?:\t\\d{1,18}){3}(?:\t.*)?");
+    private static final Pattern NIC = Pattern.compile("(net\\d{1,3})=(.*)");
+    private static final Pattern HOST =
+            Pattern.compile("host=(privileged|confinement|directory|device|arguments|hook) (\\S+)");
+
+    public GuestSettings {
+        hostAccess = List.copyOf(hostAccess);
+        nics = List.copyOf(nics);
+    }
+
+    /** Its VMID. */
+    public String id() {
+        return name.substring(3);
+    }
+
+    /** The name of a network device's interface on the host, which exists while the guest runs. */
+    public String link(Nic nic) {
+        return (name.startsWith("vm") ? "tap" : "veth") + id() + "i"
+                + nic.name().substring(3);
+    }
+
+    static List<GuestSettings> parse(Sections sections) {
+        Set<String> trunks = sections.text("trunks").orThrow().lines().collect(Collectors.toSet());
+        return sections.text("guests")
+                .orThrow()
+                .lines()
+                .map(line -> guest(line, trunks))
+                .toList();
+    }
+
+    private static GuestSettings guest(String line, Set<String> trunks) {
+        if (!START.matcher(line).matches()) {
+            throw new IllegalArgumentException("unrecognized guest: " + Clean.line(line, 100));
+        }
+        List<String> fields = List.of(line.split("\t"));
+        List<HostAccess> access = new ArrayList<>();
+        List<Nic> nics = new ArrayList<>();
+        for (String field : fields.subList(4, fields.size())) {
+            Matcher nic = NIC.matcher(field);
+            Matcher host = HOST.matcher(field);
+            if (nic.matches()) {
+                Optional<String> bridge = new Nic(nic.group(1), nic.group(2), false).option("bridge");
+                nics.add(new Nic(
+                        nic.group(1),
+                        nic.group(2),
+                        bridge.filter(trunks::contains).isPresent()));
+            } else if (host.matches()) {
+                access.add(
+                        new HostAccess(HostAccess.Kind.valueOf(host.group(1).toUpperCase(Locale.ROOT)), host.group(2)));
+            } else if (!field.equals("template")) {
+                throw new IllegalArgumentException("unrecognized guest setting: " + Clean.line(field, 100));
+            }
+        }
+        return new GuestSettings(
+                fields.getFirst(),
+                Long.parseLong(fields.get(1)),
+                Long.parseLong(fields.get(2)),
+                Long.parseLong(fields.get(3)),
+                fields.contains("template"),
+                access,
+                nics);
+    }
+}

@@ -1,0 +1,93 @@
+package holdfast.model.proxmox;
+
+import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Whether root on one member can log in to the others, as migration, replication and shells require.
+ *
+ * @param name the member that logs in
+ * @param isRootKeyKnown whether its root key is authorized in the cluster
+ * @param isHostKeyKnown whether its host key is the one that the others expect
+ * @param isLinked whether root's authorized_keys links to the cluster's; a regular file can contain keys that exist
+ *     nowhere else
+ * @param logins to at most eight other online members, and from each of them back to this one
+ */
+public record MemberLogins(
+        String name, boolean isRootKeyKnown, boolean isHostKeyKnown, boolean isLinked, List<Login> logins) {
+
+    /**
+     * One login, by the members' names in the cluster.
+     *
+     * @param error what ssh printed; empty if the login worked
+     * @param timedOut whether it was ended at the time limit, which a busy node can cause
+     */
+    public record Login(String from, String to, Optional<String> error, boolean timedOut) {}
+
+    /** The exit status of timeout(1). */
+    private static final int TIMED_OUT = 124;
+
+    /** The shell function {@code peer_ssh NAME ADDRESS COMMAND [OPTION]}. */
+    public static final String PEER_SSH = ScriptFile.beside(MemberLogins.class, "peer-ssh.sh");
+
+    private static final String LOGIN = "login ";
+    private static final String RETURN = "return ";
+
+    /** Cached: each login needs processes on both sides, and takes seconds if a member does not respond. */
+    public static final Probe<MemberLogins> PROBE = Probe.recalling(
+            Probe.command(
+                    "cluster.member-logins",
+                    Perl.command(
+                            ClusterFiles.COMMON + ScriptFile.beside(MemberLogins.class, "member-logins.pl"), PEER_SSH),
+                    Duration.ofSeconds(25),
+                    output -> of(Sections.parse(output.stdout()).finished())),
+            new CacheMode.Daily(
+                    output -> Sections.parse(output).all().values().stream().allMatch(Sections.Section::ok)));
+
+    public MemberLogins {
+        logins = List.copyOf(logins);
+    }
+
+    private static MemberLogins of(Sections sections) {
+        String name = sections.section("name")
+                .filter(Sections.Section::ok)
+                .map(section -> section.text().strip())
+                .filter(text -> text.matches("\\S+"))
+                .orElseThrow(() -> new IllegalArgumentException("the member's name is missing"));
+        List<Login> logins = new ArrayList<>();
+        new TreeMap<>(sections.all()).forEach((key, section) -> {
+            Optional<String> error = section.ok() ? Optional.empty() : Optional.of(reason(section.text()));
+            boolean timedOut = section.exit() == TIMED_OUT;
+            if (key.startsWith(LOGIN)) {
+                logins.add(new Login(name, key.substring(LOGIN.length()), error, timedOut));
+            } else if (key.startsWith(RETURN)) {
+                logins.add(new Login(key.substring(RETURN.length()), name, error, timedOut));
+            }
+        });
+        return new MemberLogins(
+                name, isOk(sections, "root-key"), isOk(sections, "host-key"), isOk(sections, "linked"), logins);
+    }
+
+    /** Returns the last line, after any banners and warnings. ssh prints nothing when it is killed by the timeout. */
+    private static String reason(String output) {
+        return output.lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty())
+                .reduce((first, last) -> last)
+                .orElse("no response");
+    }
+
+    private static boolean isOk(Sections sections, String name) {
+        return sections.section(name)
+                .orElseThrow(() -> new IllegalArgumentException(name + " is missing from the output"))
+                .ok();
+    }
+}

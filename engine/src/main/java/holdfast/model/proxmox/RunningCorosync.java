@@ -1,0 +1,87 @@
+package holdfast.model.proxmox;
+
+import holdfast.remote.probe.ExpectedLines;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
+import java.time.Duration;
+import java.util.Map;
+import java.util.OptionalInt;
+
+/**
+ * The state of a member's running corosync, queried from the daemon rather than from files.
+ *
+ * @param settings the effective settings, or why they could not be read
+ * @param links the links, or why they could not be read
+ * @param device the QDevice client; unknown if it is not running or not installed
+ */
+public record RunningCorosync(Reading<Settings> settings, Reading<Links> links, Reading<QuorumDevice> device) {
+
+    /**
+     * The running settings.
+     *
+     * @param conf the effective configuration
+     * @param waitingForAll no quorum until all members have been seen once ({@code wait_for_all})
+     * @param lowestId the lowest member ID when this member was last quorate by its votes
+     * @param highestId the highest member ID at that time
+     */
+    public record Settings(CorosyncConf conf, boolean waitingForAll, OptionalInt lowestId, OptionalInt highestId) {
+
+        /**
+         * Parses cmap output.
+         *
+         * @throws IllegalArgumentException if the node list is missing or a number is invalid
+         */
+        static Settings parse(String text) {
+            Map<String, String> flat = CorosyncConf.map(text);
+            return new Settings(
+                    CorosyncConf.parseMap(text),
+                    flat.getOrDefault("runtime.votequorum.wait_for_all_status", "0")
+                            .equals("1"),
+                    id(flat.get("runtime.votequorum.lowest_node_id")),
+                    id(flat.get("runtime.votequorum.highest_node_id")));
+        }
+
+        private static OptionalInt id(@org.jspecify.annotations.Nullable String text) {
+            return text == null || !text.matches("\\d{1,9}")
+                    ? OptionalInt.empty()
+                    : OptionalInt.of(Integer.parseInt(text));
+        }
+    }
+
+    /**
+     * The prefixes exclude {@code totem.key}, which can contain the cluster's shared secret. Each tool takes a few
+     * milliseconds, so running them in sequence is cheaper than an extra process for each.
+     */
+    private static final Probe<RunningCorosync> STATE = Probe.command(
+            "cluster.corosync",
+            Sections.SHELL + """
+                    section map corosync-cmapctl totem.c totem.secauth totem.transport nodelist. quorum. runtime.votequorum.
+                    section links corosync-cfgtool -s
+                    if command -v corosync-qdevice-tool >/dev/null; then section device corosync-qdevice-tool -s; fi
+                    """ + Sections.LAST,
+            Duration.ofSeconds(5),
+            output -> of(Sections.parse(output.stdout()).finished()));
+
+    public static final Probe<RunningCorosync> PROBE =
+            ExpectedLines.of(STATE, "cluster.corosync", Map.of("map", CorosyncConf.MAP_LINES));
+
+    static RunningCorosync of(Sections sections) {
+        return new RunningCorosync(
+                parsed(sections.text("map"), Settings::parse),
+                parsed(sections.text("links"), Links::parse),
+                sections.section("device").isEmpty()
+                        ? Reading.unknown("corosync-qdevice is not installed")
+                        : QuorumDevice.of(sections));
+    }
+
+    private static <T> Reading<T> parsed(Reading<String> text, java.util.function.Function<String, T> parser) {
+        return text.then(known -> {
+            try {
+                return Reading.known(parser.apply(known));
+            } catch (IllegalArgumentException e) {
+                return new Reading.Unknown<>(String.valueOf(e.getMessage()));
+            }
+        });
+    }
+}

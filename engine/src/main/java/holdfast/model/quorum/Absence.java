@@ -1,0 +1,123 @@
+package holdfast.model.quorum;
+
+import holdfast.model.proxmox.Quorum;
+import holdfast.remote.probe.Reading;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A configured member whose vote is missing, with an explanation and the next command to run.
+ *
+ * @param name the member
+ * @param kind what is known about it
+ */
+record Absence(String name, Kind kind) {
+
+    enum Kind {
+        /** The member responded, and corosync is not running on it. */
+        STOPPED,
+        /** The member responded, and its corosync sees no member of this partition. */
+        ISOLATED,
+        /** The member responded, but its corosync could not be queried. */
+        COROSYNC_UNRESPONSIVE,
+        /** The member is up, but the login failed. */
+        LOGIN_FAILED,
+        /** The member did not respond: it is down or disconnected. */
+        UNREACHABLE,
+        NOT_QUERIED
+    }
+
+    /** Returns the members outside a member's partition, except those that are to be taken down anyway. */
+    static List<Absence> of(ClusterState cluster, ClusterState.RespondingMember from, Set<Integer> without) {
+        List<Absence> absences = new ArrayList<>();
+        cluster.names().forEach((id, name) -> {
+            if (!from.sees().contains(id) && !without.contains(id)) {
+                absences.add(
+                        new Absence(name, cluster.queried(id).map(Absence::kind).orElse(Kind.NOT_QUERIED)));
+            }
+        });
+        return absences;
+    }
+
+    private static Kind kind(ClusterState.MemberView view) {
+        return switch (view.state()) {
+            case Reading.Unknown<MemberState> unknown ->
+                view.failure() == ClusterState.QueryFailure.UNREACHABLE ? Kind.UNREACHABLE : Kind.LOGIN_FAILED;
+            case Reading.Known<MemberState>(var state) ->
+                state.count().isKnown()
+                        ? Kind.ISOLATED
+                        : Quorum.stopped(state.count()) ? Kind.STOPPED : Kind.COROSYNC_UNRESPONSIVE;
+        };
+    }
+
+    private static Map<Kind, List<String>> byKind(List<Absence> absences) {
+        return absences.stream()
+                .collect(Collectors.groupingBy(
+                        Absence::kind,
+                        () -> new EnumMap<>(Kind.class),
+                        Collectors.mapping(Absence::name, Collectors.toList())));
+    }
+
+    /** Describes the absent members, as the end of a sentence; empty if none are missing. */
+    static Optional<String> describe(List<Absence> absences) {
+        List<String> describe = new ArrayList<>();
+        byKind(absences).forEach((kind, members) -> {
+            String names = String.join(", ", members);
+            boolean one = members.size() == 1;
+            describe.add(
+                    switch (kind) {
+                        case STOPPED -> "corosync is stopped on " + names;
+                        case ISOLATED ->
+                            names
+                                    + (one
+                                            ? " is up but isolated: its guests may still be running"
+                                            : " are up but isolated: their guests may still be running");
+                        case COROSYNC_UNRESPONSIVE ->
+                            names + (one ? " is up" : " are up") + ", but corosync is not responding there";
+                        case LOGIN_FAILED -> names + (one ? " is up" : " are up") + ", but could not be queried";
+                        case UNREACHABLE -> names + (one ? " is" : " are") + " offline and did not respond";
+                        case NOT_QUERIED -> names + (one ? " is" : " are") + " missing";
+                    });
+        });
+        return describe.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", describe));
+    }
+
+    /**
+     * Returns the steps that bring the members back.
+     *
+     * @param quorate whether the cluster has quorum, without which {@code pvecm delnode} fails
+     */
+    static List<String> remedies(List<Absence> absences, boolean quorate) {
+        List<String> remedies = new ArrayList<>();
+        byKind(absences).forEach((kind, members) -> {
+            String names = String.join(", ", members);
+            remedies.add(
+                    switch (kind) {
+                        case STOPPED -> "on %s: systemctl start corosync".formatted(names);
+                        case ISOLATED ->
+                            "repair the cluster network; to see which links are down, run on %s: corosync-cfgtool -s"
+                                    .formatted(names);
+                        case COROSYNC_UNRESPONSIVE -> "on %s: systemctl status corosync".formatted(names);
+                        case LOGIN_FAILED ->
+                            "see the error shown for each member; on the console of %s: systemctl status corosync pve-cluster"
+                                    .formatted(names);
+                        case UNREACHABLE, NOT_QUERIED ->
+                            "if this is a reboot, wait for %s (--wait 15m); otherwise check power, network and console"
+                                    .formatted(names);
+                    });
+            if (kind == Kind.UNREACHABLE || kind == Kind.NOT_QUERIED) {
+                remedies.add(
+                        quorate
+                                ? "if a member is permanently gone, remove it by running this on another member: pvecm delnode "
+                                        + (members.size() == 1 ? names : "NAME")
+                                : "members cannot be removed without quorum; if they will never return, see docs/recovery.md");
+            }
+        });
+        return remedies;
+    }
+}

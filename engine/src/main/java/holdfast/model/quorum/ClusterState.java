@@ -1,0 +1,661 @@
+package holdfast.model.quorum;
+
+import holdfast.base.text.Plural;
+import holdfast.model.proxmox.ClusterFiles;
+import holdfast.model.proxmox.CorosyncConf;
+import holdfast.model.proxmox.Guest;
+import holdfast.model.proxmox.HighAvailability;
+import holdfast.model.proxmox.Links;
+import holdfast.model.proxmox.Membership;
+import holdfast.model.proxmox.Quorum;
+import holdfast.model.proxmox.RunningCorosync;
+import holdfast.model.proxmox.SystemState;
+import holdfast.remote.probe.Reading;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** A cluster as seen by all of its queried members. Frequently used values are computed once. */
+public final class ClusterState {
+
+    private final List<MemberView> queried;
+    private final List<Former> former;
+    private final List<RespondingMember> responding;
+    private final Map<Integer, String> names;
+    private final Map<String, Set<String>> addresses;
+
+    /**
+     * One queried member.
+     *
+     * @param node its inventory name
+     * @param name its name in the cluster; empty if neither its response nor its address identifies it
+     * @param state its response, or why there is none
+     * @param failure how the query failed
+     * @param aliases other inventory names of the same machine
+     */
+    public record MemberView(
+            String node,
+            Optional<String> name,
+            Reading<MemberState> state,
+            QueryFailure failure,
+            List<String> aliases) {
+
+        public MemberView {
+            aliases = List.copyOf(aliases);
+        }
+
+        /** Creates a view of a member that is identified by its response. */
+        public MemberView(String node, Reading<MemberState> state) {
+            this(node, state.toOptional().map(MemberState::name), state, QueryFailure.UNREACHABLE, List.of());
+        }
+
+        /** Returns a copy with these aliases. */
+        public MemberView withAliases(List<String> others) {
+            return new MemberView(node, name, state, failure, others);
+        }
+
+        /** Whether this is the member's inventory name or an alias. */
+        public boolean isCalled(String wanted) {
+            return node.equals(wanted) || aliases.contains(wanted);
+        }
+    }
+
+    /** How the query of a member failed. */
+    public enum QueryFailure {
+        /** The host did not respond. */
+        UNREACHABLE,
+        /** The host is up, but rejected the login or returned nothing. */
+        LOGIN_FAILED,
+        /**
+         * sshd accepted the connection, but the login hung. On Proxmox VE this happens to root when {@code /etc/pve},
+         * which contains root's authorized_keys, hangs.
+         */
+        LOGIN_HANGS
+    }
+
+    /**
+     * A node that considers itself a member but that the others do not list: it was removed with {@code pvecm delnode}
+     * and is still running.
+     *
+     * @param node its inventory name
+     * @param name its own name
+     * @param version the version of the corosync.conf that does not list it
+     */
+    public record Former(String node, String name, long version) {
+
+        /** Describes the problem and what to do about it. */
+        public String describe() {
+            return "%s is not a member of this cluster: the cluster's corosync.conf (version %d) does not list it. The node was removed but is still running: shut it down, reinstall it, or remove it from the inventory"
+                    .formatted(node, version);
+        }
+    }
+
+    /** A member whose corosync reported a vote count. */
+    public record RespondingMember(String node, MemberState state, Quorum count) {
+
+        /** The node ids that it sees in its partition. */
+        public Set<Integer> sees() {
+            Set<Integer> ids = new TreeSet<>();
+            count.members().stream().map(Quorum.Voter::id).filter(id -> id != 0).forEach(ids::add);
+            return ids;
+        }
+
+        /** Returns the member's running configuration, or its file if that is unknown. */
+        public Optional<CorosyncConf> conf() {
+            return state.settings() instanceof Reading.Known<RunningCorosync.Settings>(var settings)
+                    ? Optional.of(settings.conf())
+                    : state.membership().corosync();
+        }
+
+        /** Returns the votes in the member's configuration. */
+        public OptionalInt configured() {
+            return conf().map(conf -> OptionalInt.of(conf.votes())).orElseGet(OptionalInt::empty);
+        }
+
+        /**
+         * Returns the fewest votes that corosync expects unless they were lowered manually. Excludes the QDevice: after
+         * a start, corosync expects only the members' votes until more are present at once (votequorum_readconfig,
+         * recalculate_quorum).
+         */
+        private OptionalInt leastExpected() {
+            return conf().map(conf -> OptionalInt.of(conf.expectedVotes()
+                            .orElse(conf.nodes().stream()
+                                    .mapToInt(CorosyncConf.ConfNode::votes)
+                                    .sum())))
+                    .orElseGet(OptionalInt::empty);
+        }
+
+        /** The names of the configured members that it does not see. */
+        public List<String> absent() {
+            return conf().stream()
+                    .flatMap(conf -> conf.nodes().stream())
+                    .filter(node -> !sees().contains(node.id()))
+                    .map(CorosyncConf.ConfNode::name)
+                    .toList();
+        }
+
+        /**
+         * Whether a QDevice with votes is configured but this member does not receive them; each member counts
+         * separately.
+         */
+        public boolean lacksDevice() {
+            return conf().flatMap(CorosyncConf::device)
+                            .filter(device -> device.votes() > 0)
+                            .isPresent()
+                    && count.members().stream().noneMatch(row -> row.id() == 0 && row.votes() > 0);
+        }
+
+        /** Returns the configured votes, or the expected votes if that is more. */
+        public int wanted() {
+            return Math.max(configured().orElse(0), count.expected());
+        }
+    }
+
+    /** A member that reported no quorum state, and why. */
+    public record UnresponsiveMember(String node, String why) {}
+
+    /** Members that see the same membership. */
+    public record Partition(String ringId, Set<Integer> ids, List<RespondingMember> members) {
+        public Partition {
+            members = List.copyOf(members);
+        }
+    }
+
+    /**
+     * Which corosync.conf a member has.
+     *
+     * @param node the member
+     * @param running what its corosync runs with
+     * @param local {@code /etc/corosync/corosync.conf}, which corosync would start with; empty when it does not exist
+     * @param shared {@code /etc/pve/corosync.conf}; empty when it does not exist
+     */
+    public record ConfigView(
+            String node,
+            Reading<CorosyncConf> running,
+            Reading<Optional<Copy>> local,
+            Reading<Optional<Copy>> shared) {}
+
+    /** A parsed file and its text. */
+    public record Copy(CorosyncConf conf, String text) {
+
+        private boolean sameAs(Copy other) {
+            return text.strip().equals(other.text.strip());
+        }
+    }
+
+    /**
+     * A connection between two members that is down on one link.
+     *
+     * @param from the member that reports it
+     * @param to the member that it cannot reach
+     * @param link 0 to 7
+     */
+    public record DeadLink(String from, String to, int link) {
+
+        /** Returns both members in sorted order. */
+        public String between() {
+            return from.compareTo(to) < 0 ? from + " and " + to : to + " and " + from;
+        }
+    }
+
+    /**
+     * Creates the cluster state.
+     *
+     * @param queried the queried members in inventory order, including unreachable ones
+     */
+    public ClusterState(List<MemberView> queried) {
+        this.former = List.copyOf(FormerMembers.among(queried));
+        this.queried = queried.stream()
+                .filter(view -> former.stream().noneMatch(gone -> gone.node().equals(view.node())))
+                .toList();
+        this.responding = List.copyOf(responding(this.queried));
+        List<MemberState> states = states().toList();
+        this.names = Collections.unmodifiableMap(names(states));
+        this.addresses = Collections.unmodifiableMap(addresses(states));
+    }
+
+    /** Returns the queried members in inventory order, including unreachable ones. */
+    public List<MemberView> queried() {
+        return queried;
+    }
+
+    /** Returns the nodes that were removed from the cluster but still run; their responses are ignored. */
+    public List<Former> former() {
+        return former;
+    }
+
+    /** Returns the members whose corosync reported a vote count. */
+    public List<RespondingMember> responding() {
+        return responding;
+    }
+
+    static List<RespondingMember> responding(List<MemberView> queried) {
+        List<RespondingMember> responding = new ArrayList<>();
+        for (MemberView view : queried) {
+            if (view.state() instanceof Reading.Known<MemberState>(var state)
+                    && state.count() instanceof Reading.Known<Quorum>(var count)) {
+                responding.add(new RespondingMember(view.node(), state, count));
+            }
+        }
+        return responding;
+    }
+
+    /** Returns the queried members that reported no vote count. */
+    public List<UnresponsiveMember> unresponsive() {
+        List<UnresponsiveMember> unresponsive = new ArrayList<>();
+        for (MemberView view : queried) {
+            switch (view.state()) {
+                case Reading.Unknown<MemberState>(var why) ->
+                    unresponsive.add(new UnresponsiveMember(view.node(), why));
+                case Reading.Known<MemberState>(var state) -> {
+                    if (state.count() instanceof Reading.Unknown<Quorum>(var why)) {
+                        unresponsive.add(new UnresponsiveMember(view.node(), why));
+                    }
+                }
+            }
+        }
+        return unresponsive;
+    }
+
+    /** Returns the member that represents the cluster, preferring quorate members and then larger partitions. */
+    public Optional<RespondingMember> referenceMember() {
+        return referenceMember(responding);
+    }
+
+    static Optional<RespondingMember> referenceMember(List<RespondingMember> responding) {
+        Comparator<RespondingMember> weight = Comparator.comparingInt(
+                        (RespondingMember responder) -> responder.count().quorate() ? 1 : 0)
+                .thenComparingInt(responder -> responder.count().total())
+                .thenComparingInt(responder -> responder.state().settings().isKnown() ? 1 : 0);
+        // On a tie, use the first.
+        return responding.stream().reduce((best, next) -> weight.compare(next, best) > 0 ? next : best);
+    }
+
+    /**
+     * Returns the votes of the reference member's partition, as counted by the member that needs the most. Members that
+     * rejoined after a manual change may need more than the others until the next membership change.
+     */
+    public Reading<Votes> votes() {
+        return referenceMember()
+                .<Reading<RespondingMember>>map(Reading::known)
+                .orElseGet(() -> Reading.unknown("no member reported a corosync vote count"))
+                .then(responder -> {
+                    List<Quorum> counts = responding().stream()
+                            .map(RespondingMember::count)
+                            .filter(count -> count.quorate()
+                                            == responder.count().quorate()
+                                    && count.ringId().equals(responder.count().ringId()))
+                            .toList();
+                    int needed = counts.stream().mapToInt(Quorum::needed).max().orElse(0);
+                    int expected =
+                            counts.stream().mapToInt(Quorum::expected).max().orElse(0);
+                    boolean agreed =
+                            counts.stream().allMatch(count -> count.needed() == needed && count.expected() == expected);
+                    return responder.state().votes().map(votes -> agreed ? votes : votes.disputed(expected, needed));
+                });
+    }
+
+    /** Returns the partitions among the responding members; a healthy cluster has one. */
+    public List<Partition> partitions() {
+        Map<String, List<RespondingMember>> byMembership = new LinkedHashMap<>();
+        for (RespondingMember responder : responding()) {
+            byMembership
+                    .computeIfAbsent(responder.count().ringId() + " " + responder.sees(), key -> new ArrayList<>())
+                    .add(responder);
+        }
+        return byMembership.values().stream()
+                .map(responding -> new Partition(
+                        responding.get(0).count().ringId(), responding.get(0).sees(), responding))
+                .toList();
+    }
+
+    /** Describes what the members of a partition see. */
+    public String describe(Partition partition) {
+        return "%s %s %s (ring %s)"
+                .formatted(
+                        partition.members().stream().map(RespondingMember::node).collect(Collectors.joining(", ")),
+                        Plural.of(partition.members().size(), "sees", "see"),
+                        partition.ids().stream()
+                                .map(id -> names.getOrDefault(id, "node " + id))
+                                .collect(Collectors.joining(", ")),
+                        partition.ringId());
+    }
+
+    /** Returns the members whose expected votes were lowered manually. */
+    public List<RespondingMember> lowered() {
+        return responding().stream()
+                .filter(responder -> responder.leastExpected().isPresent()
+                        && responder.count().expected()
+                                < responder.leastExpected().getAsInt())
+                // last_man_standing and allow_downscale lower and raise the expected votes automatically.
+                .filter(responder -> !responder.count().flags().contains("LastManStanding")
+                        && !responder.count().flags().contains("AllowDownscale"))
+                .toList();
+    }
+
+    /** Returns the name of every configured member by ID, according to the responding members. */
+    public Map<Integer, String> names() {
+        return names;
+    }
+
+    private static Map<Integer, String> names(List<MemberState> states) {
+        Map<Integer, String> names = new LinkedHashMap<>();
+        states.forEach(state -> {
+            state.settings()
+                    .ifKnown(settings ->
+                            settings.conf().nodes().forEach(node -> names.putIfAbsent(node.id(), node.name())));
+            state.membership()
+                    .corosync()
+                    .ifPresent(conf -> conf.nodes().forEach(node -> names.putIfAbsent(node.id(), node.name())));
+        });
+        return names;
+    }
+
+    /** The addresses of every configured member, by its name in lower case. */
+    public Map<String, Set<String>> addresses() {
+        return addresses;
+    }
+
+    private static Map<String, Set<String>> addresses(List<MemberState> states) {
+        Map<String, Set<String>> addresses = new LinkedHashMap<>();
+        states.forEach(state -> {
+            state.membership()
+                    .corosync()
+                    .ifPresent(conf -> conf.nodes()
+                            .forEach(node -> addresses
+                                    .computeIfAbsent(node.name().toLowerCase(Locale.ROOT), key -> new LinkedHashSet<>())
+                                    .addAll(node.addresses())));
+            if (state.membership().members() instanceof Reading.Known<Membership.Members>(var members)) {
+                members.nodes()
+                        .forEach((name, node) -> addresses
+                                .computeIfAbsent(name.toLowerCase(Locale.ROOT), key -> new LinkedHashSet<>())
+                                .addAll(node.ip().stream().toList()));
+            }
+        });
+        return addresses;
+    }
+
+    /** Returns the member with this ID, if it was queried. */
+    public Optional<MemberView> queried(int id) {
+        String name = names().getOrDefault(id, "");
+        return queried.stream()
+                .filter(view -> view.name().orElse(view.node()).equalsIgnoreCase(name))
+                .findFirst();
+    }
+
+    /**
+     * Returns the ID of the member with this node name, inventory name (with or without a domain) or address. The
+     * inventory name takes precedence.
+     */
+    public OptionalInt idOf(String name) {
+        String own = queried.stream()
+                .filter(view -> view.isCalled(name))
+                .flatMap(view -> view.name().stream())
+                .findFirst()
+                .orElse(name);
+        Map<Integer, String> names = names();
+        OptionalInt byName = only(names, member -> member.equalsIgnoreCase(own));
+        if (byName.isPresent() || (!own.contains(".") && !own.contains(":"))) {
+            return byName;
+        }
+        Map<String, Set<String>> addresses = addresses();
+        OptionalInt byAddress = only(
+                names,
+                member -> addresses
+                        .getOrDefault(member.toLowerCase(Locale.ROOT), Set.of())
+                        .contains(own));
+        // The first octet of an address is not a name.
+        return byAddress.isPresent() || own.matches("[0-9.]+")
+                ? byAddress
+                : only(names, member -> member.equalsIgnoreCase(own.replaceFirst("\\..*", "")));
+    }
+
+    private static OptionalInt only(Map<Integer, String> names, java.util.function.Predicate<String> wanted) {
+        int[] ids = names.entrySet().stream()
+                .filter(entry -> wanted.test(entry.getValue()))
+                .mapToInt(Map.Entry::getKey)
+                .toArray();
+        return ids.length == 1 ? OptionalInt.of(ids[0]) : OptionalInt.empty();
+    }
+
+    /** Returns the corosync.conf of each responding member. */
+    public List<ConfigView> configs() {
+        List<ConfigView> views = new ArrayList<>();
+        for (MemberView view : queried) {
+            if (view.state() instanceof Reading.Known<MemberState>(var state)) {
+                views.add(new ConfigView(
+                        view.node(),
+                        state.settings().map(settings -> settings.conf()),
+                        Reading.known(state.membership()
+                                .corosync()
+                                .flatMap(conf ->
+                                        state.membership().corosyncText().map(text -> new Copy(conf, text)))),
+                        state.files().then(ClusterFiles::corosyncConf).then(ClusterState::copy)));
+            }
+        }
+        return views;
+    }
+
+    private static Reading<Optional<Copy>> copy(Optional<String> text) {
+        try {
+            return Reading.known(text.map(known -> new Copy(CorosyncConf.parse(known), known)));
+        } catch (IllegalArgumentException e) {
+            return new Reading.Unknown<>("/etc/pve/corosync.conf: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Describes each difference between the members' running or stored configurations. Empty if all readable ones
+     * agree.
+     *
+     * @param without the IDs of members to ignore
+     */
+    public List<String> divergences(Set<Integer> without) {
+        List<ConfigView> views = configs().stream()
+                .filter(view -> idOf(view.node()).stream().noneMatch(without::contains))
+                .toList();
+        List<String> sentences = new ArrayList<>();
+        Map<Long, List<String>> running = new TreeMap<>();
+        views.forEach(view -> {
+            view.running()
+                    .ifKnown(conf -> running.computeIfAbsent(conf.configVersion(), version -> new ArrayList<>())
+                            .add(view.node()));
+        });
+        if (running.size() > 1) {
+            sentences.add("members are running different corosync configuration versions: "
+                    + running.entrySet().stream()
+                            .map(entry -> "%s with %d".formatted(String.join(", ", entry.getValue()), entry.getKey()))
+                            .collect(Collectors.joining("; ")));
+        }
+        views.forEach(view -> divergence(view).ifPresent(why -> sentences.add(view.node() + ": " + why)));
+        Map<String, List<String>> texts = new LinkedHashMap<>();
+        views.forEach(view -> {
+            view.local()
+                    .ifKnown(local -> local.ifPresent(
+                            copy -> texts.computeIfAbsent(copy.text().strip(), text -> new ArrayList<>())
+                                    .add(view.node())));
+        });
+        // Report this only if no earlier message explains it.
+        if (sentences.isEmpty() && texts.size() > 1) {
+            sentences.add("/etc/corosync/corosync.conf differs between members: "
+                    + texts.values().stream()
+                            .map(nodes -> String.join(", ", nodes))
+                            .collect(Collectors.joining(" vs. ")));
+        }
+        return sentences;
+    }
+
+    private static Optional<String> divergence(ConfigView view) {
+        Optional<CorosyncConf> running = value(view.running());
+        Optional<Optional<Copy>> read = value(view.local());
+        Optional<Optional<Copy>> sharedRead = value(view.shared());
+        if (read.isEmpty()) {
+            return Optional.empty();
+        }
+        if (read.get().isEmpty()) {
+            return running.map(conf ->
+                    "corosync is running configuration version %d, but /etc/corosync/corosync.conf does not exist: corosync would fail to restart"
+                            .formatted(conf.configVersion()));
+        }
+        Copy local = read.get().get();
+        if (running.isPresent() && running.get().configVersion() != local.conf().configVersion()) {
+            return Optional.of(
+                    "corosync is running configuration version %d, but /etc/corosync/corosync.conf is version %d: a restart would load a different configuration"
+                            .formatted(
+                                    running.get().configVersion(), local.conf().configVersion()));
+        }
+        if (running.isPresent() && !running.get().equals(local.conf())) {
+            return Optional.of(
+                    "/etc/corosync/corosync.conf differs from the running configuration, although both are version %d: it was edited without incrementing the version, or has settings that require a restart"
+                            .formatted(local.conf().configVersion()));
+        }
+        if (sharedRead.isPresent() && sharedRead.get().isEmpty()) {
+            return Optional.of("/etc/pve/corosync.conf does not exist");
+        }
+        return sharedRead
+                .flatMap(shared -> shared)
+                .filter(shared -> !shared.sameAs(local))
+                .map(shared ->
+                        "/etc/corosync/corosync.conf (version %d) differs from /etc/pve/corosync.conf (version %d): a restart would load a different configuration"
+                                .formatted(
+                                        local.conf().configVersion(),
+                                        shared.conf().configVersion()));
+    }
+
+    private static <T> Optional<T> value(Reading<T> reading) {
+        return reading.toOptional();
+    }
+
+    /**
+     * Returns how many more votes can be lost, by the most conservative count among the members with the same quorum
+     * state as this one.
+     *
+     * @param without the IDs of members to ignore
+     */
+    public int margin(RespondingMember responder, Set<Integer> without) {
+        return responding().stream()
+                .filter(other -> other.count().quorate() == responder.count().quorate()
+                        && idOf(other.node()).stream().noneMatch(without::contains))
+                .mapToInt(other -> other.count().margin())
+                .min()
+                .orElse(responder.count().margin());
+    }
+
+    /** The members whose corosync counts fewer votes than are configured, or than it expects. */
+    public List<RespondingMember> incomplete() {
+        return responding().stream()
+                .filter(responder -> responder.count().total() < responder.wanted())
+                .toList();
+    }
+
+    /**
+     * Whether every member that corosync counts as present has responded, so that there is no need to wait for the
+     * others.
+     */
+    public boolean responded() {
+        Set<Integer> respondingIds = new TreeSet<>();
+        Set<Integer> seen = new TreeSet<>();
+        for (RespondingMember responder : responding) {
+            idOf(responder.node()).ifPresent(respondingIds::add);
+            seen.addAll(responder.sees());
+        }
+        return !respondingIds.isEmpty() && respondingIds.containsAll(seen);
+    }
+
+    /** Returns the configured members that no responding member sees: they are down or in a separate partition. */
+    public List<String> unseen() {
+        Set<Integer> seen = new TreeSet<>();
+        responding().forEach(responder -> seen.addAll(responder.sees()));
+        return names().entrySet().stream()
+                .filter(entry -> !seen.contains(entry.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    /** The members that still vote, or vote again, while they are shutting down or booting, by id. */
+    public Map<Integer, SystemState> inTransition() {
+        Map<Integer, SystemState> states = new TreeMap<>();
+        for (int id : referenceMember().map(RespondingMember::sees).orElse(Set.of())) {
+            queried(id)
+                    .flatMap(view -> value(view.state().then(MemberState::system)))
+                    .filter(state -> state != SystemState.RUNNING)
+                    .ifPresent(state -> states.put(id, state));
+        }
+        return states;
+    }
+
+    /** Returns the members whose links reach none of the other members. */
+    public List<RespondingMember> isolated() {
+        return responding.stream()
+                .filter(responder -> responder
+                        .state()
+                        .corosync()
+                        .then(RunningCorosync::links)
+                        .matches(Links::isolated))
+                .toList();
+    }
+
+    /** Returns the links reported down to members that are up: counted by corosync, or responding to this run. */
+    public List<DeadLink> deadLinks() {
+        Map<Integer, String> names = names();
+        List<DeadLink> dead = new ArrayList<>();
+        Set<Integer> responded = new TreeSet<>();
+        responding.forEach(responder -> idOf(responder.node()).ifPresent(responded::add));
+        for (RespondingMember responder : responding()) {
+            if (responder.state().corosync().then(RunningCorosync::links) instanceof Reading.Known<Links>(var links)) {
+                Set<Integer> seen = new TreeSet<>(responder.sees());
+                seen.addAll(responded);
+                for (Links.Link link : links.links()) {
+                    link.peers().keySet().stream()
+                            .filter(id -> !link.reaches(id) && seen.contains(id))
+                            .forEach(id -> dead.add(new DeadLink(
+                                    responder.state().name(), names.getOrDefault(id, "node " + id), link.number())));
+                }
+            }
+        }
+        return dead;
+    }
+
+    /** Returns all guests of the cluster, from the first member that can report them. */
+    public Reading<List<Guest>> guests() {
+        return first(files -> files.guests());
+    }
+
+    /** Returns the HA state, from the first member that can report it. */
+    public Reading<HighAvailability> highAvailability() {
+        return first(files -> files.highAvailability());
+    }
+
+    /** Prefers quorate members: the files of an isolated member are stale. */
+    private <T> Reading<T> first(java.util.function.Function<ClusterFiles, Reading<T>> part) {
+        Reading<T> last = Reading.unknown("no member could be queried");
+        List<MemberState> order = new ArrayList<>();
+        referenceMember().ifPresent(responder -> order.add(responder.state()));
+        responding().stream()
+                .filter(responder -> responder.count().quorate())
+                .forEach(responder -> order.add(responder.state()));
+        states().forEach(order::add);
+        for (MemberState state : order) {
+            last = state.files().then(part);
+            if (last.isKnown()) {
+                return last;
+            }
+        }
+        return last;
+    }
+
+    private java.util.stream.Stream<MemberState> states() {
+        return queried.stream().flatMap(view -> view.state().stream());
+    }
+}

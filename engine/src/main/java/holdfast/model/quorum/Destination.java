@@ -1,0 +1,105 @@
+package holdfast.model.quorum;
+
+import holdfast.model.proxmox.GuestConfig;
+import holdfast.model.proxmox.GuestPlacement;
+import holdfast.model.proxmox.MemberLoad;
+import holdfast.model.proxmox.MigrationFacts;
+import holdfast.model.proxmox.MigrationPrecondition.Disk;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** A member's remaining capacity while guests are placed on it. */
+final class Destination {
+
+    final String name;
+    final Set<String> guests = new HashSet<>();
+    long free;
+
+    private final Set<String> interfaces;
+    private final MigrationFacts facts;
+    private final GuestPlacement placement;
+    private final Optional<Migration> migration;
+    private final Map<String, Long> space = new HashMap<>();
+
+    /** Requires a load of which everything is known. */
+    Destination(String name, MemberLoad load, GuestPlacement placement, Optional<Migration> migration) {
+        this.name = name;
+        this.free = load.memory().orThrow();
+        this.interfaces = load.interfaces();
+        this.facts = load.migration().orThrow();
+        this.placement = placement;
+        this.migration = migration;
+        load.guests().orThrow().forEach(guest -> guests.add(guest.id()));
+        migration.ifPresent(known -> space.putAll(known.storages().getOrDefault(name, Map.of())));
+    }
+
+    void take(GuestConfig guest) {
+        free -= guest.memory();
+        guests.add(guest.id());
+        copied(guest).forEach(disk -> space.merge(disk.storage(), -disk.bytes(), Long::sum));
+    }
+
+    private List<Disk> copied(GuestConfig guest) {
+        return migration.map(known -> known.copied(guest, name, placement)).orElse(List.of());
+    }
+
+    static String image(String storage) {
+        return "the ISO image in " + storage;
+    }
+
+    /**
+     * Returns a requirement of the guest, other than memory and HA's rules, that the member does not meet.
+     *
+     * @param source the facts of the member that runs the guest
+     */
+    Optional<String> lack(GuestConfig guest, MigrationFacts source) {
+        Map<String, Boolean> wants = new LinkedHashMap<>();
+        Map<String, Long> copies = copied(guest).stream()
+                .collect(Collectors.groupingBy(Disk::storage, Collectors.summingLong(Disk::bytes)));
+        boolean mayCopy = migration.filter(Migration::copiesDisks).isPresent();
+        Set<String> storages = new TreeSet<>(guest.storages());
+        storages.addAll(copies.keySet());
+        storages.forEach(storage -> wants.put(
+                storage.startsWith("/") ? storage : "the disks in " + storage,
+                copies.containsKey(storage)
+                        ? mayCopy && placement.followsReplication(name, guest)
+                        : placement.shares(name, storage) || placement.replicates(name, guest, storage)));
+        wants.put(
+                Headroom.REPLICA,
+                storages.stream()
+                        .allMatch(storage -> copies.containsKey(storage) || placement.reaches(name, guest, storage)));
+        guest.images().values().forEach(storage -> wants.put(image(storage), placement.shares(name, storage)));
+        new TreeSet<>(guest.bridges())
+                .forEach(bridge -> wants.put("the bridge " + bridge, interfaces.contains(bridge)));
+        new TreeSet<>(guest.devices()).forEach(device -> wants.put("the device " + device, false));
+        new TreeSet<>(guest.mappings())
+                .forEach(mapping -> wants.put("the mapping " + mapping, placement.hasMapping(name, mapping)));
+        wants.put("the same CPU (cpu: host)", !source.needsOtherCpu(guest.id(), facts));
+        source.missingMounts(guest.id(), facts).forEach(path -> wants.put("the mount " + path, false));
+        migration.ifPresent(known -> {
+            storages.addAll(guest.images().values());
+            storages.forEach(storage -> wants.put("the active storage " + storage, space.containsKey(storage)));
+            copied(guest)
+                    .forEach(disk -> wants.put(
+                            "a replica of %s, which has a snapshot or is a linked clone".formatted(disk.volume()),
+                            disk.copyable()));
+            copies.forEach((storage, bytes) -> wants.put(
+                    "space in %s, of which 20 %% must stay free".formatted(storage),
+                    bytes <= space.getOrDefault(storage, 0L)));
+            known.precondition(guest)
+                    .map(precondition -> precondition.lacking().get(name))
+                    .ifPresent(lack -> wants.put(lack, false));
+        });
+        return wants.entrySet().stream()
+                .filter(want -> !want.getValue())
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+}

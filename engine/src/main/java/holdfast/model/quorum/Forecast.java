@@ -1,0 +1,12 @@
+package holdfast.model.quorum;
+
+/**
+ * The quorum state after a loss.
+ *
+ * @param quorate whether all remaining members keep quorum
+ * @param votes the votes that are certain to remain
+ * @param needed the votes that would then be required
+ * @param because the calculation, in one sentence
+ * @param oneByOne whether quorum would survive losing the members one at a time, although not all at once
+ */
+public record Forecast(boolean quorate, int votes, int needed, String because, boolean oneByOne) {}

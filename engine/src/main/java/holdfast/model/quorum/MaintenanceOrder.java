@@ -1,0 +1,80 @@
+package holdfast.model.quorum;
+
+import holdfast.model.proxmox.Guest;
+import holdfast.model.proxmox.HighAvailability;
+import holdfast.remote.probe.Reading;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * An order for taking down all members one at a time: the least loaded first, the HA master last.
+ *
+ * @param steps one per configured member, in that order
+ */
+public record MaintenanceOrder(List<Step> steps) {
+
+    /**
+     * One member's turn.
+     *
+     * @param name the member
+     * @param present whether it is present now; an absent member need not be taken down
+     * @param forecast the quorum state while it is down
+     * @param guests how many guests must migrate or wait; empty if unknown
+     * @param services its HA resources; empty if unknown
+     * @param master whether it is the HA master
+     */
+    public record Step(
+            String name,
+            boolean present,
+            Forecast forecast,
+            Optional<Integer> guests,
+            Optional<List<HighAvailability.Service>> services,
+            boolean master) {
+
+        /** Whether quorum survives it. */
+        public boolean possible() {
+            return !present || forecast.quorate();
+        }
+    }
+
+    public MaintenanceOrder {
+        steps = List.copyOf(steps);
+    }
+
+    /** Whether every member can be taken down. */
+    public boolean possible() {
+        return steps.stream().allMatch(Step::possible);
+    }
+
+    /** Returns the order for a cluster; unknown if its votes are unknown. */
+    public static Reading<MaintenanceOrder> of(ClusterState cluster) {
+        return cluster.votes().map(votes -> of(votes, cluster.guests(), cluster.highAvailability()));
+    }
+
+    static MaintenanceOrder of(Votes votes, Reading<List<Guest>> guests, Reading<HighAvailability> haState) {
+        Optional<HighAvailability> ha = haState.toOptional();
+        List<Step> steps = new ArrayList<>();
+        for (Votes.Voter voter : votes.voters()) {
+            steps.add(new Step(
+                    voter.name(),
+                    voter.present(),
+                    votes.forOthers(Set.of(voter.id())),
+                    guests.toOptional().map(all -> (int) all.stream()
+                            .filter(guest -> guest.node().equals(voter.name()))
+                            .count()),
+                    ha.map(services -> services.on(voter.name())),
+                    ha.flatMap(HighAvailability::master)
+                            .filter(voter.name()::equals)
+                            .isPresent()));
+        }
+        // Members that cannot be taken down come last, so that the earlier steps can still be done.
+        steps.sort(Comparator.comparingInt((Step step) -> step.possible() ? 0 : 1)
+                .thenComparingInt(step -> step.master() ? 1 : 0)
+                .thenComparingInt(step -> step.services().map(List::size).orElse(0))
+                .thenComparingInt(step -> step.guests().orElse(0)));
+        return new MaintenanceOrder(steps);
+    }
+}

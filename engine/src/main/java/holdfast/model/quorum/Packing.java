@@ -1,0 +1,171 @@
+package holdfast.model.quorum;
+
+import holdfast.model.proxmox.GuestConfig;
+import holdfast.model.proxmox.GuestPlacement;
+import holdfast.model.proxmox.MigrationFacts;
+import holdfast.model.proxmox.MigrationPrecondition;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** One attempt to place guests on the remaining members, HA's guests first, and then the largest. */
+final class Packing {
+
+    static final String MEMORY = "memory";
+    private static final String RULES = "a placement that the HA rules allow";
+
+    final Map<String, String> targets = new TreeMap<>();
+
+    /** What the members lack for each guest that was not placed. For a migration, it is a complete statement. */
+    final Map<String, String> stranded = new LinkedHashMap<>();
+
+    private final GuestPlacement placement;
+    private final List<Destination> members;
+    private final Comparator<Destination> preference;
+    private final Optional<Migration> migration;
+    private final Map<String, OlderScheduler> older = new TreeMap<>();
+
+    /** A member's load if HA counts only its own guests, as pve-ha-manager did before 5.1.2. */
+    private static final class OlderScheduler {
+        long guests;
+        long free;
+
+        OlderScheduler(long guests, long free) {
+            this.guests = guests;
+            this.free = free;
+        }
+    }
+
+    Packing(
+            GuestPlacement placement,
+            List<Destination> members,
+            Comparator<Destination> preference,
+            Optional<Migration> migration) {
+        this.placement = placement;
+        this.members = members;
+        this.preference = preference;
+        this.migration = migration;
+        members.forEach(member -> older.put(
+                member.name,
+                new OlderScheduler(
+                        member.guests.stream()
+                                .filter(placement.managed()::contains)
+                                .count(),
+                        member.free)));
+    }
+
+    /**
+     * Places the guests.
+     *
+     * @param guests each with the facts of the member that runs it
+     */
+    Packing place(Map<GuestConfig, MigrationFacts> guests) {
+        Comparator<GuestConfig> byId = Comparator.comparing(GuestConfig::id);
+        guests.entrySet().stream()
+                .filter(guest -> isMovedByHa(guest.getKey()))
+                .sorted(Map.Entry.comparingByKey(byId))
+                .forEach(guest -> attempt(guest.getKey(), () -> placeAsHa(guest.getKey(), guest.getValue())));
+        members.forEach(member -> member.free = leastFree(member));
+        guests.entrySet().stream()
+                .filter(guest -> !isMovedByHa(guest.getKey()))
+                .sorted(Map.Entry.comparingByKey(
+                        Comparator.comparingLong(GuestConfig::memory).reversed().thenComparing(byId)))
+                .forEach(guest -> attempt(guest.getKey(), () -> place(guest.getKey(), guest.getValue())));
+        return this;
+    }
+
+    private void attempt(GuestConfig guest, Supplier<Optional<String>> placing) {
+        migration
+                .flatMap(known -> known.precondition(guest))
+                .flatMap(MigrationPrecondition::obstacle)
+                .or(placing)
+                .ifPresent(obstacle -> stranded.put(guest.id(), obstacle));
+    }
+
+    private long leastFree(Destination member) {
+        return Math.min(member.free, older(member).free);
+    }
+
+    private OlderScheduler older(Destination member) {
+        return Objects.requireNonNull(older.get(member.name));
+    }
+
+    private boolean isMovedByHa(GuestConfig guest) {
+        return migration.isPresent() && placement.managed().contains(guest.id());
+    }
+
+    /** Returns the obstacle, if the guest was not placed. */
+    private Optional<String> place(GuestConfig guest, MigrationFacts source) {
+        Map<Destination, String> lacking = new LinkedHashMap<>();
+        members.forEach(member -> member.lack(guest, source)
+                .or(() -> rulesAllow(guest, member) ? Optional.empty() : Optional.of(RULES))
+                .ifPresent(lack -> lacking.put(member, lack)));
+        Optional<Destination> target = members.stream()
+                .filter(member -> !lacking.containsKey(member) && member.free >= guest.memory())
+                .min(preference);
+        if (target.isPresent()) {
+            return put(guest, target.get());
+        }
+        String lack = lacking.size() < members.size()
+                ? MEMORY
+                : lacking.values().stream().distinct().collect(Collectors.joining(" or "));
+        return Optional.of(migration.isPresent() ? "the other members lack " + lack : lack);
+    }
+
+    /**
+     * HA considers only its rules and the members' load (pve-ha-manager, Manager.pm), so every member that it may choose
+     * must be able to take the guest. The guest is then counted where the default scheduler would put it.
+     */
+    private Optional<String> placeAsHa(GuestConfig guest, MigrationFacts source) {
+        int highest = members.stream()
+                .mapToInt(member -> placement.priority(member.name, guest.id()))
+                .max()
+                .orElse(0);
+        List<Destination> candidates = members.stream()
+                .filter(member -> placement.priority(member.name, guest.id()) == highest && rulesAllow(guest, member))
+                .toList();
+        if (candidates.isEmpty()) {
+            return Optional.of("the other members lack " + RULES);
+        }
+        return candidates.stream()
+                .flatMap(member -> member
+                        .lack(guest, source)
+                        .or(() -> leastFree(member) < guest.memory() ? Optional.of(MEMORY) : Optional.empty())
+                        .map(lack -> "%s %s, which lacks %s".formatted(Headroom.HA_CHOICE, member.name, lack))
+                        .stream())
+                .findFirst()
+                .or(() -> {
+                    OlderScheduler chosen = older(
+                            Collections.min(candidates, Comparator.comparingLong(member -> older(member).guests)));
+                    chosen.guests++;
+                    chosen.free -= guest.memory();
+                    return put(
+                            guest,
+                            Collections.min(candidates, Comparator.comparingInt(member -> member.guests.size())));
+                });
+    }
+
+    private Optional<String> put(GuestConfig guest, Destination member) {
+        member.take(guest);
+        targets.put(guest.id(), member.name);
+        return Optional.empty();
+    }
+
+    private boolean rulesAllow(GuestConfig guest, Destination member) {
+        Set<String> together = placement.together(guest.id());
+        return placement.allows(member.name, guest.id())
+                && Collections.disjoint(member.guests, placement.apart(guest.id()))
+                && members.stream()
+                        .allMatch(other -> other.name.equals(member.name)
+                                || together.size() == 1
+                                || Collections.disjoint(other.guests, together));
+    }
+}

@@ -1,0 +1,465 @@
+package holdfast.model.quorum;
+
+import holdfast.base.text.Plural;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The votes of one partition, and how votequorum would handle a loss. Follows corosync 3.1 (exec/votequorum.c,
+ * votequorum(5)) and qnetd (qnetd-algo-ffsplit.c, qnetd-algo-lms.c).
+ *
+ * @param voters every configured member, present or not
+ * @param device the QDevice; empty if none is configured
+ * @param quorate whether corosync reports quorum now
+ * @param expected the votes that corosync expects now
+ * @param needed the votes required for quorum; does not decrease when members are lost
+ * @param rules the votequorum options
+ */
+public record Votes(
+        List<Voter> voters, Optional<Device> device, boolean quorate, int expected, int needed, Rules rules) {
+
+    /**
+     * A configured member.
+     *
+     * @param id the corosync node ID
+     * @param name its name in corosync.conf
+     * @param votes its votes
+     * @param present whether it is in this partition
+     * @param deviceVote whether it counts the QDevice's votes now: registered, alive and voting ({@code A,V})
+     * @param masterWins whether the QDevice alone gives it quorum ({@code MW})
+     */
+    public record Voter(int id, String name, int votes, boolean present, boolean deviceVote, boolean masterWins) {}
+
+    /**
+     * The QDevice.
+     *
+     * @param votes its votes, in addition to the members'
+     */
+    public record Device(int votes, Algorithm algorithm) {}
+
+    /** How qnetd decides which partition gets the QDevice's votes. */
+    public enum Algorithm {
+        /** One vote, for the larger partition or one of two halves. */
+        FFSPLIT,
+        /** One vote fewer than there are members, for the last member that qnetd sees. */
+        LMS,
+        /** An unknown algorithm; its votes are not relied on. */
+        OTHER;
+
+        /** Parses the value of {@code quorum.device.net.algorithm}. */
+        public static Algorithm of(String text) {
+            return switch (text) {
+                case "ffsplit" -> FFSPLIT;
+                case "lms" -> LMS;
+                default -> OTHER;
+            };
+        }
+    }
+
+    /** Which half keeps quorum after an even split ({@code auto_tie_breaker_node}). */
+    public sealed interface TieBreaker {
+        /** None: half is not enough. */
+        record None() implements TieBreaker {}
+
+        /**
+         * The lowest ID wins.
+         *
+         * @param id the lowest member ID when the partition was last quorate
+         */
+        record Lowest(int id) implements TieBreaker {}
+
+        /**
+         * The highest ID wins.
+         *
+         * @param id the highest member ID when the partition was last quorate
+         */
+        record Highest(int id) implements TieBreaker {}
+
+        /**
+         * A listed ID wins.
+         *
+         * @param ids the first of these that was present decides
+         */
+        record Listed(List<Integer> ids) implements TieBreaker {
+            public Listed {
+                ids = List.copyOf(ids);
+            }
+        }
+    }
+
+    /**
+     * The votequorum options.
+     *
+     * @param twoNode one of two members is enough
+     * @param waitForAll after quorum is lost, all members must be seen once
+     * @param lastManStanding the expected votes decrease some time after each loss
+     * @param windowMillis the delay before they decrease
+     * @param tieBreaker which half keeps quorum
+     */
+    public record Rules(
+            boolean twoNode, boolean waitForAll, boolean lastManStanding, int windowMillis, TieBreaker tieBreaker) {
+
+        /** What Proxmox VE configures. */
+        public static final Rules NONE = new Rules(false, false, false, 10_000, new TieBreaker.None());
+    }
+
+    public Votes {
+        voters = List.copyOf(voters);
+    }
+
+    /**
+     * Returns a copy for a partition whose members count differently. Uses the most conservative count, and drops the
+     * rules under which they could disagree about quorum.
+     */
+    Votes disputed(int mostExpected, int mostNeeded) {
+        return new Votes(
+                voters,
+                device,
+                quorate,
+                mostExpected,
+                mostNeeded,
+                new Rules(rules.twoNode(), rules.waitForAll(), false, rules.windowMillis(), new TieBreaker.None()));
+    }
+
+    /** Whether the cluster has a single member and no QDevice. */
+    public boolean single() {
+        return voters.size() == 1 && device.isEmpty();
+    }
+
+    /** Forecasts a loss for the remaining members. Losing the only member affects no other node. */
+    Forecast forOthers(Set<Integer> lost) {
+        return quorate && single()
+                ? new Forecast(true, 0, needed, "this is the only member, so no other node depends on its vote", false)
+                : without(lost);
+    }
+
+    /** The members of this partition. */
+    public List<Voter> present() {
+        return voters.stream().filter(Voter::present).toList();
+    }
+
+    /** The configured members that are not in it. */
+    public List<Voter> absent() {
+        return voters.stream().filter(voter -> !voter.present()).toList();
+    }
+
+    /** Returns the votes present, including the QDevice's if every member counts them. */
+    public int total() {
+        return own(present()) + deviceVotes(present());
+    }
+
+    /** Returns all configured votes, including the QDevice's. */
+    public int configured() {
+        return own(voters) + device.map(Device::votes).orElse(0);
+    }
+
+    /** Returns how many more votes can be lost; negative without quorum. */
+    public int margin() {
+        return total() - needed;
+    }
+
+    /**
+     * A voter whose loss alone would break quorum.
+     *
+     * @param name the member's name, or {@code the QDevice}
+     * @param votes its votes
+     * @param because the vote count after its loss
+     */
+    public record CriticalVoter(String name, int votes, String because) {
+        /** Its name and votes. */
+        public String label() {
+            return "%s (%s)".formatted(name, Plural.count(votes, "vote"));
+        }
+    }
+
+    /** Returns the voters, including the QDevice, whose loss alone would break quorum; empty without quorum. */
+    public List<CriticalVoter> criticalVoters() {
+        List<CriticalVoter> criticalVoters = new ArrayList<>();
+        if (!quorate) {
+            return criticalVoters;
+        }
+        for (Voter voter : present()) {
+            Forecast forecast = without(Set.of(voter.id()));
+            if (!forecast.quorate()) {
+                criticalVoters.add(new CriticalVoter(voter.name(), voter.votes(), forecast.because()));
+            }
+        }
+        int own = own(present());
+        if (total() > own && own < needed) {
+            criticalVoters.add(new CriticalVoter(
+                    "the QDevice",
+                    deviceVotes(),
+                    "%s would remain, %s needed".formatted(votesOf(own, expected), are(needed))));
+        }
+        return criticalVoters;
+    }
+
+    /**
+     * Forecasts the state if these members lost power and network now, all at once. Uncertain votes are not counted.
+     *
+     * @param lost member IDs; absent members have no effect
+     */
+    public Forecast without(Set<Integer> lost) {
+        List<Voter> before = present();
+        List<Voter> left =
+                before.stream().filter(voter -> !lost.contains(voter.id())).toList();
+        if (left.size() == before.size()) {
+            return new Forecast(
+                    quorate,
+                    total(),
+                    needed,
+                    quorate
+                            ? "no votes would be lost: the selected members are already absent"
+                            : "the cluster has already lost quorum",
+                    false);
+        }
+        if (!quorate) {
+            return new Forecast(
+                    false, own(left) + deviceVotes(left), needed, "the cluster has already lost quorum", false);
+        }
+        if (left.isEmpty()) {
+            return new Forecast(false, 0, needed, "no member would remain", false);
+        }
+        Forecast atOnce = after(before, left, expected, needed, rules.tieBreaker());
+        if (atOnce.quorate()) {
+            return recounted(before, left, atOnce);
+        }
+        if (!survivesSequentially(before, left)) {
+            return atOnce;
+        }
+        return new Forecast(
+                false,
+                atOnce.votes(),
+                atOnce.needed(),
+                atOnce.because()
+                        + "; quorum would survive losing them one at a time, more than %s seconds apart (last_man_standing)"
+                                .formatted(seconds(rules.windowMillis())),
+                true);
+    }
+
+    /** After its window, last_man_standing counts members rather than votes, which fails if some have no vote. */
+    private Forecast recounted(List<Voter> before, List<Voter> left, Forecast atOnce) {
+        int own = own(left);
+        if (!rules.lastManStanding() || device.isPresent() || own == left.size() || left.size() < needed) {
+            return atOnce;
+        }
+        TieBreaker tie = own >= needed ? renewed(rules.tieBreaker(), left) : rules.tieBreaker();
+        Forecast later = after(before, left, left.size(), left.size() / 2 + 1, tie);
+        return later.quorate()
+                ? atOnce
+                : new Forecast(
+                        false,
+                        own,
+                        later.needed(),
+                        "%s, but after %s seconds last_man_standing expects one vote from each remaining member, and some members have no vote"
+                                .formatted(atOnce.because(), seconds(rules.windowMillis())),
+                        false);
+    }
+
+    private static String seconds(int millis) {
+        return millis % 1000 == 0 ? Integer.toString(millis / 1000) : Double.toString(millis / 1000.0);
+    }
+
+    /** Decides as {@code are_we_quorate} would on every remaining member. */
+    private Forecast after(List<Voter> before, List<Voter> left, int expecting, int enough, TieBreaker tie) {
+        int needs = rules.twoNode() && left.size() <= 2 ? 1 : enough;
+        boolean devices = deviceVotesFor(left);
+        int own = own(left);
+        int sure = own + (devices && left.stream().allMatch(Voter::deviceVote) ? deviceVotes() : 0);
+        if (sure >= needs) {
+            return new Forecast(
+                    true,
+                    sure,
+                    needs,
+                    "%s would remain, %s needed%s"
+                            .formatted(
+                                    votesOf(sure, expecting),
+                                    are(needs),
+                                    rules.twoNode() && left.size() <= 2
+                                            ? ": two_node allows a single member to keep quorum"
+                                            : sure > own ? ", QDevice included" : ""),
+                    false);
+        }
+        if (own == expecting / 2 && before.size() - left.size() < needs && keepsTheTie(tie, before, left)) {
+            return new Forecast(
+                    true,
+                    own,
+                    needs,
+                    "%s would remain, exactly half, including the tie-breaker node (auto_tie_breaker)"
+                            .formatted(votesOf(own, expecting)),
+                    false);
+        }
+        if (devices && left.stream().allMatch(voter -> voter.deviceVote() && voter.masterWins())) {
+            return new Forecast(
+                    true,
+                    sure,
+                    needs,
+                    "%s would remain, and the QDevice alone provides quorum (master_wins)"
+                            .formatted(votesOf(sure, expecting)),
+                    false);
+        }
+        return new Forecast(
+                false,
+                sure,
+                needs,
+                "%s would remain, %s needed%s".formatted(votesOf(sure, expecting), are(needs), whyNoDevice(left)),
+                false);
+    }
+
+    private static String votesOf(int votes, int expecting) {
+        return "%d of %s".formatted(votes, Plural.count(expecting, "vote"));
+    }
+
+    private static String are(int votes) {
+        return Plural.count(votes, "is", "are");
+    }
+
+    private String whyNoDevice(List<Voter> left) {
+        if (device.isEmpty() || deviceVotes() == 0) {
+            return "";
+        }
+        List<Voter> notCounting =
+                left.stream().filter(voter -> !voter.deviceVote()).toList();
+        if (!notCounting.isEmpty()) {
+            return "; %s %s the QDevice's vote"
+                    .formatted(
+                            notCounting.stream().map(Voter::name).collect(Collectors.joining(", ")),
+                            Plural.of(notCounting.size(), "does not count", "do not count"));
+        }
+        return switch (device.get().algorithm()) {
+            case FFSPLIT ->
+                deviceVotesFor(left)
+                        ? ", QDevice included"
+                        : "; the QDevice votes only for a partition with at least half of the members (ffsplit)";
+            case LMS -> ", QDevice included";
+            case OTHER -> "; the QDevice's vote cannot be predicted and is not counted";
+        };
+    }
+
+    /** Whether quorum survives losing the members one at a time, in any order, with time to settle in between. */
+    private boolean survivesSequentially(List<Voter> before, List<Voter> left) {
+        // LMS is off where a member has more than one vote, and it excludes a QDevice (votequorum.c).
+        if (!rules.lastManStanding()
+                || device.isPresent()
+                || voters.stream().anyMatch(voter -> voter.votes() != 1)
+                || before.size() - left.size() < 2) {
+            return false;
+        }
+        List<Voter> going = new ArrayList<>(before);
+        going.removeAll(left);
+        // All members have equal votes, so the order only affects the tie-breaker. The worst cases are losing the
+        // tie-breaker node first or last, or the lowest ID first.
+        going.sort(Comparator.comparingInt(Voter::id));
+        boolean lowestFirst = survivesInOrder(before, going);
+        going.sort(Comparator.comparingInt(this::rank));
+        return lowestFirst && survivesInOrder(before, going) && survivesInOrder(before, going.reversed());
+    }
+
+    /** Ranks a node by its priority as tie-breaker, lowest first. */
+    private int rank(Voter voter) {
+        return switch (rules.tieBreaker()) {
+            case TieBreaker.Highest highest -> -voter.id();
+            case TieBreaker.Listed(List<Integer> ids) ->
+                ids.contains(voter.id()) ? ids.indexOf(voter.id()) : Integer.MAX_VALUE;
+            case TieBreaker.Lowest lowest -> voter.id();
+            case TieBreaker.None none -> voter.id();
+        };
+    }
+
+    private boolean survivesInOrder(List<Voter> before, List<Voter> going) {
+        List<Voter> now = before;
+        int expecting = expected;
+        int enough = needed;
+        TieBreaker tie = rules.tieBreaker();
+        // Below a majority, the expected votes decrease only if the previously lowest node is present, whatever the
+        // tie-breaker.
+        OptionalInt lowest = tie instanceof TieBreaker.Lowest(int id)
+                ? OptionalInt.of(id)
+                : own(now) >= enough ? lowest(now) : OptionalInt.empty();
+        for (Voter gone : going) {
+            List<Voter> next = new ArrayList<>(now);
+            next.remove(gone);
+            if (!after(now, next, expecting, enough, tie).quorate()) {
+                return false;
+            }
+            boolean majority = next.size() >= enough;
+            boolean lowestIsThere = lowest.isPresent() && has(next, lowest.getAsInt());
+            if (majority || (!(tie instanceof TieBreaker.None) && lowestIsThere)) {
+                expecting = next.size();
+                enough = rules.twoNode() && next.size() <= 2 ? 1 : next.size() / 2 + 1;
+                lowest = lowest(next);
+                tie = renewed(tie, next);
+            }
+            now = next;
+        }
+        return true;
+    }
+
+    /** The lowest and highest IDs are recalculated whenever there are enough votes. */
+    private static TieBreaker renewed(TieBreaker tie, List<Voter> members) {
+        return switch (tie) {
+            case TieBreaker.None none -> none;
+            case TieBreaker.Listed listed -> listed;
+            case TieBreaker.Lowest was -> new TieBreaker.Lowest(lowest(members).orElse(was.id()));
+            case TieBreaker.Highest was ->
+                new TieBreaker.Highest(
+                        members.stream().mapToInt(Voter::id).max().orElse(was.id()));
+        };
+    }
+
+    private static OptionalInt lowest(List<Voter> members) {
+        return members.stream().mapToInt(Voter::id).min();
+    }
+
+    private static boolean keepsTheTie(TieBreaker tie, List<Voter> before, List<Voter> left) {
+        return switch (tie) {
+            case TieBreaker.None none -> false;
+            case TieBreaker.Lowest(int id) -> has(left, id);
+            case TieBreaker.Highest(int id) -> has(left, id);
+            case TieBreaker.Listed(List<Integer> ids) -> {
+                for (int id : ids) {
+                    if (has(left, id)) {
+                        yield true;
+                    }
+                    // This node was just present and may still be running in the other half.
+                    if (has(before, id)) {
+                        yield false;
+                    }
+                }
+                yield false;
+            }
+        };
+    }
+
+    private static boolean has(List<Voter> voters, int id) {
+        return voters.stream().anyMatch(voter -> voter.id() == id);
+    }
+
+    /** Whether qnetd would vote for these members if they were the only ones left. */
+    private boolean deviceVotesFor(List<Voter> left) {
+        return device.isPresent()
+                && switch (device.get().algorithm()) {
+                    // With an even number of members, half is enough, because the other half no longer contacts qnetd.
+                    case FFSPLIT -> 2 * left.size() >= voters.size();
+                    case LMS -> true;
+                    case OTHER -> false;
+                };
+    }
+
+    private int deviceVotes() {
+        return device.map(Device::votes).orElse(0);
+    }
+
+    private int deviceVotes(List<Voter> members) {
+        return !members.isEmpty() && members.stream().allMatch(Voter::deviceVote) ? deviceVotes() : 0;
+    }
+
+    private static int own(List<Voter> members) {
+        return members.stream().mapToInt(Voter::votes).sum();
+    }
+}

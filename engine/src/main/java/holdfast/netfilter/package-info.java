@@ -1,5 +1,0 @@
-/** Computes how the kernel's packet filter handles a connection, from its listed rules. Pure. */
-@NullMarked
-package holdfast.netfilter;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The local machine as a node, using a {@code /bin/sh} process instead of a network connection. */
-@NullMarked
-package holdfast.node.local;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Connections to a machine: over SSH in production, as a local process, or in memory in tests. */
-@NullMarked
-package holdfast.node;
-
-import org.jspecify.annotations.NullMarked;

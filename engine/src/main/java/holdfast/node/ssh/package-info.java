@@ -1,5 +1,0 @@
-/** SSH connections. The only package that uses Apache MINA SSHD. */
-@NullMarked
-package holdfast.node.ssh;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Determines which changes to report, once each, and delivers them to notification channels. */
-@NullMarked
-package holdfast.notify;
-
-import org.jspecify.annotations.NullMarked;

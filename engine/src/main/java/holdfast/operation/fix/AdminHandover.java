@@ -1,0 +1,160 @@
+package holdfast.operation.fix;
+
+import holdfast.audit.result.Finding;
+import holdfast.audit.scan.Scan;
+import holdfast.base.text.Clean;
+import holdfast.inventory.Assignment;
+import holdfast.model.accounts.Accounts;
+import holdfast.operation.fix.InventoryLogins.Variables;
+import holdfast.operation.fix.PlanException.RefusalReason;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.EditException;
+import holdfast.remote.session.Parallel;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * What a fix can rely on for a node's administrator account.
+ *
+ * @param isReady whether the account was verified, or is verified before any other change
+ * @param inventory the switch of the inventory to the account
+ * @param obstacle why the inventory is not switched; empty if it is, or if the run does not log in as root
+ */
+record AdminHandover(boolean isReady, Optional<TargetPlan> inventory, Optional<RefusalReason> obstacle) {
+
+    static final String CHECK = "host.admin-account";
+    static final AdminHandover NONE = new AdminHandover(false, Optional.empty(), Optional.empty());
+
+    /**
+     * Decides for every node.
+     *
+     * @param accounts the plans that create or complete the account
+     */
+    static Map<String, AdminHandover> byNode(
+            Scan.Result scanned, List<TargetPlan> accounts, Logins logins, InventoryLogins editor, int forks)
+            throws InterruptedException {
+        Set<String> planned =
+                accounts.stream().map(plan -> plan.executor().target().name()).collect(Collectors.toSet());
+        Set<String> aliased = scanned.aliases().stream()
+                .flatMap(alias -> Stream.of(alias.name(), alias.of()))
+                .collect(Collectors.toSet());
+        List<Integer> indexes =
+                IntStream.range(0, scanned.nodes().size()).boxed().toList();
+        Map<String, AdminHandover> all = new LinkedHashMap<>();
+        Parallel.map(forks, indexes, index -> {
+                    String name = scanned.nodes().get(index).name();
+                    Optional<Finding> finding = scanned.nodes().get(index).findings().stream()
+                            .filter(one -> one.check().equals(CHECK))
+                            .findFirst();
+                    return Map.entry(
+                            name,
+                            of(
+                                    scanned.seen().get(index),
+                                    finding,
+                                    planned.contains(name),
+                                    aliased.contains(name),
+                                    logins,
+                                    editor));
+                })
+                .forEach(entry -> all.put(entry.getKey(), entry.getValue()));
+        return all;
+    }
+
+    /**
+     * Decides for one node.
+     *
+     * @param finding the result of {@link #CHECK}; empty if that check is not selected
+     * @param isPlanned whether this run creates or completes the account
+     * @param hasAlias whether the inventory has another name for the node, which would still log in as root
+     */
+    private static AdminHandover of(
+            Scan.Seen seen,
+            Optional<Finding> finding,
+            boolean isPlanned,
+            boolean hasAlias,
+            Logins logins,
+            InventoryLogins editor)
+            throws InterruptedException {
+        Assignment node = seen.assignment();
+        String admin = node.policy().host().adminUser().orElse("");
+        if (admin.isEmpty()
+                || node.target().local()
+                || !(seen.source() instanceof Reading.Known<Source>(var source))
+                || source.login().user().equals(admin)) {
+            return NONE;
+        }
+        if (!isPlanned) {
+            // A failed login can get this machine banned, so do not try one that is known to fail.
+            if (finding.filter(one -> one.status() != Finding.Status.PASS).isPresent()
+                    || isMissing(admin, node, source)) {
+                return blocked(
+                        false, "the account %s is not ready".formatted(admin), "fix the check " + CHECK + " first");
+            }
+            Optional<String> problem =
+                    logins.breakGlass(node.target(), admin, source.login().user(), System.nanoTime());
+            if (problem.isPresent()) {
+                return blocked(
+                        false,
+                        "%s cannot log in and become root: %s".formatted(admin, Clean.line(problem.get(), 400)),
+                        "add one of this machine's SSH keys to host.admin_keys, then try again");
+            }
+        }
+        if (!source.login().user().equals("root")) {
+            return new AdminHandover(true, Optional.empty(), Optional.empty());
+        }
+        if (finding.isEmpty()) {
+            return blocked(
+                    true,
+                    "switching the inventory to %s requires the check %s in the same run".formatted(admin, CHECK),
+                    "select the check " + CHECK + " too");
+        }
+        String name = node.target().name();
+        try {
+            if (hasAlias) {
+                throw new EditException("it lists this node under several names");
+            }
+            TargetPlan plan = LoginSwitch.plan(node, editor.read(name), new Variables(admin, "true"), false);
+            return new AdminHandover(true, Optional.of(plan), Optional.empty());
+        } catch (EditException e) {
+            return blocked(
+                    true,
+                    "the inventory cannot be switched to %s: %s".formatted(admin, e.why()),
+                    "after this run, set 'ansible_user: %1$s' and 'ansible_become: true' for %2$s in the inventory, or use the options: -e ansible_user=%1$s -b"
+                            .formatted(admin, name),
+                    "then run the fix again");
+        }
+    }
+
+    private static boolean isMissing(String admin, Assignment node, Source source) {
+        return Accounts.probe(node.policy())
+                .read(source)
+                .then(accounts -> accounts.named(admin))
+                .equals(Reading.known(Optional.empty()));
+    }
+
+    private static AdminHandover blocked(boolean isReady, String why, String... instead) {
+        return new AdminHandover(
+                isReady,
+                Optional.empty(),
+                Optional.of(new RefusalReason(
+                        "root login remains enabled because holdfast uses it and " + why, List.of(instead))));
+    }
+
+    /** Returns the node as the changes after the handover use it. */
+    Assignment applyTo(Assignment node) {
+        return isReady ? verifyingAccount(inventory.map(TargetPlan::executor).orElse(node)) : node;
+    }
+
+    /** Makes the account a break-glass user, whose login every guarded change verifies. */
+    static Assignment verifyingAccount(Assignment node) {
+        return new Assignment(
+                node.target(), node.policy().withBreakGlass(node.policy().loginUsers()));
+    }
+}

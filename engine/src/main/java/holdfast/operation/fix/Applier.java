@@ -1,0 +1,556 @@
+package holdfast.operation.fix;
+
+import holdfast.audit.check.Check;
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.model.policy.Policy;
+import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.Entry.State;
+import holdfast.operation.journal.JournalException;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Applies one target's plan: lock, save, arm, write, validate, activate, verify, confirm. Whatever fails, the node ends
+ * up either unchanged or as planned: its rollback timer ensures this if the controller cannot.
+ */
+final class Applier {
+
+    /** How long the preparation may take before the node rolls back automatically. */
+    private static final Duration PREPARATION = Duration.ofMinutes(3);
+
+    private static final Duration STEP_LIMIT = Attempt.STEP_LIMIT;
+    private static final int OUTPUT_LIMIT = Attempt.OUTPUT_LIMIT;
+
+    /** The timer generations of one run on one node, in order. */
+    private static final String PREPARING = "1";
+
+    static final String CONFIRMING = "2";
+    static final String SETTLING = "3";
+
+    private final Sessions sessions;
+    private final Logins logins;
+    private final Health health;
+    private final ChangeVerifier verifier;
+    private final Clock time;
+    private final RunSettings settings;
+    private final Recorder journal;
+    private final RolloutListener watcher;
+
+    /**
+     * Settings for the entire run.
+     *
+     * @param run the run ID
+     * @param holder the lock holder, written as {@code key=value} lines
+     * @param confirm how long the node waits for confirmation before it rolls back
+     * @param ignoreQuorum the clusters for which the operator disabled the quorum check
+     * @param restartsNothing whether quorum alone is enough
+     */
+    record RunSettings(
+            String run,
+            Map<String, String> holder,
+            Duration confirm,
+            List<String> ignoreQuorum,
+            boolean restartsNothing) {
+        RunSettings {
+            holder = Map.copyOf(holder);
+            ignoreQuorum = List.copyOf(ignoreQuorum);
+        }
+    }
+
+    Applier(Sessions sessions, RunSettings settings, Recorder journal, RolloutListener watcher) {
+        this.sessions = sessions;
+        this.logins = new Logins(sessions);
+        this.health = new Health(sessions, logins);
+        this.verifier = new ChangeVerifier(logins, health, settings.confirm());
+        this.time = sessions.time();
+        this.settings = settings;
+        this.journal = journal;
+        this.watcher = watcher;
+    }
+
+    static Outcome notTouched(TargetPlan plan) {
+        return new Outcome(plan, State.NOT_TOUCHED, "skipped because the run was stopped");
+    }
+
+    /**
+     * Applies the plan. An interrupt triggers a rollback.
+     *
+     * @param isStopped whether no more targets may be started; one that was queued at a jump host has not started yet
+     */
+    Outcome apply(TargetPlan plan, BooleanSupplier isStopped) {
+        if (!plan.changes()) {
+            return new Outcome(plan, State.UNCHANGED, "already up to date");
+        }
+        Attempt attempt = new Attempt(plan, settings.run(), time, journal, watcher);
+        try {
+            return plan.leftBy().isPresent() ? finish(attempt, plan.leftBy().get()) : runAttempt(attempt, isStopped);
+        } finally {
+            watcher.disarmed(plan.target());
+        }
+    }
+
+    /** Runs the rollback script that an interrupted run left on the node, and verifies that it completed. */
+    private Outcome finish(Attempt attempt, String left) {
+        try {
+            attempt.step("roll back interrupted run %s".formatted(left));
+            try (RootSession session = sessions.open(attempt.target)) {
+                // The run may be from an earlier version, whose script does not restart stopped services.
+                session.run(
+                        new NodeScript(left).renewRollback().call("roll_back").text(),
+                        Duration.ofMinutes(6),
+                        OUTPUT_LIMIT);
+                RootSession.ScriptResult status =
+                        session.run(new NodeScript(left).call("status").text(), STEP_LIMIT, OUTPUT_LIMIT);
+                return NodeScript.value(status.output(), "outcome").orElse("").equals("undone")
+                        ? new Outcome(attempt.plan, State.APPLIED, "restored by the rollback script on the node")
+                        : new Outcome(
+                                attempt.plan,
+                                State.UNCONFIRMED,
+                                "the rollback script failed: see %s/%s/restore.log on the node"
+                                        .formatted(NodeScript.BASE, left));
+            }
+        } catch (NodeException e) {
+            return new Outcome(attempt.plan, State.UNCONFIRMED, Clean.line(e.why(), 900));
+        } catch (StepFailedException e) {
+            return new Outcome(attempt.plan, State.REFUSED, e.why());
+        }
+    }
+
+    private Outcome runAttempt(Attempt attempt, BooleanSupplier isStopped) {
+        TargetPlan plan = attempt.plan;
+        String why = null;
+        RootSession session = null;
+        Set<Phase> phases = ConcurrentHashMap.newKeySet();
+        BooleanSupplier stoppedWhileQueued = () -> phases.contains(Phase.WAIT) && isStopped.getAsBoolean();
+        try {
+            attempt.step("log in");
+            session = sessions.open(attempt.target, phases::add);
+            if (stoppedWhileQueued.getAsBoolean()) {
+                return notTouched(plan);
+            }
+            checkQuorum(attempt, session);
+            List<Health.Baseline> healthy = plan.guarded()
+                    ? health.before(attempt, session, note -> watcher.note(plan.target(), note))
+                    : List.of();
+            prepare(attempt, session);
+            validate(attempt, session);
+            activate(attempt, session);
+            verifier.verify(attempt, healthy);
+            return confirm(attempt);
+        } catch (StepFailedException e) {
+            if (e.refused) {
+                return new Outcome(plan, State.REFUSED, "%s: %s".formatted(attempt.step, e.why()));
+            }
+            why = e.certain ? "%s: %s".formatted(attempt.step, e.why()) : attempt.reason(e.why());
+        } catch (NodeException e) {
+            if (session == null && stoppedWhileQueued.getAsBoolean()) {
+                return notTouched(plan);
+            }
+            if (!attempt.begun) {
+                return new Outcome(plan, State.REFUSED, "%s: %s".formatted(attempt.step, Clean.line(e.why(), 900)));
+            }
+            attempt.causes = List.of();
+            why = attempt.reason(Clean.line(e.why(), 900));
+        } catch (InterruptedException e) {
+            if (!attempt.begun) {
+                Thread.currentThread().interrupt();
+                return new Outcome(plan, State.REFUSED, attempt.step + ": interrupted before anything was changed");
+            }
+            attempt.causes = List.of();
+            why = attempt.step + ": interrupted";
+        } catch (RuntimeException e) {
+            // A bug must not leave this node waiting for its timer or prevent the other nodes from being changed.
+            if (!attempt.begun) {
+                return new Outcome(
+                        plan,
+                        State.REFUSED,
+                        "%s: internal error in holdfast, please report it: %s".formatted(attempt.step, e));
+            }
+            why = "%s: internal error in holdfast, please report it: %s".formatted(attempt.step, e);
+        } finally {
+            // Keep the session for the rollback: it may be the only remaining access.
+            if (session != null && why == null) {
+                session.close();
+            }
+        }
+        // The rollback handles the interrupt; a set flag would abort it.
+        boolean interrupted = Thread.interrupted();
+        try {
+            return rollBack(attempt, session, why);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    // ------------------------------------------------------------------ before anything is changed
+
+    private void checkQuorum(Attempt attempt, RootSession session) throws NodeException, StepFailedException {
+        attempt.step("ask for quorum");
+        QuorumGuard.QuorumImpact impact =
+                settings.restartsNothing() ? QuorumGuard.QuorumImpact.NOTHING : attempt.plan.quorumImpact();
+        Source source = session.read(QuorumGuard.commands(impact));
+        Optional<String> blocked = QuorumGuard.blocked(source, impact);
+        if (blocked.isEmpty()) {
+            return;
+        }
+        Optional<String> cluster = QuorumGuard.cluster(source);
+        if (cluster.isPresent() && settings.ignoreQuorum().contains(cluster.get())) {
+            watcher.note(attempt.plan.target(), "--ignore-quorum: " + blocked.get());
+            return;
+        }
+        throw new StepFailedException(
+                true,
+                Clean.line(blocked.get(), 400)
+                        + cluster.filter(name -> !settings.restartsNothing())
+                                .map(name -> "; to override: --ignore-quorum " + Shell.quote(Clean.line(name, 100)))
+                                .orElse(""));
+    }
+
+    private void prepare(Attempt attempt, RootSession session)
+            throws NodeException, StepFailedException, InterruptedException {
+        TargetPlan plan = attempt.plan;
+        attempt.step("lock");
+        StringBuilder holder = new StringBuilder();
+        settings.holder()
+                .forEach((key, value) -> holder.append(key)
+                        .append('=')
+                        .append(Clean.line(value, 200))
+                        .append('\n'));
+        holder.append("run=").append(attempt.state()).append('\n');
+        NodeScript script = attempt.script().callWithBytes(holder.toString(), "take_lock");
+        // If the script fails after taking the lock, it cleans up everything.
+        script.call("unless_sealed_abandon");
+        if (!settings.restartsNothing()) {
+            script.call("not_in_maintenance");
+        }
+        for (int i = 0; i < plan.files().size(); i++) {
+            PlannedFile file = plan.files().get(i);
+            if (file.keptOnNode() || file.changes()) {
+                script.call("keep", NodeScript.number(i), file.path(), file.beforeDigest());
+            }
+        }
+        for (int i = 0; i < plan.commands().size(); i++) {
+            PlannedCommand command = plan.commands().get(i);
+            script.callWithScript(
+                    command.undo().isEmpty() ? ":" : command.undo(),
+                    "keep_undo",
+                    NodeScript.number(i),
+                    command.purpose());
+        }
+        script.callWithScript(NodeScript.reloads(plan.reloads()), "store", "reload");
+        if (!plan.rescues().isEmpty()) {
+            script.callWithScript(joined(plan.rescues(), Change.Rescue::command), "store", "rescue");
+            script.callWithScript(joined(plan.rescues(), Change.Rescue::end), "store", "rescue-end");
+        }
+        script.storeRollback();
+        script.call("seal");
+        Duration preparation = PREPARATION.plus(plan.timerExtension());
+        for (PlannedCommand command : plan.commands()) {
+            if (!command.guarded()) {
+                preparation = preparation.plus(command.limit());
+            }
+        }
+        script.call("arm", PREPARING, Long.toString(preparation.toSeconds()));
+        script.call("sealed");
+        attempt.windowEnds = System.nanoTime() + preparation.toNanos();
+        RootSession.ScriptResult result;
+        try {
+            result = session.run(script.text(), STEP_LIMIT, OUTPUT_LIMIT);
+        } catch (NodeException e) {
+            // Only the response may have been lost: the node may hold the lock with its timer running.
+            attempt.begun = true;
+            throw e;
+        }
+        result.output()
+                .lines()
+                .filter(line -> line.startsWith("@note "))
+                .forEach(line -> watcher.note(plan.target(), Clean.line(line.substring(6), 400)));
+        Optional<String> locked = NodeScript.value(result.output(), "locked");
+        if (locked.isPresent()) {
+            throw new StepFailedException(true, LockHolder.explain(locked.get(), result.output()));
+        }
+        if (!result.ok()) {
+            throw new StepFailedException(true, Attempt.failureMessage(result.output()));
+        }
+        attempt.begun = true;
+        attempt.windowEnds = System.nanoTime() + preparation.toNanos();
+        watcher.armed(plan.target(), preparation);
+        Attempt.checkInterrupted();
+        writeFirst(attempt, session);
+        Attempt.checkInterrupted();
+    }
+
+    /** Writes the files that the commands of the plan need. */
+    private void writeFirst(Attempt attempt, RootSession session)
+            throws NodeException, StepFailedException, InterruptedException {
+        TargetPlan plan = attempt.plan;
+        if (plan.files().stream().anyMatch(PlannedFile::writtenFirst)) {
+            attempt.step("write");
+            NodeScript writes = attempt.script();
+            for (int i = 0; i < plan.files().size(); i++) {
+                PlannedFile file = plan.files().get(i);
+                if (file.writtenFirst()) {
+                    put(writes, i, file, file.beforeDigest(), file.staged());
+                }
+            }
+            write(attempt, session, writes);
+        }
+    }
+
+    private static void write(Attempt attempt, RootSession session, NodeScript writes)
+            throws NodeException, StepFailedException {
+        try {
+            attempt.call(session, writes, STEP_LIMIT);
+        } catch (StepFailedException e) {
+            attempt.concerns(change -> change.paths().anyMatch(path -> e.why().contains(path + " ")));
+            throw e;
+        }
+    }
+
+    private static String joined(List<Change.Rescue> rescues, Function<Change.Rescue, String> part) {
+        return rescues.stream().map(part).collect(Collectors.joining("\n"));
+    }
+
+    private static void put(NodeScript script, int number, PlannedFile file, String expected, Optional<String> text) {
+        script.callWithBytes(
+                text.orElse(""),
+                "put",
+                NodeScript.number(number),
+                expected,
+                PlannedFile.digest(text),
+                file.mode(),
+                file.clusterLock());
+    }
+
+    // ------------------------------------------------------------------ before the change takes effect
+
+    private void validate(Attempt attempt, RootSession session)
+            throws NodeException, StepFailedException, InterruptedException {
+        TargetPlan plan = attempt.plan;
+        if (!plan.validations().isEmpty()) {
+            attempt.step("validate");
+            for (var validation : plan.validations()) {
+                attempt.concerns(validation::equals);
+                attempt.call(
+                        session,
+                        attempt.script().callWithScript(validation.command(), "validate", "30", validation.purpose()),
+                        STEP_LIMIT);
+                Attempt.checkInterrupted();
+            }
+        }
+        List<PlannedCheck> first =
+                plan.checks().stream().filter(PlannedCheck::evaluatedFirst).toList();
+        if (!first.isEmpty()) {
+            attempt.step("judge the merged files");
+            Policy policy = plan.executor().policy();
+            Source source = session.read(ChangeVerifier.commands(first, policy));
+            for (PlannedCheck planned : first) {
+                if (planned.check() instanceof Check.OfNode<?> check
+                        && Evaluator.written(check, source, policy) instanceof Verdict.Fail fail) {
+                    attempt.causes = List.of(check.id());
+                    throw new StepFailedException(
+                            false,
+                            "%s would still fail with the new files: %s"
+                                    .formatted(check.id(), Clean.line(fail.because(), 500)));
+                }
+            }
+        }
+    }
+
+    // ------------------------------------------------------------------ activation
+
+    private void activate(Attempt attempt, RootSession session)
+            throws NodeException, StepFailedException, InterruptedException {
+        TargetPlan plan = attempt.plan;
+        perform(attempt, session, false);
+        Duration window = settings.confirm().plus(plan.timerExtension());
+        if (!plan.guarded()) {
+            window = window.plus(ChangeVerifier.longest(plan.checks()));
+        }
+        attempt.step("arm the way back");
+        attempt.arm(session, CONFIRMING, PREPARING, window);
+        if (plan.files().stream().anyMatch(PlannedFile::live)) {
+            attempt.step("switch on");
+            NodeScript writes = attempt.script();
+            for (int i = 0; i < plan.files().size(); i++) {
+                PlannedFile file = plan.files().get(i);
+                if (file.live()) {
+                    put(writes, i, file, PlannedFile.digest(file.staged()), file.after());
+                }
+            }
+            write(attempt, session, writes);
+        }
+        perform(attempt, session, true);
+        if (!plan.reloads().isEmpty()) {
+            attempt.step("reload");
+            attempt.call(session, attempt.script().call("activate", "90"), Duration.ofSeconds(100));
+        }
+        Attempt.checkInterrupted();
+    }
+
+    private void perform(Attempt attempt, RootSession session, boolean guarded)
+            throws NodeException, StepFailedException, InterruptedException {
+        TargetPlan plan = attempt.plan;
+        for (int i = 0; i < plan.commands().size(); i++) {
+            PlannedCommand command = plan.commands().get(i);
+            if (command.guarded() != guarded) {
+                continue;
+            }
+            attempt.step(command.purpose());
+            attempt.concerns(
+                    change -> change instanceof Change.Run run && run.command().equals(command.command()));
+            StringBuilder touched = new StringBuilder();
+            for (int file = 0; file < plan.files().size(); file++) {
+                if (plan.files().get(file).keptOnNode()
+                        && command.touches().contains(plan.files().get(file).named())) {
+                    touched.append(NodeScript.number(file)).append(' ');
+                }
+            }
+            attempt.call(
+                    session,
+                    attempt.script()
+                            .callWithScript(
+                                    command.command(),
+                                    "perform",
+                                    NodeScript.number(i),
+                                    Long.toString(command.limit().toSeconds()),
+                                    command.purpose(),
+                                    touched.toString().strip()),
+                    command.limit().plusSeconds(20));
+            Attempt.checkInterrupted();
+        }
+    }
+
+    // ------------------------------------------------------------------ confirmation and rollback
+
+    /** Confirms over a new login: the session that made the change does not show that access still works. */
+    private Outcome confirm(Attempt attempt) throws NodeException, StepFailedException, InterruptedException {
+        attempt.step("confirm");
+        try (RootSession session = logins.open(attempt.target, attempt.connectDeadline)) {
+            attempt.call(session, attempt.script().call("confirm"), STEP_LIMIT);
+        }
+        return new Outcome(attempt.plan, State.APPLIED, "changed, verified and confirmed");
+    }
+
+    /** Rolls back over any login that still works, and verifies the result. Closes the session. */
+    private Outcome rollBack(Attempt attempt, @org.jspecify.annotations.Nullable RootSession open, String why) {
+        TargetPlan plan = attempt.plan;
+        Entry.Step step = new Entry.Step(time.instant(), plan.target(), "put everything back", why);
+        attempt.step = step.displayName();
+        watcher.step(plan.target(), attempt.step);
+        try {
+            journal.add(step);
+        } catch (JournalException e) {
+            watcher.note(plan.target(), e.why());
+        }
+        long deadline = Math.max(attempt.windowEnds, System.nanoTime())
+                + Duration.ofSeconds(45).toNanos();
+        RootSession session = open;
+        String last = why;
+        try {
+            while (true) {
+                try {
+                    if (session == null) {
+                        session = sessions.openUrgently(attempt.target, phase -> {});
+                    }
+                    Optional<Outcome> settled = requestRollback(attempt, session, why);
+                    if (settled.isPresent()) {
+                        return settled.get();
+                    }
+                    last = attempt.rollbackFailures.isEmpty() ? "the rollback is incomplete" : attempt.rollbackFailures;
+                } catch (NodeException e) {
+                    last = e.why();
+                    if (session != null) {
+                        session.close();
+                        session = null;
+                    }
+                }
+                if (System.nanoTime() > deadline) {
+                    return new Outcome(
+                            plan,
+                            State.UNCONFIRMED,
+                            "%s; the rollback could not be verified: %s. Inspect %s/%s on the node, and roll back with 'sh %s/%s/rollback'"
+                                    .formatted(
+                                            why,
+                                            Clean.line(last, 300),
+                                            NodeScript.BASE,
+                                            attempt.state(),
+                                            NodeScript.BASE,
+                                            attempt.state()));
+                }
+                try {
+                    Thread.sleep(2000);
+                } catch (InterruptedException e) {
+                    // Interrupted again: leave the rollback to the timer on the node.
+                    Thread.currentThread().interrupt();
+                    return new Outcome(
+                            plan,
+                            State.UNCONFIRMED,
+                            "%s; the rollback was interrupted: the node will roll back automatically within %d s"
+                                    .formatted(why, Math.max(0, attempt.left().toSeconds()) + 5));
+                }
+            }
+        } finally {
+            if (session != null) {
+                session.close();
+            }
+        }
+    }
+
+    private Optional<Outcome> requestRollback(Attempt attempt, RootSession session, String why) throws NodeException {
+        String directory = NodeScript.BASE + "/" + attempt.state();
+        RootSession.ScriptResult rolled = session.run(
+                "if [ -e %1$s/rollback ]; then sh %1$s/rollback; fi".formatted(directory),
+                Duration.ofMinutes(6),
+                OUTPUT_LIMIT);
+        rolled.output()
+                .lines()
+                .filter(line -> line.startsWith("@note "))
+                .forEach(line -> watcher.note(attempt.plan.target(), Clean.line(line.substring(6), 400)));
+        attempt.rollbackFailures = rolled.output()
+                .lines()
+                .filter(line -> line.startsWith("@failed-to-"))
+                .map(line -> Clean.line(line.substring(1).replaceFirst("-to-", " to "), 200))
+                .collect(Collectors.joining("; "));
+        RootSession.ScriptResult status =
+                session.run(attempt.script().call("status").text(), STEP_LIMIT, OUTPUT_LIMIT);
+        String outcome = NodeScript.value(status.output(), "outcome").orElse("");
+        if (outcome.equals("confirmed")) {
+            // The confirmation arrived; only its response was lost.
+            return Optional.of(new Outcome(attempt.plan, State.APPLIED, "changed, verified and confirmed"));
+        }
+        if (outcome.equals("none")) {
+            return Optional.of(new Outcome(attempt.plan, State.REFUSED, why));
+        }
+        if (!outcome.equals("undone")) {
+            return Optional.empty();
+        }
+        for (int i = 0; i < attempt.plan.files().size(); i++) {
+            PlannedFile file = attempt.plan.files().get(i);
+            Optional<String> now = NodeScript.value(status.output(), "file " + NodeScript.number(i));
+            if (file.restorable() && now.isPresent() && !now.get().equals(file.beforeDigest())) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(new Outcome(attempt.plan, State.ROLLED_BACK, why, attempt.causes));
+    }
+}

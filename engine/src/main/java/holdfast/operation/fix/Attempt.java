@@ -1,0 +1,170 @@
+package holdfast.operation.fix;
+
+import holdfast.base.text.Clean;
+import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.JournalException;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Target;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.session.RootSession;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The state of one attempt to change one target. */
+final class Attempt {
+    /** The part of the confirmation window that is reserved for the confirmation itself. */
+    static final Duration MARGIN = Duration.ofSeconds(3);
+
+    /** The part reserved for the rollback if the node does not respond; a later login would be too late. */
+    private static final Duration RESERVE = Duration.ofSeconds(15);
+
+    static final String TIMER_EXPIRED = "the rollback timer expired before the change was verified";
+
+    static final Duration STEP_LIMIT = Duration.ofSeconds(60);
+    static final int OUTPUT_LIMIT = 256 * 1024;
+
+    final TargetPlan plan;
+    final Target target;
+    private final String run;
+    private final Clock time;
+    private final Recorder journal;
+    private final RolloutListener watcher;
+    String step = "";
+    boolean begun;
+    long windowEnds;
+
+    /** The checks whose fixes are the cause if the current step fails. */
+    List<String> causes = List.of();
+
+    /** The failures that the rollback script reported. */
+    String rollbackFailures = "";
+
+    /** The deadline for retrying a connection that gets no response. */
+    long connectDeadline;
+
+    /**
+     * Creates an attempt.
+     *
+     * @param run the run ID
+     */
+    Attempt(TargetPlan plan, String run, Clock time, Recorder journal, RolloutListener watcher) {
+        this.run = run;
+        this.time = time;
+        this.journal = journal;
+        this.watcher = watcher;
+        this.plan = plan;
+        this.target = plan.executor().target();
+    }
+
+    /** Records a step. A step that cannot be journaled is not executed, because it could not be undone. */
+    void step(String name) throws StepFailedException {
+        Entry.Step entry = new Entry.Step(time.instant(), plan.target(), name, "");
+        step = entry.displayName();
+        causes = List.of();
+        watcher.step(plan.target(), step);
+        try {
+            journal.add(entry);
+        } catch (JournalException e) {
+            throw new StepFailedException(!begun, e.why());
+        }
+    }
+
+    /** Attributes a failure of the current step to the checks whose fixes have such a change. */
+    void concerns(Predicate<Change> change) {
+        causes = plan.checks().stream()
+                .filter(check -> check.changes().stream().anyMatch(change))
+                .map(check -> check.check().id())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the reason for the rollback. A failure after the timer has fired is attributed to the timer. */
+    String reason(String why) {
+        if (begun && left().isNegative()) {
+            causes = List.of();
+            return step + ": " + TIMER_EXPIRED + "; try a longer --confirm-timeout";
+        }
+        // The error of a command already names its step.
+        return why.startsWith(step + ": ") ? why : step + ": " + why;
+    }
+
+    /** Returns the name of the state directory on the node. */
+    String state() {
+        return NodeScript.state(run, plan.stage());
+    }
+
+    NodeScript script() {
+        return new NodeScript(state());
+    }
+
+    RootSession.ScriptResult call(RootSession session, NodeScript script, Duration limit)
+            throws NodeException, StepFailedException {
+        RootSession.ScriptResult result = session.run(script.text(), limit, OUTPUT_LIMIT);
+        result.output()
+                .lines()
+                .filter(line -> line.startsWith("@note "))
+                .forEach(line -> watcher.note(plan.target(), Clean.line(line.substring(6), 400)));
+        if (result.ok()) {
+            return result;
+        }
+        throw new StepFailedException(!begun, failureMessage(result.output()));
+    }
+
+    /**
+     * Arms the rollback timer on the node.
+     *
+     * @param generation the generation of the new timer
+     * @param former the generation to disarm
+     */
+    void arm(RootSession session, String generation, String former, Duration window)
+            throws NodeException, StepFailedException {
+        // Start the local clock first, so that the local deadline is never later than the node's.
+        long armedAt = System.nanoTime();
+        call(
+                session,
+                script().call("decided")
+                        .call("arm", generation, Long.toString(window.toSeconds()))
+                        .call("disarm", former),
+                STEP_LIMIT);
+        windowEnds = armedAt + window.toNanos();
+        connectDeadline =
+                windowEnds - Math.min(RESERVE.toNanos(), window.dividedBy(4).toNanos());
+        watcher.armed(plan.target(), window);
+    }
+
+    /** Returns the time left in the confirmation window. */
+    Duration left() {
+        return Duration.ofNanos(windowEnds - System.nanoTime());
+    }
+
+    /** Fails if too little time is left to verify the change. */
+    void requireTimeLeft() throws StepFailedException, InterruptedException {
+        checkInterrupted();
+        if (left().compareTo(MARGIN) < 0) {
+            throw new StepFailedException(
+                    false, "verification took longer than the rollback timer allows; try a longer --confirm-timeout");
+        }
+    }
+
+    static void checkInterrupted() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+    }
+
+    /** Returns the {@code @failed} message and the last lines of the preceding output. */
+    static String failureMessage(String output) {
+        Optional<String> failed = NodeScript.value(output, "failed").map(text -> text.replaceFirst("^\\S+ ", ""));
+        String details = output.lines()
+                .filter(line -> !line.startsWith("@") && !line.isBlank())
+                .map(String::strip)
+                .reduce((one, other) -> one + "; " + other)
+                .orElse("");
+        String what = failed.orElse("a step failed");
+        String tail = details.length() > 600 ? "…" + details.substring(details.length() - 600) : details;
+        return Clean.line(tail.isEmpty() ? what : what + ": " + tail, 900);
+    }
+}

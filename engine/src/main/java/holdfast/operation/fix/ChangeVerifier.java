@@ -1,0 +1,320 @@
+package holdfast.operation.fix;
+
+import holdfast.audit.check.Check;
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.inventory.Assignment;
+import holdfast.model.policy.Policy;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Target;
+import holdfast.remote.probe.ProbeCommand;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Source;
+import holdfast.remote.session.Parallel;
+import holdfast.remote.session.RootSession;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Verifies a change by re-running the checks and logging in again. Always uses new connections, because the session
+ * that made the change does not show that access still works.
+ */
+final class ChangeVerifier {
+
+    /** The number of cluster members that are queried in parallel. */
+    private static final int PARALLEL = 16;
+
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+
+    /** Takes the place of a check id if a node could not be read. */
+    private static final String UNREAD = "";
+
+    private final Logins logins;
+    private final Health health;
+    private final Duration confirm;
+
+    /**
+     * Creates a verifier.
+     *
+     * @param confirm how long the node waits for confirmation before it rolls back
+     */
+    ChangeVerifier(Logins logins, Health health, Duration confirm) {
+        this.health = health;
+        this.logins = logins;
+        this.confirm = confirm;
+    }
+
+    /**
+     * Verifies a change, or throws a {@link StepFailedException} with the reason.
+     *
+     * @param healthy what worked before the change
+     */
+    void verify(Attempt attempt, List<Health.Baseline> healthy)
+            throws StepFailedException, InterruptedException, NodeException {
+        TargetPlan plan = attempt.plan;
+        List<PlannedCheck> guarded =
+                plan.checks().stream().filter(PlannedCheck::guarded).toList();
+        List<PlannedCheck> others =
+                plan.checks().stream().filter(check -> !check.guarded()).toList();
+        if (plan.guarded()) {
+            // Wait for the change to take effect: a login before the rules are active verifies nothing.
+            recheck(attempt, guarded);
+            if (guarded.isEmpty()) {
+                awaitEffect(attempt);
+            }
+            logIn(attempt);
+            health.after(attempt, healthy);
+            Duration settling = longest(others);
+            if (!others.isEmpty() && settling.compareTo(attempt.left()) > 0) {
+                // Access is verified, so the remaining checks can have a longer window.
+                attempt.step("arm the way back again");
+                try (RootSession session = logins.open(attempt.target, attempt.connectDeadline)) {
+                    attempt.arm(session, Applier.SETTLING, Applier.CONFIRMING, settling.plus(confirm));
+                }
+            }
+        }
+        recheck(attempt, others);
+        if (!plan.guarded()) {
+            attempt.step("log in anew");
+            Optional<String> problem = logins.asRunUser(attempt.target, attempt.connectDeadline);
+            if (problem.isPresent()) {
+                throw new StepFailedException(false, true, "a new login failed: " + Clean.line(problem.get(), 500));
+            }
+        }
+    }
+
+    /**
+     * Waits for the change to take effect when no check can detect it, as in an undo. The Proxmox VE firewall reads its
+     * files every ten seconds (pve-firewall(8)), and sshd needs a moment.
+     */
+    private void awaitEffect(Attempt attempt) throws StepFailedException, InterruptedException {
+        attempt.step("wait until it takes effect");
+        boolean live = attempt.plan.files().stream().anyMatch(file -> file.live() || file.onClusterFileSystem());
+        long most = Math.max(0, attempt.left().toMillis() / 3);
+        Thread.sleep(Math.min(most, live ? 13_000 : 1_000));
+    }
+
+    private void logIn(Attempt attempt) throws StepFailedException, InterruptedException {
+        attempt.step("log in anew");
+        Map<String, Optional<String>> problems =
+                onEach(attempt.plan.verifiedOn(), assignment -> loginFailure(assignment, attempt.connectDeadline));
+        Optional<String> problem =
+                problems.values().stream().flatMap(Optional::stream).findFirst();
+        if (problem.isPresent()) {
+            throw new StepFailedException(false, true, problem.get());
+        }
+        attempt.requireTimeLeft();
+    }
+
+    /** Returns an error if this run's user or a break-glass user can no longer log in to the node. */
+    private Optional<String> loginFailure(Assignment assignment, long until) throws InterruptedException {
+        Target target = assignment.target();
+        Optional<String> problem = logins.asRunUser(target, until);
+        if (problem.isPresent()) {
+            return Optional.of("a new login on %s failed: %s".formatted(target.name(), Clean.line(problem.get(), 500)));
+        }
+        for (String user : assignment.policy().sshd().breakGlass()) {
+            if (user.equals("root")) {
+                continue;
+            }
+            Optional<String> denied =
+                    logins.breakGlass(target, user, target.user().orElse(""), until);
+            if (denied.isPresent()) {
+                return Optional.of("break-glass user %s can no longer log in to %s: %s"
+                        .formatted(user, target.name(), Clean.line(denied.get(), 500)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Re-runs the checks over new connections until all pass or time runs out. */
+    private void recheck(Attempt attempt, List<PlannedCheck> checks) throws StepFailedException, InterruptedException {
+        if (checks.isEmpty()) {
+            return;
+        }
+        attempt.step("check again");
+        Map<String, String> problems = stillFailing(attempt, checks);
+        // Count from the first response, which may have been slow.
+        long settled = System.nanoTime() + longest(checks).toNanos();
+        Map<String, String> awaited = Map.of();
+        while (!problems.isEmpty()) {
+            // After the timer's rollback, every check fails again. Only the earlier results show the cause.
+            if (hasRolledBack(attempt)) {
+                throw tooLate(attempt, awaited);
+            }
+            awaited = problems;
+            if (System.nanoTime() > settled) {
+                throw new StepFailedException(false, true, blame(attempt, problems));
+            }
+            if (attempt.left().compareTo(Attempt.MARGIN) < 0) {
+                throw tooLate(attempt, problems);
+            }
+            Thread.sleep(RETRY_INTERVAL.toMillis());
+            problems = stillFailing(attempt, checks);
+        }
+    }
+
+    private static StepFailedException tooLate(Attempt attempt, Map<String, String> awaited) {
+        return new StepFailedException(
+                false,
+                true,
+                Attempt.TIMER_EXPIRED
+                        + (awaited.isEmpty() ? "" : ", because " + blame(attempt, awaited))
+                        + "; if the node only needs more time, try a longer --confirm-timeout");
+    }
+
+    /** Records the failing checks as the cause of the rollback, and describes them. */
+    private static String blame(Attempt attempt, Map<String, String> problems) {
+        List<String> ids = List.copyOf(problems.keySet());
+        attempt.causes = ids.stream().filter(id -> !id.equals(UNREAD)).toList();
+        return problems.values().iterator().next()
+                + (ids.size() > 1
+                        ? " (not passing either: %s)".formatted(Plural.list(ids.subList(1, ids.size()), 5))
+                        : "");
+    }
+
+    /** Queries the node, because its timer can fire earlier than this machine's clock suggests. */
+    private boolean hasRolledBack(Attempt attempt) throws InterruptedException {
+        try (RootSession session = logins.open(attempt.target, attempt.connectDeadline)) {
+            String output = session.query(
+                            attempt.script().call("decided").text(), Attempt.STEP_LIMIT, Attempt.OUTPUT_LIMIT)
+                    .output();
+            return NodeScript.value(output, "failed").isPresent();
+        } catch (NodeException e) {
+            return attempt.left().isNegative();
+        }
+    }
+
+    /**
+     * Returns the failures that may still clear, by check id.
+     *
+     * @throws StepFailedException if a login fails; it is not retried, because sshd counts failed logins
+     */
+    private Map<String, String> stillFailing(Attempt attempt, List<PlannedCheck> checks)
+            throws StepFailedException, InterruptedException {
+        Map<String, Reading<Source>> sources = new ConcurrentHashMap<>();
+        Attempt.checkInterrupted();
+        Map<String, Optional<String>> problems = onEach(attempt.plan.verifiedOn(), assignment -> {
+            String name = assignment.target().name();
+            try (RootSession session = logins.open(assignment.target(), attempt.connectDeadline)) {
+                sources.put(name, read(session, commands(checks, assignment.policy())));
+                return Optional.empty();
+            } catch (NodeException e) {
+                return Optional.of("a new login on %s failed: %s".formatted(name, Clean.line(e.why(), 500)));
+            }
+        });
+        Optional<String> denied =
+                problems.values().stream().flatMap(Optional::stream).findFirst();
+        if (denied.isPresent()) {
+            throw new StepFailedException(false, true, denied.get());
+        }
+        for (Map.Entry<String, Reading<Source>> source : sources.entrySet()) {
+            if (source.getValue() instanceof Reading.Unknown<Source>(var why)) {
+                return Map.of(UNREAD, "%s could not be read: %s".formatted(source.getKey(), why));
+            }
+        }
+        Map<String, String> failing = new LinkedHashMap<>();
+        for (Check<?> check :
+                checks.stream().map(PlannedCheck::check).distinct().toList()) {
+            Optional<String> problem = switch (check) {
+                case Check.OfNode<?> ofNode -> onEachNode(ofNode, attempt.plan.verifiedOn(), sources);
+                case Check.OfCluster<?> ofCluster -> onAll(ofCluster, attempt.plan.verifiedOn(), sources);
+            };
+            problem.ifPresent(text -> failing.put(check.id(), text));
+        }
+        return failing;
+    }
+
+    private Reading<Source> read(RootSession session, List<ProbeCommand> commands) {
+        try {
+            return Reading.known(session.read(commands));
+        } catch (NodeException e) {
+            return Reading.unknown("%s", Clean.line(e.why(), 500));
+        }
+    }
+
+    /** A test of one node; returns an error, or empty on success. */
+    private interface NodeTest {
+        Optional<String> run(Assignment assignment) throws InterruptedException;
+    }
+
+    /** Tests all nodes in parallel, because the members of a large cluster share one confirmation window. */
+    private static Map<String, Optional<String>> onEach(List<Assignment> nodes, NodeTest test)
+            throws InterruptedException {
+        List<Optional<String>> all = Parallel.map(PARALLEL, nodes, test::run);
+        Map<String, Optional<String>> results = new LinkedHashMap<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            results.put(nodes.get(i).target().name(), all.get(i));
+        }
+        return results;
+    }
+
+    private static Optional<String> onEachNode(
+            Check.OfNode<?> check, List<Assignment> nodes, Map<String, Reading<Source>> sources) {
+        for (Assignment node : nodes) {
+            if (sources.get(node.target().name()) instanceof Reading.Known<Source>(var source)) {
+                Optional<String> problem =
+                        problem(check, node.target().name(), Evaluator.fixed(check, source, node.policy()));
+                if (problem.isPresent()) {
+                    return problem;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> onAll(
+            Check.OfCluster<?> check, List<Assignment> nodes, Map<String, Reading<Source>> sources) {
+        List<Evaluator.Read> members = nodes.stream()
+                .map(node -> new Evaluator.Read(
+                        node.target().name(),
+                        sources.getOrDefault(node.target().name(), Reading.unknown("no data was collected")),
+                        node.policy()))
+                .toList();
+        return problem(
+                check,
+                "the cluster",
+                Evaluator.fixed(check, members, nodes.get(0).policy()));
+    }
+
+    private static Optional<String> problem(Check<?> check, String where, Verdict verdict) {
+        return switch (verdict) {
+            case Verdict.Pass pass -> Optional.empty();
+            case Verdict.NotApplicable skip -> Optional.empty();
+            case Verdict.Fail(
+                    var because,
+                    var expected,
+                    var actual,
+                    var evidence,
+                    var severity,
+                    var advice,
+                    var fix,
+                    var identity) ->
+                Optional.of("%s still fails on %s: %s".formatted(check.id(), where, Clean.line(because, 500)));
+            case Verdict.Unknown(var because, var evidence) ->
+                Optional.of(
+                        "%s could not be evaluated on %s: %s".formatted(check.id(), where, Clean.line(because, 500)));
+        };
+    }
+
+    static Duration longest(List<PlannedCheck> checks) {
+        return checks.stream()
+                .map(PlannedCheck::settle)
+                .max(Duration::compareTo)
+                .orElse(Duration.ZERO);
+    }
+
+    /** Returns the probe commands that the checks need. */
+    static List<ProbeCommand> commands(List<PlannedCheck> checks, Policy policy) {
+        return checks.stream()
+                .flatMap(planned -> planned.check().probe(policy).commands())
+                .distinct()
+                .toList();
+    }
+}

@@ -1,0 +1,286 @@
+package holdfast.operation.fix;
+
+import holdfast.audit.check.Check;
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.NodeResult;
+import holdfast.audit.scan.Scan;
+import holdfast.base.text.Clean;
+import holdfast.operation.fix.PlanException.RefusalReason;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Groups the remedies of failed checks by the node or cluster that they change. */
+final class Drafts {
+
+    private Drafts() {}
+
+    /**
+     * One failed check with its steps, on one node.
+     *
+     * @param partial whether the check passes only after the cluster's change, which comes later and verifies both
+     * @param ends each access that the steps end, with its users; known once the preconditions have run
+     */
+    record Proposal(Scan.Seen seen, Finding finding, Remedy.Steps steps, boolean partial, List<String> ends) {
+        Proposal(Scan.Seen seen, Finding finding, Remedy.Steps steps) {
+            this(seen, finding, steps, false, List.of());
+        }
+
+        Proposal planned(Remedy.Steps queried, List<String> access) {
+            return new Proposal(seen, finding, queried, partial, List.copyOf(access));
+        }
+
+        String node() {
+            return seen.assignment().target().name();
+        }
+    }
+
+    /** The input for a target's plan. */
+    record Draft(
+            String target,
+            Optional<String> cluster,
+            Scan.Seen executor,
+            List<Scan.Seen> verifiedOn,
+            List<Proposal> proposals) {
+
+        Refusal refusal(Proposal proposal, RefusalReason reason) {
+            return new Refusal(
+                    cluster.isPresent() ? target : proposal.node(),
+                    proposal.finding().check(),
+                    Clean.line(reason.why(), 1000),
+                    reason.instead());
+        }
+    }
+
+    /**
+     * Groups the remedies of a scan into drafts.
+     *
+     * @param refusals receives the proposals that are refused
+     */
+    static List<Draft> of(Scan.Result scanned, List<Check<?>> checks, List<Refusal> refusals) {
+        Map<String, ClusterResult> clusterOf = new HashMap<>();
+        scanned.clusters().forEach(cluster -> cluster.members().forEach(member -> clusterOf.put(member, cluster)));
+        Map<String, List<Proposal>> ofNodes = new LinkedHashMap<>();
+        Map<ClusterResult, List<Proposal>> ofClusters = new LinkedHashMap<>();
+        Map<ClusterResult, List<Proposal>> ofMembers = new LinkedHashMap<>();
+        Map<String, Scan.Seen> seenOf = new LinkedHashMap<>();
+        Map<String, List<Finding>> extended = OtherMembers.of(scanned, checks);
+        for (int i = 0; i < scanned.nodes().size(); i++) {
+            NodeResult node = scanned.nodes().get(i);
+            Scan.Seen seen = scanned.seen().get(i);
+            seenOf.put(node.name(), seen);
+            List<Finding> findings = new ArrayList<>(node.findings());
+            findings.addAll(extended.getOrDefault(node.name(), List.of()));
+            for (Finding finding : findings) {
+                propose(node.name(), finding, refusals).stream()
+                        .flatMap(steps ->
+                                split(new Proposal(seen, finding, steps), clusterOf.containsKey(node.name())).stream())
+                        .forEach(proposal -> {
+                            ClusterResult cluster = clusterOf.get(node.name());
+                            if (cluster != null && isForCluster(proposal.steps())) {
+                                ofClusters
+                                        .computeIfAbsent(cluster, key -> new ArrayList<>())
+                                        .add(proposal);
+                            } else {
+                                ofNodes.computeIfAbsent(node.name(), key -> new ArrayList<>())
+                                        .add(proposal);
+                            }
+                        });
+            }
+        }
+        for (ClusterResult cluster : scanned.clusters()) {
+            for (Finding finding : cluster.findings()) {
+                propose("cluster " + cluster.name(), finding, refusals)
+                        .flatMap(steps -> Optional.ofNullable(seenOf.get(
+                                        steps.member().orElse(cluster.members().get(0))))
+                                .map(seen -> new Proposal(seen, finding, steps)))
+                        .ifPresent(proposal -> (proposal.steps().member().isPresent()
+                                        ? ofMembers.computeIfAbsent(cluster, key -> new ArrayList<>())
+                                        : ofClusters.computeIfAbsent(cluster, key -> new ArrayList<>()))
+                                .add(proposal));
+            }
+        }
+        ofClusters.forEach((cluster, proposals) -> refuseClusterWide(scanned, cluster, proposals, refusals));
+        ofClusters.values().removeIf(List::isEmpty);
+        List<Draft> drafts = new ArrayList<>();
+        ofNodes.forEach((name, proposals) -> {
+            Scan.Seen seen = proposals.get(0).seen();
+            proposals.stream()
+                    .collect(Collectors.groupingBy(Drafts::targetName, LinkedHashMap::new, Collectors.toList()))
+                    .forEach(
+                            (target, own) -> drafts.add(new Draft(target, Optional.empty(), seen, List.of(seen), own)));
+        });
+        // A node has one cluster state directory per run, so its cluster changes must be merged into one.
+        ofMembers.forEach((cluster, proposals) -> proposals.removeIf(proposal -> {
+            List<Proposal> shared = ofClusters.getOrDefault(cluster, List.of());
+            return !shared.isEmpty() && shared.get(0).node().equals(proposal.node()) && shared.add(proposal);
+        }));
+        ofClusters.forEach(
+                (cluster, proposals) -> drafts.add(draft(targetName(cluster, scanned), cluster, proposals, seenOf)));
+        ofMembers.forEach((cluster, proposals) -> proposals.stream()
+                .collect(Collectors.groupingBy(Proposal::node, LinkedHashMap::new, Collectors.toList()))
+                .forEach((node, own) ->
+                        drafts.add(draft(targetName(cluster, scanned) + " on " + node, cluster, own, seenOf))));
+        return drafts;
+    }
+
+    /** Where a fix only edits files, shared files are edited once for the cluster and local files on each node. */
+    private static List<Proposal> split(Proposal proposal, boolean clustered) {
+        Remedy.Steps steps = proposal.steps();
+        List<Change> local = steps.changes().stream()
+                .filter(change ->
+                        change instanceof Change.EditFile edit && !edit.path().startsWith("/etc/pve/"))
+                .toList();
+        if (!clustered
+                || local.isEmpty()
+                || !isForCluster(steps)
+                || !steps.changes().stream()
+                        .allMatch(
+                                change -> change instanceof Change.EditFile || change instanceof Change.Precondition)) {
+            return List.of(proposal);
+        }
+        List<Change> shared = steps.changes().stream()
+                .filter(change -> !local.contains(change))
+                .toList();
+        Set<Remedy.Need> localNeeds = new HashSet<>(steps.needs());
+        localNeeds.remove(Remedy.Need.EVERY_MEMBER);
+        return List.of(
+                new Proposal(
+                        proposal.seen(),
+                        proposal.finding(),
+                        steps.part(local, localNeeds)
+                                .noting(
+                                        "%s also depends on a change to the cluster's shared files and is verified after that change; if the change is refused, the check will still fail",
+                                        proposal.finding().check()),
+                        true,
+                        List.of()),
+                new Proposal(proposal.seen(), proposal.finding(), steps.part(shared, steps.needs())));
+    }
+
+    /** The administrator account is a target of its own, unless the run already logs in with it. */
+    private static String targetName(Proposal proposal) {
+        return proposal.seen()
+                .assignment()
+                .policy()
+                .host()
+                .adminUser()
+                .filter(admin -> proposal.finding().check().equals(AdminHandover.CHECK))
+                .filter(admin -> !Preconditions.login(proposal.seen()).user().equals(admin))
+                .map(admin -> Stage.account(admin, proposal.node()))
+                .orElse(proposal.node());
+    }
+
+    private static Draft draft(
+            String target, ClusterResult cluster, List<Proposal> proposals, Map<String, Scan.Seen> seenOf) {
+        return new Draft(
+                target,
+                Optional.of(cluster.name()),
+                proposals.get(0).seen(),
+                cluster.members().stream().map(seenOf::get).toList(),
+                proposals);
+    }
+
+    /** Returns a unique target name: two clusters can have the same name, and the journal must distinguish them. */
+    private static String targetName(ClusterResult cluster, Scan.Result scanned) {
+        boolean shared = scanned.clusters().stream()
+                        .filter(other -> other.name().equals(cluster.name()))
+                        .count()
+                > 1;
+        return "cluster " + cluster.name()
+                + (shared ? " of " + cluster.members().get(0) : "");
+    }
+
+    /** Refuses a cluster-wide change that would harm a member or cannot be evaluated on one. */
+    private static void refuseClusterWide(
+            Scan.Result scanned, ClusterResult cluster, List<Proposal> proposals, List<Refusal> refusals) {
+        for (String check : proposals.stream()
+                .map(proposal -> proposal.finding().check())
+                .distinct()
+                .toList()) {
+            scanned.nodes().stream()
+                    .filter(node -> cluster.members().contains(node.name()))
+                    .flatMap(node -> node.findings().stream()
+                            .filter(finding -> finding.check().equals(check))
+                            .filter(Drafts::blocksClusterChange)
+                            .map(finding -> new Refusal(
+                                    "cluster " + cluster.name(),
+                                    check,
+                                    "the change affects every cluster member and is not safe on %s: %s"
+                                            .formatted(
+                                                    node.name(),
+                                                    finding.remedy().orElse(null) instanceof Remedy.Refused refused
+                                                            ? Clean.line(refused.why(), 800)
+                                                            : finding.message()),
+                                    List.of("fix %s first, then try again".formatted(node.name())))))
+                    .findFirst()
+                    .or(() -> needsCommandsElsewhere(cluster, check, proposals))
+                    .ifPresent(refusal -> {
+                        proposals.removeIf(
+                                proposal -> proposal.finding().check().equals(check));
+                        refusals.add(refusal);
+                    });
+        }
+    }
+
+    /** The commands of a cluster change run on one member only, so other members must be prepared first. */
+    private static Optional<Refusal> needsCommandsElsewhere(
+            ClusterResult cluster, String check, List<Proposal> proposals) {
+        return proposals.stream()
+                .filter(proposal -> proposal.finding().check().equals(check))
+                .filter(proposal -> !proposal.node().equals(proposals.get(0).node()))
+                .flatMap(proposal -> proposal.steps().changes().stream()
+                        .filter(Change.Run.class::isInstance)
+                        .map(Change.Run.class::cast)
+                        .map(run -> new Refusal(
+                                "cluster " + cluster.name(),
+                                check,
+                                "the change affects every cluster member, and %s must be prepared separately first: %s"
+                                        .formatted(proposal.node(), run.purpose()),
+                                List.of("on %s: %s"
+                                        .formatted(
+                                                proposal.node(), run.command().strip())))))
+                .findFirst();
+    }
+
+    private static boolean blocksClusterChange(Finding finding) {
+        return finding.status() == Finding.Status.UNKNOWN
+                || (finding.status() == Finding.Status.FAIL
+                        && finding.remedy().isPresent()
+                        && finding.remedy().get() instanceof Remedy.Refused);
+    }
+
+    private static Optional<Remedy.Steps> propose(String target, Finding finding, List<Refusal> refusals) {
+        if (finding.status() == Finding.Status.WAIVED || finding.remedy().isEmpty()) {
+            return Optional.empty();
+        }
+        return switch (finding.remedy().get()) {
+            case Remedy.Steps steps -> Optional.of(steps);
+            case Remedy.Refused refused -> {
+                refusals.add(new Refusal(
+                        target,
+                        finding.check(),
+                        Clean.line(refused.why(), 1000),
+                        refused.instead().stream().map(Clean::block).toList()));
+                yield Optional.empty();
+            }
+        };
+    }
+
+    /** A file in {@code /etc/pve} outside {@code /etc/pve/nodes} is shared by all members. */
+    private static boolean isForCluster(Remedy.Steps steps) {
+        return steps.changes().stream().flatMap(Change::paths).anyMatch(Drafts::ofCluster);
+    }
+
+    private static boolean ofCluster(String path) {
+        return path.startsWith("/etc/pve/") && !path.startsWith("/etc/pve/nodes/");
+    }
+}

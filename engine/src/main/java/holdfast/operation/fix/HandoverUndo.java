@@ -1,0 +1,73 @@
+package holdfast.operation.fix;
+
+import holdfast.inventory.Assignment;
+import holdfast.operation.fix.InventoryLogins.Variables;
+import holdfast.operation.journal.Entry;
+import holdfast.remote.remedy.EditException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Plans the undo of the switch to the administrator account, and assigns each target the login that works for it. */
+final class HandoverUndo {
+
+    private HandoverUndo() {}
+
+    /** Returns the plan that restores a host's variables; empty if the inventory already has the former login. */
+    static Optional<TargetPlan> inventory(Entry.Planned entry, Assignment node, InventoryLogins editor)
+            throws PlanException {
+        Variables written = Variables.parse(entry.commands().getFirst().command());
+        Variables former = Variables.parse(entry.commands().getFirst().undo());
+        String user = node.target().user().orElse("root");
+        if (former.login().equals("root") ? !user.equals(written.login()) : user.equals(former.login())) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(LoginSwitch.plan(node, editor.read(entry.node()), former, true));
+        } catch (EditException e) {
+            throw new PlanException(
+                    "the inventory cannot be edited: " + e.why(),
+                    "after this run, set 'ansible_user: %s' for %s in the inventory, then run the undo again"
+                            .formatted(former.login(), entry.node()));
+        }
+    }
+
+    /**
+     * Returns the targets with the logins that apply when their turn comes.
+     *
+     * @param refusals receives the accounts that the inventory would still use
+     */
+    static List<TargetPlan> withLogins(List<TargetPlan> targets, List<Refusal> refusals) {
+        Plan all = new Plan(targets, List.of(), List.of());
+        List<TargetPlan> result = new ArrayList<>();
+        for (TargetPlan target : targets) {
+            Optional<String> account = Stage.user(target.target());
+            if (all.leavesRoot()) {
+                // The undo of an undo has the order of a fix.
+                result.add(account.isPresent() ? target : target.with(all::switched));
+            } else if (account.isEmpty()) {
+                result.add(target);
+            } else if (all.switched(target.executor()).target().user().equals(account)) {
+                refusals.add(
+                        new Refusal(
+                                target.target(),
+                                AdminHandover.CHECK,
+                                "holdfast logs in as %s, so this undo would lock it out".formatted(account.get()),
+                                List.of(
+                                        "set ansible_user to root or another administrator in the inventory, then run the undo again")));
+            } else {
+                result.add(target.with(node -> withoutBreakGlass(all.switched(node), account.get())));
+            }
+        }
+        return result;
+    }
+
+    private static Assignment withoutBreakGlass(Assignment node, String user) {
+        return new Assignment(
+                node.target(),
+                node.policy()
+                        .withBreakGlass(node.policy().sshd().breakGlass().stream()
+                                .filter(other -> !other.equals(user))
+                                .toList()));
+    }
+}

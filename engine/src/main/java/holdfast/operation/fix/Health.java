@@ -1,0 +1,303 @@
+package holdfast.operation.fix;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.model.netfilter.Nat;
+import holdfast.model.proxmox.MemberLogins;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.node.HostKey;
+import holdfast.remote.node.HostKeyScanner;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import holdfast.remote.node.Target;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.session.Parallel;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The health check that all guarded changes share. It runs before and after the change on every node that the change affects:
+ * what worked before must work afterwards, whatever the change was meant to do.
+ */
+final class Health {
+
+    static final String STEP = "health check";
+
+    private static final String FUNCTIONS = "peer_ssh_text=%s\n%s%s%s"
+            .formatted(
+                    Shell.quote(MemberLogins.PEER_SSH),
+                    MemberLogins.PEER_SSH,
+                    PasswordLogins.FUNCTIONS,
+                    Nat.FUNCTIONS + ScriptFile.beside(Health.class, "health.sh"));
+
+    private static final int PARALLEL = 16;
+    private static final int ATTEMPTS_BEFORE = 3;
+    private static final Duration LIMIT = Duration.ofSeconds(50);
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+
+    /** How long a service that was just reloaded may keep failing. */
+    private static final Duration SETTLE = Duration.ofSeconds(10);
+
+    private static final Pattern TIMEOUT = Pattern.compile("(?i)timed out|timeout");
+
+    /** An sshd does this for a moment because of MaxStartups, or always because of hosts.deny or pam_access. */
+    private static final Pattern DROPPED =
+            Pattern.compile("(?i)kex_exchange_identification|connection (closed|reset) by");
+
+    /** Never retried: sshd and fail2ban count failed logins. */
+    private static final Pattern DENIED = Pattern.compile("(?i)permission denied|host key");
+
+    private final Sessions sessions;
+    private final Logins logins;
+
+    Health(Sessions sessions, Logins logins) {
+        this.sessions = sessions;
+        this.logins = logins;
+    }
+
+    /** What worked on one node before the change. */
+    record Baseline(Target node, List<HealthItem> working) {}
+
+    /** An item that does not work. */
+    record Failure(HealthItem item, boolean timedOut, String why) {
+        boolean isTransient() {
+            return timedOut || DROPPED.matcher(why).find();
+        }
+    }
+
+    /**
+     * Determines what works now. A timeout is inconclusive, so it is retried and then stops a fix. It does not stop an
+     * undo, which may be what ends the timeouts.
+     *
+     * @param session a session on the node that makes the change
+     */
+    List<Baseline> before(Attempt attempt, RootSession session, Consumer<String> notes)
+            throws StepFailedException, InterruptedException {
+        attempt.step(STEP);
+        TargetPlan plan = attempt.plan;
+        List<Tested> all = Parallel.map(PARALLEL, plan.verifiedOn(), member -> {
+            Target node = member.target();
+            for (int tries = 1; ; tries++) {
+                try {
+                    if (tries == 1 && node.name().equals(attempt.target.name())) {
+                        return baseline(node, session, plan.peers(), plan);
+                    }
+                    try (RootSession own = logins.open(node, System.nanoTime())) {
+                        return baseline(node, own, peers(own), plan);
+                    }
+                } catch (NodeException e) {
+                    // A rejected login is not repeated: sshd and fail2ban count it.
+                    if (tries == ATTEMPTS_BEFORE || plan.isUndo() || e.phase() == Phase.AUTHENTICATE) {
+                        return unreachable(node, e);
+                    }
+                    Thread.sleep(PAUSE.toMillis());
+                }
+            }
+        });
+        for (Tested tested : all) {
+            for (Failure failure : tested.failures()) {
+                if (failure.timedOut() && !plan.isUndo()) {
+                    throw new StepFailedException(
+                            true,
+                            "%s could not be tested before the change (%s), so a failure caused by the change would go unnoticed; check the nodes' load and network, then try again"
+                                    .formatted(failure.item().what(), failure.why()));
+                }
+                notes.accept("%s was already failing before the change and will not be verified: %s"
+                        .formatted(failure.item().what(), failure.why()));
+            }
+        }
+        return all.stream()
+                .map(Tested::baseline)
+                .filter(baseline -> !baseline.working().isEmpty())
+                .toList();
+    }
+
+    private record Tested(Baseline baseline, List<Failure> failures) {}
+
+    private static Tested unreachable(Target node, NodeException problem) {
+        HealthItem all = new HealthItem("the health of " + node.name(), List.of());
+        return new Tested(
+                new Baseline(node, List.of()), List.of(new Failure(all, true, Clean.line(problem.why(), 300))));
+    }
+
+    private static Peers peers(RootSession session) throws NodeException {
+        Reading<Membership> read = Membership.PROBE.read(
+                session.read(Membership.PROBE.commands().distinct().toList()));
+        return switch (read) {
+            case Reading.Known<Membership>(var membership) -> Peers.of(membership);
+            case Reading.Unknown<Membership>(var why) -> throw new NodeException(Phase.PROBE, "%s", why);
+        };
+    }
+
+    private Tested baseline(Target node, RootSession session, Peers peers, TargetPlan plan)
+            throws NodeException, InterruptedException {
+        List<HealthItem> items = new ArrayList<>(HealthItem.all(
+                node.name(), peers, run(session, "discover"), plan.verifiedOn().size() == 1));
+        if (PasswordLogins.areTested(plan)) {
+            items.addAll(PasswordLogins.items(node.name(), run(session, "discover_passwords")));
+        }
+        if (plan.isUndo()) {
+            // The root login drop-in of earlier versions denies this, and an undo may restore it.
+            items.remove(HealthItem.loginToItself(peers));
+        }
+        List<Failure> failures = new ArrayList<>();
+        List<HealthItem> pending = items;
+        for (int attempt = 1; !pending.isEmpty(); attempt++) {
+            List<HealthItem> again = new ArrayList<>();
+            for (Failure failure : test(node, session, pending)) {
+                if (failure.isTransient() && attempt < ATTEMPTS_BEFORE && !plan.isUndo()) {
+                    again.add(failure.item());
+                } else {
+                    failures.add(failure);
+                }
+            }
+            pending = again;
+            if (!pending.isEmpty()) {
+                Thread.sleep(PAUSE.toMillis());
+            }
+        }
+        failures.forEach(failure -> items.remove(failure.item()));
+        return new Tested(new Baseline(node, items), failures);
+    }
+
+    /** Tests again what worked before, through new connections. */
+    void after(Attempt attempt, List<Baseline> baselines) throws StepFailedException, InterruptedException {
+        attempt.step(STEP);
+        for (Optional<String> broken : Parallel.map(PARALLEL, baselines, before -> broken(before, attempt))) {
+            if (broken.isPresent()) {
+                throw new StepFailedException(false, true, broken.get());
+            }
+        }
+        attempt.requireTimeLeft();
+    }
+
+    private Optional<String> broken(Baseline before, Attempt attempt) throws InterruptedException {
+        long settled = System.nanoTime() + SETTLE.toNanos();
+        try (RootSession session = logins.open(before.node(), attempt.connectDeadline)) {
+            List<Failure> failures = unexpected(test(before.node(), session, before.working()), attempt.plan);
+            while (!failures.isEmpty()
+                    && System.nanoTime() - attempt.connectDeadline < 0
+                    && failures.stream().allMatch(failure -> mayRecover(failure, settled))) {
+                Thread.sleep(PAUSE.toMillis());
+                List<HealthItem> again = failures.stream().map(Failure::item).toList();
+                failures = unexpected(test(before.node(), session, again), attempt.plan);
+            }
+            return failures.stream()
+                    .findFirst()
+                    .map(failure ->
+                            "%s no longer works: %s".formatted(failure.item().what(), failure.why()));
+        } catch (NodeException e) {
+            return Optional.of(
+                    "%s could not be checked: %s".formatted(before.node().name(), Clean.line(e.why(), 300)));
+        }
+    }
+
+    /**
+     * A member reloads the certificates of the others at most once a minute (PVE::CertCache), so it rejects a new one until then.
+     * That the node serves the certificate which the member will load is tested by the requests to its own pveproxy.
+     */
+    private static List<Failure> unexpected(List<Failure> failures, TargetPlan plan) {
+        boolean newCertificate =
+                plan.files().stream().anyMatch(file -> file.path().endsWith("-ssl.pem"));
+        return failures.stream()
+                .filter(failure ->
+                        !(newCertificate && failure.why().matches("HTTP/1.1 596 .*certificate verify failed.*")))
+                .toList();
+    }
+
+    private static boolean mayRecover(Failure failure, long settled) {
+        return failure.timedOut()
+                || Logins.isUnreachable(failure.why())
+                || (!DENIED.matcher(failure.why()).find() && System.nanoTime() - settled < 0);
+    }
+
+    private List<Failure> test(Target node, RootSession session, List<HealthItem> items) throws NodeException {
+        List<Failure> failures = new ArrayList<>();
+        List<HealthItem> onNode = new ArrayList<>();
+        for (HealthItem item : items) {
+            if (item.call().getFirst().equals(HealthItem.FROM_CONTROLLER)) {
+                fromController(node, item).ifPresent(failures::add);
+            } else {
+                onNode.add(item);
+            }
+        }
+        if (!onNode.isEmpty()) {
+            failures.addAll(failures(onNode, run(session, script(onNode))));
+        }
+        return failures;
+    }
+
+    private static String script(List<HealthItem> items) {
+        StringBuilder first = new StringBuilder();
+        StringBuilder withTicket = new StringBuilder();
+        for (int i = 0; i < items.size(); i++) {
+            List<String> call = items.get(i).call();
+            (call.getFirst().equals("test_proxy") ? withTicket : first)
+                    .append(call.stream().map(Shell::quote).collect(Collectors.joining(" ", "start " + i + " ", "\n")));
+        }
+        return "begin\n" + first + (withTicket.isEmpty() ? "" : "make_ticket\n" + withTicket) + "finish";
+    }
+
+    private static String run(RootSession session, String calls) throws NodeException {
+        RootSession.ScriptResult result = session.query(FUNCTIONS + calls, LIMIT, Attempt.OUTPUT_LIMIT);
+        if (!result.ok()) {
+            throw new NodeException(
+                    Phase.PROBE,
+                    "the health check did not run: %s",
+                    Clean.line(result.output().strip(), 200));
+        }
+        return result.output();
+    }
+
+    /** The items that did not report success. One without a result counts as timed out. */
+    static List<Failure> failures(List<HealthItem> items, String output) {
+        List<Failure> failures = new ArrayList<>();
+        for (int i = 0; i < items.size(); i++) {
+            String[] result = (NodeScript.value(output, "result " + i).orElse("124") + " ").split(" ", 2);
+            String why = Clean.line(result[1].strip(), 300);
+            if (result[0].matches("124|137")) {
+                failures.add(new Failure(items.get(i), true, "timed out"));
+            } else if (!result[0].equals("0")) {
+                failures.add(new Failure(
+                        items.get(i),
+                        TIMEOUT.matcher(why).find(),
+                        why.isEmpty() ? "exit status " + Clean.line(result[0], 5) : why));
+            }
+        }
+        return failures;
+    }
+
+    /** A key exchange without a login. Where ports are translated on the route to the node, its other ports are not tried. */
+    private Optional<Failure> fromController(Target node, HealthItem item) {
+        Optional<HostKeyScanner> scanner = sessions.connector().scanner();
+        try {
+            if (scanner.isEmpty()
+                    || !item.call()
+                            .get(1)
+                            .equals(Integer.toString(scanner.get()
+                                    .endpoint(node, OptionalInt.empty())
+                                    .port()))) {
+                return Optional.of(
+                        new Failure(item, false, "this machine does not connect to the node's ports directly"));
+            }
+            scanner.get()
+                    .scanKeys(
+                            node.onPort(Integer.parseInt(item.call().get(2))),
+                            OptionalInt.empty(),
+                            List.of(HostKey.TYPES.getFirst()),
+                            phase -> {});
+            return Optional.empty();
+        } catch (NodeException e) {
+            return Optional.of(new Failure(item, false, Clean.line(e.why(), 300)));
+        }
+    }
+}

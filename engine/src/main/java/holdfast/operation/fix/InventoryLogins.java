@@ -1,0 +1,61 @@
+package holdfast.operation.fix;
+
+import holdfast.remote.remedy.EditException;
+
+/** Reads and changes the login variables that an inventory sets directly on a host. */
+public interface InventoryLogins {
+
+    /** An inventory that cannot be edited. */
+    InventoryLogins READ_ONLY = new InventoryLogins() {
+        @Override
+        public HostEntry read(String host) throws EditException {
+            throw new EditException("the inventory is read-only");
+        }
+
+        @Override
+        public void write(String host, Variables variables) throws EditException {
+            read(host);
+        }
+    };
+
+    /**
+     * The values of a host's own login variables, as written in the file.
+     *
+     * @param user {@code ansible_user}; empty if the host does not set it
+     * @param become {@code ansible_become}; likewise
+     */
+    record Variables(String user, String become) {
+
+        static Variables parse(String text) {
+            String[] parts = text.split(" ?ansible_\\w+=", -1);
+            return new Variables(parts[1], parts[2]);
+        }
+
+        /** Returns the form that the journal stores. */
+        String text() {
+            return "ansible_user=%s ansible_become=%s".formatted(user, become);
+        }
+
+        /** Returns the login user. Only root's login is ever replaced, so an inherited user is root. */
+        public String login() {
+            return user.isEmpty() ? "root" : user.replaceAll("[\"']", "");
+        }
+    }
+
+    /** A host's entry in an inventory file. */
+    record HostEntry(String file, Variables variables) {}
+
+    /**
+     * Returns the host's entry.
+     *
+     * @throws EditException if it cannot be edited safely
+     */
+    HostEntry read(String host) throws EditException;
+
+    /**
+     * Sets the host's variables atomically.
+     *
+     * @throws EditException if the inventory was left unchanged
+     */
+    void write(String host, Variables variables) throws EditException;
+}

@@ -1,0 +1,42 @@
+package holdfast.operation.fix;
+
+import holdfast.audit.scan.Alias;
+import holdfast.inventory.Assignment;
+import java.util.List;
+
+/**
+ * The changes that a fix will make; applied exactly as shown.
+ *
+ * @param targets nodes in inventory order, then clusters
+ * @param refusals what is not fixed, and why
+ * @param aliases the hosts that refer to the same machine as another host; the machine is changed once
+ */
+public record Plan(List<TargetPlan> targets, List<Refusal> refusals, List<Alias> aliases) {
+
+    public Plan {
+        aliases = List.copyOf(aliases);
+        targets = List.copyOf(targets);
+        refusals = List.copyOf(refusals);
+    }
+
+    /** Returns the targets that have changes. */
+    public List<TargetPlan> changing() {
+        return targets.stream().filter(TargetPlan::changes).toList();
+    }
+
+    /** Whether the plan switches the inventory from root to the administrator account. */
+    boolean leavesRoot() {
+        return targets.stream().anyMatch(target -> target.stage() == Stage.INVENTORY && LoginSwitch.leavesRoot(target));
+    }
+
+    /** Returns a node with the login that the inventory has for it after this plan. */
+    public Assignment switched(Assignment node) {
+        return targets.stream()
+                .filter(target -> target.stage() == Stage.INVENTORY)
+                .map(target -> target.executor().target())
+                .filter(target -> target.name().equals(node.target().name()))
+                .findFirst()
+                .map(target -> new Assignment(target, node.policy()))
+                .orElse(node);
+    }
+}

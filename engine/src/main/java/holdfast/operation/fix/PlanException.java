@@ -1,0 +1,41 @@
+package holdfast.operation.fix;
+
+import java.util.List;
+
+/** Thrown when a proposed plan cannot be created. */
+final class PlanException extends Exception {
+    private static final long serialVersionUID = 1L;
+    private final transient RefusalReason reason;
+    private final String path;
+
+    /** Why a plan cannot be created, and what to do about it. */
+    record RefusalReason(String why, List<String> instead) {
+        RefusalReason {
+            instead = List.copyOf(instead);
+        }
+    }
+
+    PlanException(String why, String... instead) {
+        this(new RefusalReason(why, List.of(instead)), "");
+    }
+
+    private PlanException(RefusalReason reason, String path) {
+        super(reason.why());
+        this.reason = reason;
+        this.path = path;
+    }
+
+    /** Returns a copy that concerns only the fixes that change this file. */
+    PlanException about(String file) {
+        return new PlanException(reason, file);
+    }
+
+    /** The file that cannot be changed; empty if the cause concerns all fixes. */
+    String path() {
+        return path;
+    }
+
+    RefusalReason reason() {
+        return reason;
+    }
+}

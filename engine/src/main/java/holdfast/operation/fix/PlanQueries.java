@@ -1,0 +1,123 @@
+package holdfast.operation.fix;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.operation.fix.PlanException.RefusalReason;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.session.RootSession;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+
+/** Runs the {@link Change.Precondition}s of one fix on its node. */
+final class PlanQueries {
+
+    private static final String FUNCTIONS = "mentions_text=%s\n%s"
+            .formatted(
+                    Shell.quote(ScriptFile.beside(PlanQueries.class, "mentions.pl")),
+                    ScriptFile.beside(PlanQueries.class, "users.sh"));
+
+    private PlanQueries() {}
+
+    /**
+     * What the queries found.
+     *
+     * @param ends each access that the fix ends, with its users
+     * @param steps the fix to apply; empty if it is refused
+     */
+    record Result(Optional<RefusalReason> refusal, List<String> ends, Optional<Remedy.Steps> steps) {
+        static Result refused(RefusalReason reason) {
+            return new Result(Optional.of(reason), List.of(), Optional.empty());
+        }
+    }
+
+    static boolean needsSession(Remedy.Steps steps) {
+        return steps.changes().stream()
+                .anyMatch(change -> change instanceof Change.Precondition query
+                        && !query.command().isEmpty());
+    }
+
+    /** Returns the fix as it is planned again for the users that it must keep working, if it has such a query. */
+    private static Remedy keepingUsers(Remedy.Steps steps, RootSession session) throws NodeException {
+        for (Change change : steps.changes()) {
+            if (change instanceof Change.Precondition query && query.keeping().isPresent()) {
+                RootSession.ScriptResult result = execute(query, session);
+                return result.ok()
+                        ? query.keeping().get().apply(result.output().lines().toList())
+                        : Remedy.refused(
+                                "%s: the users could not be determined: %s"
+                                        .formatted(
+                                                query.why(),
+                                                Clean.line(result.output().strip(), 300)),
+                                query.instead());
+            }
+        }
+        return steps;
+    }
+
+    static Result run(Remedy.Steps proposed, RootSession session) throws NodeException {
+        return switch (keepingUsers(proposed, session)) {
+            case Remedy.Refused refused -> Result.refused(new RefusalReason(refused.why(), refused.instead()));
+            case Remedy.Steps steps -> query(steps, session);
+        };
+    }
+
+    private static Result query(Remedy.Steps steps, RootSession session) throws NodeException {
+        List<String> ends = new ArrayList<>();
+        for (Change change : steps.changes()) {
+            if (change instanceof Change.Precondition query) {
+                Optional<RefusalReason> found = query.command().isEmpty()
+                        ? Optional.of(new RefusalReason(query.why(), List.of(query.instead())))
+                        : find(query, session);
+                if (found.isPresent() && query.kind() != Change.Precondition.Kind.ENDS_ACCESS) {
+                    return Result.refused(found.get());
+                }
+                found.map(RefusalReason::why).ifPresent(ends::add);
+            }
+        }
+        return new Result(Optional.empty(), ends, Optional.of(steps));
+    }
+
+    private static RootSession.ScriptResult execute(Change.Precondition query, RootSession session)
+            throws NodeException {
+        boolean listsUsers = query.kind() != Change.Precondition.Kind.SUCCEEDS;
+        return session.query(
+                "timeout -k 2 30 sh -c %s </dev/null 2>&1"
+                        .formatted(Shell.quote((listsUsers ? FUNCTIONS : "") + query.command())),
+                Attempt.STEP_LIMIT,
+                Attempt.OUTPUT_LIMIT);
+    }
+
+    /** Returns the query's sentence with the users or the error, or nothing if it found no obstacle. */
+    private static Optional<RefusalReason> find(Change.Precondition query, RootSession session) throws NodeException {
+        RootSession.ScriptResult result = execute(query, session);
+        List<String> lines = result.output()
+                .lines()
+                .filter(line -> !line.isBlank())
+                .map(line -> Clean.line(line.strip(), 300))
+                .toList();
+        if (result.ok()) {
+            return query.kind() == Change.Precondition.Kind.SUCCEEDS || lines.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new RefusalReason(
+                            Change.Precondition.naming(query.why(), new LinkedHashSet<>(lines)),
+                            List.of(query.instead())));
+        }
+        String error = lines.isEmpty() ? "" : ": " + lines.getLast();
+        return Optional.of(
+                switch (query.kind()) {
+                    case SUCCEEDS -> new RefusalReason(query.why() + error, List.of(query.instead()));
+                    case ENDS_ACCESS ->
+                        new RefusalReason(query.why() + ": the users could not be determined" + error, List.of());
+                    case UNUSED ->
+                        new RefusalReason(
+                                "the users of what the fix restricts could not be determined"
+                                        + (error.isEmpty() ? ": the query failed or timed out" : error),
+                                List.of("resolve the error and try again, or make the change manually"));
+                });
+    }
+}

@@ -1,0 +1,29 @@
+package holdfast.operation.fix;
+
+import holdfast.audit.check.Check;
+import holdfast.audit.result.Finding;
+import holdfast.remote.remedy.Change;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * A failed check that a plan fixes, and that verifies the plan.
+ *
+ * @param check the check
+ * @param finding its result before the fix
+ * @param node the inventory name of the node where it failed
+ * @param guarded whether its remedy can cut off access
+ * @param evaluatedFirst whether it can be evaluated before anything takes effect
+ * @param settle how long the fix may need to take effect
+ * @param changes the steps of its remedy
+ * @param ends each access that the fix ends, with its users
+ */
+public record PlannedCheck(
+        Check<?> check,
+        Finding finding,
+        String node,
+        boolean guarded,
+        boolean evaluatedFirst,
+        Duration settle,
+        List<Change> changes,
+        List<String> ends) {}

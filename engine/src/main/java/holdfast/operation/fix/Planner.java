@@ -1,0 +1,326 @@
+package holdfast.operation.fix;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.audit.check.Check;
+import holdfast.audit.scan.Scan;
+import holdfast.base.problem.ProblemsException;
+import holdfast.base.template.Templates;
+import holdfast.base.text.Clean;
+import holdfast.inventory.Assignment;
+import holdfast.model.proxmox.Membership;
+import holdfast.operation.fix.Drafts.Draft;
+import holdfast.operation.fix.Drafts.Proposal;
+import holdfast.operation.fix.PlanException.RefusalReason;
+import holdfast.operation.fix.RemoteFiles.RemoteFile;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.EditException;
+import holdfast.remote.remedy.FixRisk;
+import holdfast.remote.remedy.PamModule;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.remedy.WithdrawnContent;
+import holdfast.remote.session.Parallel;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Creates one plan per node and one per cluster by merging the remedies of the failed checks and applying their edits
+ * to the file contents. Changes nothing.
+ */
+public final class Planner {
+
+    private final Sessions sessions;
+    private final List<Check<?>> checks;
+    private final Templates templates;
+
+    private final int forks;
+
+    /**
+     * Creates a planner.
+     *
+     * @param checks the selected checks
+     * @param forks how many nodes are queried in parallel
+     */
+    public Planner(Sessions sessions, List<Check<?>> checks, Templates templates, int forks) {
+        this.sessions = sessions;
+        this.checks = List.copyOf(checks);
+        this.templates = templates;
+
+        this.forks = forks;
+    }
+
+    /**
+     * Plans the fixes for a scan.
+     *
+     * @throws InterruptedException if the thread is interrupted; nothing was changed
+     */
+    public Plan plan(Scan.Result scanned, InventoryLogins inventory) throws InterruptedException {
+        List<Refusal> refusals = new ArrayList<>();
+        List<Draft> drafts = Drafts.of(AliasMerger.of(scanned), checks, refusals);
+        Predicate<Draft> isAccount = draft -> Stage.user(draft.target()).isPresent();
+        List<TargetPlan> accounts = make(drafts.stream().filter(isAccount).toList(), Map.of(), refusals);
+        boolean needsAccount = checks.stream().anyMatch(check -> check.id().equals(AdminHandover.CHECK))
+                || drafts.stream()
+                        .flatMap(draft -> draft.proposals().stream())
+                        .anyMatch(proposal -> proposal.steps().needs().contains(Remedy.Need.BREAK_GLASS));
+        Map<String, AdminHandover> handovers = !needsAccount
+                ? Map.of()
+                : AdminHandover.byNode(scanned, accounts, new Logins(sessions), inventory, forks);
+        List<TargetPlan> targets = new ArrayList<>();
+        accounts.forEach(account -> targets.add(account.with(AdminHandover::verifyingAccount)));
+        handovers.values().forEach(handover -> handover.inventory().ifPresent(targets::add));
+        for (TargetPlan target : make(drafts.stream().filter(isAccount.negate()).toList(), handovers, refusals)) {
+            targets.add(target.with(node -> handovers
+                    .getOrDefault(node.target().name(), AdminHandover.NONE)
+                    .applyTo(node)));
+        }
+        return new Plan(targets, refusals, scanned.aliases());
+    }
+
+    private List<TargetPlan> make(List<Draft> drafts, Map<String, AdminHandover> handovers, List<Refusal> refusals)
+            throws InterruptedException {
+        Preconditions preconditions = new Preconditions(sessions, handovers);
+        List<TargetPlan> targets = new ArrayList<>();
+        for (PlanResult result : Parallel.map(forks, drafts, draft -> make(draft, preconditions))) {
+            result.plan().ifPresent(targets::add);
+            refusals.addAll(result.refusals());
+        }
+        return targets;
+    }
+
+    private record PlanResult(Optional<TargetPlan> plan, List<Refusal> refusals) {}
+
+    private PlanResult make(Draft draft, Preconditions preconditions) {
+        List<Refusal> refusals = new ArrayList<>();
+        Assignment executor = draft.executor().assignment();
+        try (RootSession session = sessions.open(executor.target())) {
+            List<Proposal> kept = new ArrayList<>(preconditions.met(draft, session, refusals));
+            while (!kept.isEmpty()) {
+                try {
+                    return new PlanResult(Optional.of(merge(draft, kept, session)), refusals);
+                } catch (PlanException e) {
+                    refuseAffected(draft, kept, e, refusals);
+                }
+            }
+            return new PlanResult(Optional.empty(), refusals);
+        } catch (NodeException e) {
+            return refused(
+                    draft,
+                    refusals,
+                    new RefusalReason(
+                            "failed to query %s for the plan: %s"
+                                    .formatted(executor.target().name(), Clean.line(e.why(), 500)),
+                            List.of("scan again")));
+        } catch (ProblemsException e) {
+            // An error in the user's templates affects every node.
+            throw e;
+        } catch (RuntimeException e) {
+            // A bug on one node must not prevent planning for the others.
+            return refused(
+                    draft,
+                    refusals,
+                    new RefusalReason("internal error in holdfast: " + e, List.of("please report this bug")));
+        }
+    }
+
+    /** A file that cannot be changed refuses only the checks whose fixes need it. */
+    private static void refuseAffected(Draft draft, List<Proposal> kept, PlanException cause, List<Refusal> refusals) {
+        List<String> affected = kept.stream()
+                .filter(proposal -> proposal.steps().changes().stream()
+                        .flatMap(Change::paths)
+                        .anyMatch(cause.path()::equals))
+                .map(proposal -> proposal.finding().check())
+                .toList();
+        kept.removeIf(proposal ->
+                (affected.isEmpty() || affected.contains(proposal.finding().check()))
+                        && refusals.add(draft.refusal(proposal, cause.reason())));
+    }
+
+    private static PlanResult refused(Draft draft, List<Refusal> refusals, RefusalReason reason) {
+        draft.proposals().forEach(proposal -> refusals.add(draft.refusal(proposal, reason)));
+        return new PlanResult(Optional.empty(), refusals);
+    }
+
+    private TargetPlan merge(Draft draft, List<Proposal> proposals, RootSession session)
+            throws NodeException, PlanException {
+        Map<String, List<Change>> ofPath = new LinkedHashMap<>();
+        Set<String> touched = new LinkedHashSet<>();
+        Set<PlannedCommand> commands = new LinkedHashSet<>();
+        Set<Change.Validate> validations = new LinkedHashSet<>();
+        Set<Change.Reload> reloads = new LinkedHashSet<>();
+        Set<Change.Rescue> rescues = new LinkedHashSet<>();
+        Set<String> notes = new LinkedHashSet<>();
+        for (Proposal proposal : proposals) {
+            boolean guarded = proposal.steps().risk() == FixRisk.GUARDED;
+            notes.addAll(proposal.steps().notes());
+            for (Change change : proposal.steps().changes()) {
+                switch (change) {
+                    case Change.WriteFile write -> add(ofPath, write.path(), write);
+                    case Change.EditFile edit -> add(ofPath, edit.path(), edit);
+                    case Change.Validate validate -> validations.add(validate);
+                    case Change.Run run -> {
+                        touched.addAll(run.touches());
+                        commands.add(new PlannedCommand(
+                                run.command(), run.purpose(), run.undo(), run.touches(), run.limit(), guarded));
+                    }
+                    case Change.Reload reload -> reloads.add(reload);
+                    case Change.Precondition precondition -> {}
+                    case Change.Rescue rescue -> rescues.add(rescue);
+                    case Change.SideEffect effect ->
+                        commands.add(new PlannedCommand(
+                                "", effect.purpose(), effect.undo(), List.of(), Duration.ZERO, guarded));
+                }
+            }
+        }
+        touched.removeAll(ofPath.keySet());
+        List<PlannedFile> files = files(session, ofPath, touched);
+        List<String> planned = Stream.concat(
+                        files.stream().flatMap(file -> file.after().stream()),
+                        commands.stream().map(PlannedCommand::purpose))
+                .toList();
+        notes.removeIf(note -> PamModule.isObsolete(note, planned));
+        return new TargetPlan(
+                draft.target(),
+                draft.cluster(),
+                draft.executor().membership() instanceof Reading.Known<Membership>(var own) && own.clustered()
+                        ? Optional.of(own.clusterName().orElse("without a name"))
+                        : Optional.empty(),
+                draft.executor().assignment(),
+                draft.verifiedOn().stream().map(Scan.Seen::assignment).toList(),
+                draft.executor().membership().map(Peers::of).orElse(Peers.NONE),
+                proposals.stream().anyMatch(proposal -> proposal.steps().risk() == FixRisk.GUARDED),
+                proposals.stream()
+                        .filter(proposal -> !proposal.partial())
+                        .map(this::planned)
+                        .toList(),
+                files,
+                List.copyOf(commands),
+                List.copyOf(validations),
+                List.copyOf(reloads),
+                List.copyOf(rescues),
+                List.copyOf(notes),
+                Optional.empty(),
+                false);
+    }
+
+    /** Plans the files that are written or edited, and those that commands change. */
+    private List<PlannedFile> files(RootSession session, Map<String, List<Change>> ofPath, Set<String> touched)
+            throws NodeException, PlanException {
+        Map<String, RemoteFile> looks = RemoteFiles.inspect(session, ofPath.keySet(), touched);
+        List<PlannedFile> files = new ArrayList<>();
+        for (Map.Entry<String, List<Change>> entry : ofPath.entrySet()) {
+            try {
+                files.add(file(entry.getKey(), entry.getValue(), found(looks, entry.getKey())));
+            } catch (PlanException e) {
+                throw e.about(entry.getKey());
+            }
+        }
+        for (String path : touched) {
+            RemoteFile look = found(looks, path);
+            files.add(new PlannedFile(
+                    look.real(),
+                    path,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    look.digest(),
+                    "0644",
+                    true));
+        }
+        return files;
+    }
+
+    private PlannedCheck planned(Proposal proposal) {
+        Check<?> check = checks.stream()
+                .filter(one -> one.id().equals(proposal.finding().check()))
+                .findFirst()
+                .orElseThrow();
+        Remedy.Steps steps = proposal.steps();
+        return new PlannedCheck(
+                check,
+                proposal.finding(),
+                proposal.node(),
+                steps.risk() == FixRisk.GUARDED,
+                steps.evaluatedBeforeReload(),
+                steps.settle(),
+                steps.changes(),
+                proposal.ends());
+    }
+
+    private static void add(Map<String, List<Change>> ofPath, String path, Change change) throws PlanException {
+        // Allow only the characters in PATH: nothing that a shell or terminal could interpret.
+        if (!RemoteFiles.PATH.matcher(path).matches() || path.contains("/../") || path.endsWith("/..")) {
+            throw new PlanException(
+                    "holdfast is not allowed to write to '%s'".formatted(path), "please report this bug");
+        }
+        List<Change> changes = ofPath.computeIfAbsent(path, key -> new ArrayList<>());
+        if (!changes.contains(change)) {
+            changes.add(change);
+        }
+    }
+
+    private PlannedFile file(String path, List<Change> changes, RemoteFile look) throws PlanException {
+        if (!look.real().equals(path)
+                && changes.stream()
+                        .anyMatch(change -> change instanceof Change.EditFile edit
+                                && !edit.edit().followsLinks())) {
+            throw new PlanException(
+                    "%s leads to %s through a symbolic link".formatted(path, look.real()),
+                    "if that is the intended file, name it in the check");
+        }
+        Optional<String> text = look.text();
+        try {
+            for (Change change : changes) {
+                if (change instanceof Change.WriteFile write) {
+                    text = Optional.of(templates.render(write.template(), write.model()));
+                } else if (change instanceof Change.EditFile edit && !edit.live()) {
+                    text = Optional.of(edit.edit().apply(text));
+                }
+            }
+            Optional<String> staged = text;
+            for (Change change : changes) {
+                if (change instanceof Change.EditFile edit && edit.live()) {
+                    text = Optional.of(edit.edit().apply(text));
+                }
+            }
+            if (text.isPresent() && text.get().getBytes(UTF_8).length > PlannedFile.LIMIT) {
+                throw new PlanException(
+                        "%s would exceed the size limit of 1 MiB".formatted(path), "reduce the size of the file");
+            }
+            if (changes.stream().filter(Change.WriteFile.class::isInstance).count() > 1) {
+                throw new PlanException("two checks would both overwrite %s".formatted(path), "please report this bug");
+            }
+            Optional<WithdrawnContent> withdrawn = WithdrawnContent.in(text);
+            if (withdrawn.isPresent()) {
+                throw new PlanException(
+                        "the new content of %s %s"
+                                .formatted(path, withdrawn.get().harm()),
+                        "your template is based on a withdrawn version: remove it, or base it on the current version");
+            }
+            String mode = NewFileMode.of(path, changes);
+            return new PlannedFile(look.real(), path, look.text(), staged, text, look.digest(), mode, false);
+        } catch (EditException e) {
+            throw new PlanException("%s cannot be edited: %s".formatted(path, e.why()), "inspect %s".formatted(path));
+        }
+    }
+
+    private static RemoteFile found(Map<String, RemoteFile> looks, String path) throws PlanException {
+        RemoteFile look = looks.get(path);
+        if (look == null) {
+            throw new PlanException("%s could not be read".formatted(path), "scan again");
+        }
+        return look;
+    }
+}

@@ -1,0 +1,221 @@
+package holdfast.operation.fix;
+
+import holdfast.audit.scan.Scan;
+import holdfast.base.text.Clean;
+import holdfast.base.text.PublicKeyLine;
+import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.Membership;
+import holdfast.operation.fix.Drafts.Draft;
+import holdfast.operation.fix.Drafts.Proposal;
+import holdfast.operation.fix.PlanException.RefusalReason;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Target;
+import holdfast.remote.probe.LoginTest;
+import holdfast.remote.probe.LoginUsed;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.FixRisk;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Checks what a remedy needs before it may be planned: a break-glass login, every member, and its own commands. */
+final class Preconditions {
+
+    private final Logins logins;
+
+    private final Sessions sessions;
+    private final Map<String, AdminHandover> handovers;
+
+    /**
+     * Creates an instance.
+     *
+     * @param handovers the state of the administrator account, by node
+     */
+    Preconditions(Sessions sessions, Map<String, AdminHandover> handovers) {
+        this.sessions = sessions;
+        this.handovers = handovers;
+        this.logins = new Logins(sessions);
+    }
+
+    /** Returns the proposals whose preconditions are met, and adds a refusal for each of the others. */
+    List<Proposal> met(Draft draft, RootSession session, List<Refusal> refusals) throws NodeException {
+        List<Proposal> kept = new ArrayList<>();
+        Set<String> refused = new HashSet<>();
+        Map<Remedy.Need, Optional<RefusalReason>> needs = new HashMap<>();
+        for (Proposal proposal : draft.proposals()) {
+            Optional<RefusalReason> problem = proposal.steps().needs().stream()
+                    .sorted()
+                    .map(need -> needs.computeIfAbsent(need, wanted -> missing(wanted, draft)))
+                    .flatMap(Optional::stream)
+                    .findFirst();
+            PlanQueries.Result result =
+                    problem.isPresent() ? PlanQueries.Result.refused(problem.get()) : query(proposal, draft, session);
+            if (result.refusal().isPresent()) {
+                refusals.add(draft.refusal(proposal, result.refusal().get()));
+                refused.add(proposal.finding().check());
+            } else {
+                kept.add(proposal.planned(result.steps().orElseThrow(), result.ends()));
+            }
+        }
+        // The members' proposals for one check are one change, so a refusal on any member applies to all.
+        kept.removeIf(proposal -> refused.contains(proposal.finding().check()));
+        // A local process cannot detect an SSH lockout.
+        Optional<Scan.Seen> local = draft.verifiedOn().stream()
+                .filter(seen -> seen.assignment().target().local())
+                .findFirst();
+        if (local.isPresent()) {
+            kept.removeIf(proposal -> {
+                boolean guarded = proposal.steps().risk() == FixRisk.GUARDED;
+                if (guarded) {
+                    refusals.add(draft.refusal(
+                            proposal, isLocal(local.get().assignment().target())));
+                }
+                return guarded;
+            });
+        }
+        return kept;
+    }
+
+    /** Runs the queries of a proposal on its own node, which need not be the one that applies a cluster's change. */
+    private PlanQueries.Result query(Proposal proposal, Draft draft, RootSession session) throws NodeException {
+        if (proposal.node().equals(draft.executor().assignment().target().name())
+                || !PlanQueries.needsSession(proposal.steps())) {
+            return PlanQueries.run(proposal.steps(), session);
+        }
+        try (RootSession own = sessions.open(proposal.seen().assignment().target())) {
+            return PlanQueries.run(proposal.steps(), own);
+        }
+    }
+
+    private static RefusalReason isLocal(Target target) {
+        return new RefusalReason(
+                "%s is this machine and is not accessed over SSH, so a new login cannot be verified"
+                        .formatted(target.name()),
+                List.of("run holdfast from another machine, over SSH"));
+    }
+
+    private Optional<RefusalReason> missing(Remedy.Need need, Draft draft) {
+        return switch (need) {
+            case ADMIN_KEY -> adminKey(draft.executor());
+            case ADMIN_LOGIN -> handover(draft.executor()).obstacle();
+            case BREAK_GLASS ->
+                draft.verifiedOn().stream()
+                        .map(this::breakGlass)
+                        .flatMap(Optional::stream)
+                        .findFirst();
+            case EVERY_MEMBER -> everyMember(draft);
+        };
+    }
+
+    private AdminHandover handover(Scan.Seen seen) {
+        return handovers.getOrDefault(seen.assignment().target().name(), AdminHandover.NONE);
+    }
+
+    /** A run that logs in with the account needs no other key to verify it. */
+    private Optional<RefusalReason> adminKey(Scan.Seen seen) {
+        Policy.Host host = seen.assignment().policy().host();
+        Target target = seen.assignment().target();
+        String user = host.adminUser().orElseThrow();
+        Set<String> keys =
+                host.adminKeys().stream().map(PublicKeyLine::fingerprint).collect(Collectors.toSet());
+        String why = "none of this machine's SSH keys is in host.admin_keys";
+        try {
+            if (target.local()
+                    || login(seen).user().equals(user)
+                    || sessions.connector()
+                            .keyLogin(target.as(user), new LoginTest(user, keys, Set.of(), Set.of(), true))
+                            .isPresent()) {
+                return Optional.empty();
+            }
+        } catch (NodeException e) {
+            why = Clean.line(e.why(), 400);
+        }
+        return Optional.of(new RefusalReason(
+                "a login as %s could not be verified: %s".formatted(user, why),
+                List.of("add the public key that this machine logs in with to host.admin_keys, then try again")));
+    }
+
+    /** Returns the users that must still be able to log in: those in the policy, or else this run's user. */
+    private static List<String> breakGlassUsers(Policy policy, String self) {
+        return policy.sshd().breakGlass().isEmpty()
+                ? List.of(self)
+                : policy.sshd().breakGlass();
+    }
+
+    private Optional<RefusalReason> breakGlass(Scan.Seen seen) {
+        Target target = seen.assignment().target();
+        String self = login(seen).user();
+        if (target.local()) {
+            return Optional.of(isLocal(target));
+        }
+        Policy policy = seen.assignment().policy();
+        List<String> users = breakGlassUsers(policy, self);
+        Optional<String> verified = policy.host()
+                .adminUser()
+                .filter(admin -> handover(seen).isReady()
+                        || (admin.equals(self) && login(seen).byKey()));
+        if (verified.isEmpty() && users.stream().allMatch("root"::equals)) {
+            return Optional.of(new RefusalReason(
+                    "no break-glass login was verified on %s: sshd.break_glass names no user except root, and root's authorized_keys is on /etc/pve, which is unavailable if pve-cluster stops or hangs"
+                            .formatted(target.name()),
+                    List.of(
+                            "if the node has no other administrator, create one with an SSH key under /home and sudo access without a password, or set host.admin_user and fix host.admin-account",
+                            "name that user in the policy (--policy FILE): sshd: { break_glass: [ops] }")));
+        }
+        for (String user : users) {
+            if (user.equals("root") || verified.equals(Optional.of(user))) {
+                continue;
+            }
+            Optional<String> problem;
+            try {
+                problem = logins.breakGlass(target, user, self, System.nanoTime());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                problem = Optional.of("interrupted");
+            }
+            if (problem.isPresent()) {
+                return Optional.of(new RefusalReason(
+                        "no break-glass login was verified on %s: %s cannot log in with a key and become root: %s"
+                                .formatted(target.name(), user, Clean.line(problem.get(), 400)),
+                        List.of(
+                                "authorize one of this machine's SSH keys for %s, set NOPASSWD in sudoers, then try again"
+                                        .formatted(user))));
+            }
+        }
+        return Optional.empty();
+    }
+
+    static LoginUsed login(Scan.Seen seen) {
+        return seen.source().map(Source::login).orElse(new LoginUsed("root", false));
+    }
+
+    /** A cluster-wide change is verified on every member; one that is not queried could be locked out unnoticed. */
+    private static Optional<RefusalReason> everyMember(Draft draft) {
+        Set<String> read = new HashSet<>();
+        Set<String> wanted = new LinkedHashSet<>();
+        for (Scan.Seen seen : draft.verifiedOn()) {
+            if (seen.membership() instanceof Reading.Known<Membership>(var membership)
+                    && seen.source().isKnown()) {
+                read.add(membership.nodeName());
+                wanted.addAll(membership.memberNames());
+            }
+        }
+        wanted.removeAll(read);
+        return wanted.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new RefusalReason(
+                        "the change would also affect %s, where this run cannot verify access"
+                                .formatted(String.join(", ", wanted)),
+                        List.of("select all cluster members and make sure that each is reachable")));
+    }
+}

@@ -1,0 +1,277 @@
+package holdfast.operation.fix;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.Entry.State;
+import holdfast.operation.journal.JournalException;
+import holdfast.remote.session.Lanes;
+import holdfast.remote.session.Sessions;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+/**
+ * Applies a plan to a fleet: first one canary node, then batch by batch. Never changes two members of a cluster at the
+ * same time, and applies cluster-wide changes after node changes. Stops when the failure limit is exceeded.
+ */
+public final class Rollout {
+
+    private final Applier applier;
+    private final Logins logins;
+    private final InventoryLogins inventory;
+    private final Settings settings;
+    private final Recorder journal;
+    private final Clock time;
+    private final AtomicBoolean stopped = new AtomicBoolean();
+    private final AtomicInteger failures = new AtomicInteger();
+
+    /** The nodes whose account or inventory entry was not changed. The later stages depend on that change. */
+    private final Set<String> withoutLogin = ConcurrentHashMap.newKeySet();
+
+    /**
+     * The settings of a rollout.
+     *
+     * @param run the run ID
+     * @param operator the user who started the run
+     * @param controller the machine that it was started on
+     * @param serial the batch sizes
+     * @param maxFail how many nodes may fail before the rest are skipped
+     * @param forks how many clusters and standalone nodes are changed in parallel
+     * @param confirm how long a node waits for confirmation before it rolls back
+     * @param ignoreQuorum the clusters for which the operator disabled the quorum check
+     * @param clustersFirst whether cluster-wide changes precede node changes, as in an undo
+     * @param restartsNothing whether the changes cannot take a member down, so that quorum alone is enough
+     */
+    public record Settings(
+            String run,
+            String operator,
+            String controller,
+            Serial serial,
+            Share maxFail,
+            int forks,
+            Duration confirm,
+            List<String> ignoreQuorum,
+            boolean clustersFirst,
+            boolean restartsNothing) {
+        public Settings {
+            ignoreQuorum = List.copyOf(ignoreQuorum);
+        }
+    }
+
+    /**
+     * Creates a rollout.
+     *
+     * @param journal records every action before it is performed
+     */
+    public Rollout(
+            Sessions sessions,
+            Settings settings,
+            Recorder journal,
+            RolloutListener watcher,
+            InventoryLogins inventory) {
+        this.logins = new Logins(sessions);
+        this.inventory = inventory;
+        this.settings = settings;
+        this.journal = journal;
+        this.time = sessions.time();
+        this.applier = new Applier(
+                sessions,
+                new Applier.RunSettings(
+                        settings.run(),
+                        Map.of("operator", settings.operator(), "controller", settings.controller()),
+                        settings.confirm(),
+                        settings.ignoreQuorum(),
+                        settings.restartsNothing()),
+                journal,
+                watcher);
+    }
+
+    /**
+     * Applies the targets that have changes.
+     *
+     * @return an outcome for each, in plan order
+     * @throws JournalException if the plan cannot be recorded; nothing was changed
+     */
+    public List<Outcome> run(Plan plan) throws JournalException {
+        if (plan.changing().stream().map(TargetPlan::target).distinct().count()
+                != plan.changing().size()) {
+            throw new IllegalStateException("the plan has two targets with the same name");
+        }
+        record(plan);
+        Map<String, Outcome> outcomes = new LinkedHashMap<>();
+        Map<Stage, List<TargetPlan>> stages =
+                plan.changing().stream().collect(Collectors.groupingBy(TargetPlan::stage));
+        // A node is counted once, however many stages change it.
+        int allowed = settings.maxFail().of(Math.max(1, (int) plan.changing().stream()
+                .map(target -> target.cluster().isPresent()
+                        ? target.target()
+                        : target.executor().target().name())
+                .distinct()
+                .count()));
+        List<Stage> order = List.of(Stage.values());
+        boolean isReversed = settings.clustersFirst() && !plan.leavesRoot();
+        for (Stage stage : isReversed ? order.reversed() : order) {
+            List<TargetPlan> targets = stages.getOrDefault(stage, List.of());
+            if (targets.isEmpty()) {
+                continue;
+            }
+            // The canary goes alone; then the batches.
+            if (stage != Stage.CLUSTER || !isReversed) {
+                collect(outcomes, lanes(targets.subList(0, 1), allowed));
+            }
+            for (List<TargetPlan> batch : stage == Stage.CLUSTER
+                    ? List.of(targets)
+                    : settings.serial().batches(targets)) {
+                List<TargetPlan> rest = batch.stream()
+                        .filter(target -> !outcomes.containsKey(target.target()))
+                        .toList();
+                collect(outcomes, lanes(rest, allowed));
+            }
+        }
+        return plan.changing().stream()
+                .map(target ->
+                        Optional.ofNullable(outcomes.get(target.target())).orElseThrow())
+                .toList();
+    }
+
+    /** Records the plan without applying it, as in a dry run. */
+    public boolean record(Plan plan) throws JournalException {
+        for (TargetPlan target : plan.changing()) {
+            journal.add(entry(target));
+        }
+        return !plan.changing().isEmpty();
+    }
+
+    private static void collect(Map<String, Outcome> all, List<Outcome> more) {
+        more.forEach(outcome -> all.put(outcome.plan().target(), outcome));
+    }
+
+    /** Changes the members of a cluster sequentially, and different clusters in parallel. */
+    private List<Outcome> lanes(List<TargetPlan> targets, int allowed) {
+        // Clusters with the same name share a lane, to be sure that two members are never changed at once.
+        return Lanes.run(settings.forks(), targets, TargetPlan::lane, lane -> oneByOne(lane, allowed));
+    }
+
+    /** After an unconfirmed rollback, the remaining members of that cluster are skipped. */
+    private List<Outcome> oneByOne(List<TargetPlan> lane, int allowed) {
+        List<Outcome> outcomes = new ArrayList<>();
+        boolean lost = false;
+        for (TargetPlan target : lane) {
+            Outcome outcome = one(target, allowed, lost);
+            lost |= outcome.state() == State.UNCONFIRMED;
+            outcomes.add(outcome);
+        }
+        return outcomes;
+    }
+
+    private Outcome one(TargetPlan target, int allowed, boolean lost) {
+        Outcome outcome;
+        if (stopped.get() || lost) {
+            outcome = Applier.notTouched(target);
+        } else if (target.verifiedOn().stream()
+                .anyMatch(node -> withoutLogin.contains(node.target().name()))) {
+            outcome = new Outcome(
+                    target, State.NOT_TOUCHED, "skipped because a required account or inventory change failed");
+        } else {
+            current.put(Thread.currentThread(), target.target());
+            try {
+                outcome = target.stage() == Stage.INVENTORY
+                        ? LoginSwitch.apply(target, logins, inventory)
+                        : applier.apply(target, stopped::get);
+            } finally {
+                current.remove(Thread.currentThread());
+            }
+        }
+        if (outcome.state() != State.APPLIED
+                && (target.stage() == Stage.ACCOUNT || target.stage() == Stage.INVENTORY)) {
+            withoutLogin.add(target.executor().target().name());
+        }
+        if (outcome.failed() && failures.incrementAndGet() > allowed) {
+            stopped.set(true);
+        }
+        try {
+            journal.add(new Entry.Finished(time.instant(), target.target(), outcome.state(), outcome.message()));
+        } catch (JournalException e) {
+            // The node still has the actual state. Without a journal, no more targets are started.
+            stopped.set(true);
+            return new Outcome(target, outcome.state(), outcome.message() + "; " + e.why());
+        }
+        return outcome;
+    }
+
+    private final Map<Thread, String> current = new ConcurrentHashMap<>();
+
+    /** Starts no more targets and interrupts those in progress, which then roll back. */
+    public void stop() {
+        stopped.set(true);
+        current.keySet().forEach(Thread::interrupt);
+    }
+
+    /** Returns the targets in progress. */
+    public List<String> inProgress() {
+        return List.copyOf(current.values());
+    }
+
+    /** Whether the remaining targets were skipped. */
+    public boolean wasStopped() {
+        return stopped.get();
+    }
+
+    private Entry.Planned entry(TargetPlan plan) {
+        return new Entry.Planned(
+                time.instant(),
+                plan.target(),
+                plan.executor().target().name(),
+                plan.cluster().isPresent()
+                        ? plan.verifiedOn().stream()
+                                .map(assignment -> assignment.target().name())
+                                .toList()
+                        : List.of(),
+                plan.checks().stream()
+                        .map(check -> check.check().id())
+                        .distinct()
+                        .toList(),
+                plan.guarded(),
+                plan.files().stream().map(Rollout::entry).toList(),
+                plan.commands().stream()
+                        .map(command -> new Entry.CommandChange(
+                                command.command(), command.purpose(), command.undo(), command.touches()))
+                        .toList(),
+                plan.validations().stream()
+                        .map(validate -> new Entry.Purpose(validate.command(), validate.purpose()))
+                        .toList(),
+                plan.reloads().stream()
+                        .map(reload -> new Entry.Purpose(reload.command(), reload.purpose()))
+                        .toList());
+    }
+
+    private static Entry.FileChange entry(PlannedFile file) {
+        boolean existed = !file.beforeDigest().equals(PlannedFile.ABSENT);
+        return new Entry.FileChange(
+                file.named(),
+                file.before().map(Rollout::base64),
+                file.after().map(Rollout::base64),
+                existed,
+                file.keptOnNode() || file.after().isPresent(),
+                existed ? Optional.of(file.beforeDigest()) : Optional.empty(),
+                file.after().map(text -> PlannedFile.digest(Optional.of(text))),
+                file.live(),
+                file.keptOnNode(),
+                String.join("\n", file.diff()));
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+    }
+}

@@ -1,0 +1,145 @@
+package holdfast.operation.fix;
+
+import holdfast.inventory.Assignment;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Lockout;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * All planned changes to one node or one cluster.
+ *
+ * @param target the node's name, or {@code cluster NAME}
+ * @param cluster the cluster's name, for a cluster-wide change
+ * @param inCluster the cluster of {@code executor}; empty for a standalone node
+ * @param executor the node that applies the change
+ * @param verifiedOn the nodes on which it is verified: the node itself, or every member
+ * @param peers the cluster that {@code executor} belongs to
+ * @param guarded whether it can cut off access
+ * @param checks the failed checks that it fixes
+ * @param files in write order
+ * @param commands in execution order
+ * @param validations run before anything takes effect
+ * @param reloads run last
+ * @param rescues restore access if files cannot be restored immediately
+ * @param notes information for the operator
+ * @param leftBy the interrupted run whose rollback script on the node is the only thing to run; empty for a normal plan
+ * @param isUndo whether it undoes an earlier run
+ */
+public record TargetPlan(
+        String target,
+        Optional<String> cluster,
+        Optional<String> inCluster,
+        Assignment executor,
+        List<Assignment> verifiedOn,
+        Peers peers,
+        boolean guarded,
+        List<PlannedCheck> checks,
+        List<PlannedFile> files,
+        List<PlannedCommand> commands,
+        List<Change.Validate> validations,
+        List<Change.Reload> reloads,
+        List<Change.Rescue> rescues,
+        List<String> notes,
+        Optional<String> leftBy,
+        boolean isUndo) {
+
+    /** The timeouts of many short commands would otherwise add up to hours, and a lockout would last as long. */
+    private static final Duration MAX_EXTENSION = Duration.ofMinutes(10);
+
+    public TargetPlan {
+        verifiedOn = List.copyOf(verifiedOn);
+        checks = List.copyOf(checks);
+        files = List.copyOf(files);
+        commands = List.copyOf(commands);
+        validations = List.copyOf(validations);
+        reloads = List.copyOf(reloads);
+        rescues = List.copyOf(rescues);
+        notes = List.copyOf(notes);
+    }
+
+    public Stage stage() {
+        return Stage.of(target, cluster.isPresent());
+    }
+
+    /** Returns a copy in which each node's login and policy are replaced. */
+    TargetPlan with(UnaryOperator<Assignment> change) {
+        return new TargetPlan(
+                target,
+                cluster,
+                inCluster,
+                change.apply(executor),
+                verifiedOn.stream().map(change).toList(),
+                peers,
+                guarded,
+                checks,
+                files,
+                commands,
+                validations,
+                reloads,
+                rescues,
+                notes,
+                leftBy,
+                isUndo);
+    }
+
+    /** Returns the key under which changes are serialized: the cluster, or the node if it is standalone. */
+    String lane() {
+        return cluster.or(() -> inCluster).map(name -> "cluster " + name).orElse("node " + target);
+    }
+
+    /**
+     * Whether this is a cluster change that only runs Proxmox VE commands, which write to {@code /etc/pve} and restart
+     * nothing. This allows fixing users and permissions on a two-node cluster, which cannot lose a member.
+     */
+    boolean writesOnly() {
+        return cluster.isPresent()
+                && !guarded
+                && leftBy.isEmpty()
+                && files.isEmpty()
+                && reloads.isEmpty()
+                && rescues.isEmpty();
+    }
+
+    /** Returns what the change puts at risk. Running commands or loading firewall rules can take a member down. */
+    QuorumGuard.QuorumImpact quorumImpact() {
+        if (writesOnly()) {
+            return QuorumGuard.QuorumImpact.NOTHING;
+        }
+        boolean reloads = leftBy.isEmpty()
+                // The commands of the fail2ban fix replace a reload, and fail2ban does not ban members.
+                && commands.stream().allMatch(command -> command.command().contains("fail2ban"))
+                && rescues.isEmpty()
+                && files.stream().noneMatch(file -> file.path().startsWith("/etc/pve/"));
+        return reloads || stage() == Stage.ACCOUNT ? QuorumGuard.QuorumImpact.SERVICE : QuorumGuard.QuorumImpact.MEMBER;
+    }
+
+    /** Whether a step of this guarded plan can keep an administrator from logging in. */
+    public boolean canLockOut() {
+        return guarded
+                && (leftBy.isPresent()
+                        || !rescues.isEmpty()
+                        || files.stream().anyMatch(file -> Lockout.byFile(file.path()) || Lockout.byFile(file.named()))
+                        || commands.stream().anyMatch(command -> Lockout.byCommand(command.command()))
+                        || reloads.stream().anyMatch(Lockout::isPossible));
+    }
+
+    /** Returns the time that the rollback timer allows for the guarded commands. */
+    public Duration timerExtension() {
+        Duration sum = commands.stream()
+                .filter(PlannedCommand::guarded)
+                .map(PlannedCommand::limit)
+                .reduce(Duration.ZERO, Duration::plus);
+        return sum.compareTo(MAX_EXTENSION) < 0 ? sum : MAX_EXTENSION;
+    }
+
+    /** Whether there is anything to do. */
+    public boolean changes() {
+        return leftBy.isPresent()
+                || files.stream().anyMatch(PlannedFile::changes)
+                || !commands.isEmpty()
+                || !reloads.isEmpty();
+    }
+}

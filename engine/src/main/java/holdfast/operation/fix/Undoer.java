@@ -1,0 +1,431 @@
+package holdfast.operation.fix;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.inventory.Assignment;
+import holdfast.model.proxmox.Membership;
+import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.RecordedRun;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.UndoScript;
+import holdfast.remote.remedy.WithdrawnContent;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Plans the undo of a recorded run: restores files and reverses commands, with the same validation, rollback timer and
+ * verification as a fix. A file that has changed since the run is not overwritten. Changes nothing itself.
+ */
+public final class Undoer {
+
+    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration COMMAND_LIMIT = Duration.ofMinutes(5);
+    private static final int OUTPUT_LIMIT = 256 * 1024;
+    private static final String RESTORE_SCRIPT = ScriptFile.beside(Undoer.class, "restore-file.sh");
+
+    private final Sessions sessions;
+
+    private final InventoryLogins inventory;
+
+    public Undoer(Sessions sessions, InventoryLogins inventory) {
+        this.inventory = inventory;
+        this.sessions = sessions;
+    }
+
+    /**
+     * Returns the plan that undoes a run.
+     *
+     * @param run the run
+     * @param superseded the targets that were restored and then changed by a later run, which now owns their state
+     * @param nodes the inventory's nodes by name
+     * @param selected the nodes to undo it on; empty for all nodes of the run
+     */
+    public Plan plan(
+            RecordedRun run, Set<String> superseded, Map<String, Assignment> nodes, Optional<Set<String>> selected) {
+        List<TargetPlan> targets = new ArrayList<>();
+        List<Refusal> refusals = new ArrayList<>();
+        List<Entry.Planned> planned = new ArrayList<>(run.planned().values());
+        // Undo in reverse order: a cluster's change before those of its nodes.
+        for (Entry.Planned entry : planned.reversed()) {
+            if (superseded.contains(entry.target())) {
+                continue;
+            }
+            if (selected.isPresent()) {
+                Set<String> concerned = entry.members().isEmpty() ? Set.of(entry.node()) : Set.copyOf(entry.members());
+                if (concerned.stream().noneMatch(selected.get()::contains)) {
+                    continue;
+                }
+                if (!selected.get().containsAll(concerned)) {
+                    refusals.add(refused(
+                            entry,
+                            "the change is cluster-wide, but not all members are selected",
+                            "omit --limit, or select %s".formatted(String.join(",", entry.members()))));
+                    continue;
+                }
+            }
+            Optional<Entry.State> state = run.stateOf(entry.target());
+            boolean incomplete = state.isEmpty() || state.get() == Entry.State.UNCONFIRMED;
+            if (!incomplete && state.get() != Entry.State.APPLIED) {
+                continue;
+            }
+            if (isIrreversible(entry)) {
+                refusals.add(refused(
+                        entry,
+                        "this change cannot be undone: %s"
+                                .formatted(entry.commands().stream()
+                                        .map(Entry.CommandChange::purpose)
+                                        .collect(Collectors.joining("; "))),
+                        "recreate the removed items manually; to see what was removed: holdfast history %s"
+                                .formatted(run.id())));
+                continue;
+            }
+            // Runs that create or revoke tokens leave no state on the node.
+            incomplete &= !run.started().command().startsWith("token ");
+            try {
+                target(run, entry, nodes, incomplete).ifPresent(targets::add);
+            } catch (NodeException e) {
+                refusals.add(refused(
+                        entry,
+                        "failed to query %s: %s".formatted(entry.node(), Clean.line(e.why(), 400)),
+                        "make sure that the node is reachable, then try again"));
+            } catch (PlanException e) {
+                refusals.add(
+                        refused(entry, e.reason().why(), e.reason().instead().toArray(String[]::new)));
+            } catch (RuntimeException e) {
+                refusals.add(refused(entry, "internal error in holdfast: " + e, "please report this bug"));
+            }
+        }
+        return new Plan(HandoverUndo.withLogins(targets, refusals), refusals, List.of());
+    }
+
+    private static Stage stage(Entry.Planned entry) {
+        return Stage.of(entry.target(), !entry.members().isEmpty());
+    }
+
+    /** Whether the change consists only of commands that cannot be undone. */
+    private static boolean isIrreversible(Entry.Planned entry) {
+        return entry.files().isEmpty()
+                && !entry.commands().isEmpty()
+                && entry.commands().stream().allMatch(command -> command.undo().isBlank());
+    }
+
+    private static Refusal refused(Entry.Planned entry, String why, String... instead) {
+        return new Refusal(entry.target(), String.join(",", entry.checks()), why, List.of(instead));
+    }
+
+    private Optional<TargetPlan> target(
+            RecordedRun run, Entry.Planned entry, Map<String, Assignment> nodes, boolean incomplete)
+            throws NodeException, PlanException {
+        Assignment executor = named(nodes, entry.node());
+        if (stage(entry) == Stage.INVENTORY) {
+            return HandoverUndo.inventory(entry, executor, inventory);
+        }
+        List<Assignment> verified = verifiedOn(entry, nodes);
+        try (RootSession session = sessions.open(executor.target())) {
+            boolean left = false;
+            String kept = NodeScript.state(run.id(), stage(entry));
+            if (incomplete) {
+                RootSession.ScriptResult status =
+                        session.run(new NodeScript(kept).call("status").text(), LIMIT, OUTPUT_LIMIT);
+                String outcome = NodeScript.value(status.output(), "outcome").orElse("");
+                if (status.output().lines().anyMatch("@guard alive"::equals)) {
+                    throw new PlanException(
+                            "run %s or its rollback is still in progress on %s".formatted(run.id(), entry.node()),
+                            "wait for it to finish, then try again");
+                }
+                Optional<String> later = NodeScript.value(status.output(), "later");
+                if (outcome.equals("none")
+                        || (outcome.equals("undone") && (later.isPresent() || !isInPlace(entry, status.output())))) {
+                    return Optional.empty();
+                }
+                requireUndoable(run, entry, status, outcome);
+                // If the node confirmed the run and only the response was lost, this is a normal undo.
+                left = !outcome.equals("confirmed");
+            }
+            List<PlannedFile> files = left ? List.of() : files(run, entry, session);
+            List<String> notes = entry.files().stream()
+                    .flatMap(file -> withdrawn(file.before()).map(old -> notRestored(file, old)).stream())
+                    .toList();
+            if (!left && !notes.isEmpty() && notes.size() == entry.files().size()) {
+                throw new PlanException(notes.getFirst(), "to undo an earlier run, specify its ID: holdfast undo RUN");
+            }
+            if (!left && isRestored(entry, files)) {
+                return Optional.empty();
+            }
+            List<PlannedCommand> commands = new ArrayList<>();
+            if (!left) {
+                commands.addAll(commands(run, entry));
+                commands.addAll(LegacyFail2ban.commands(entry, kept, session));
+            }
+            Reading<Membership> membership = membership(session);
+            Optional<String> cluster = membership instanceof Reading.Known<Membership>(var known) && known.clustered()
+                    ? Optional.of(known.clusterName().orElse("without a name"))
+                    : Optional.empty();
+            return Optional.of(new TargetPlan(
+                    entry.target(),
+                    entry.members().isEmpty() ? Optional.empty() : cluster.or(() -> Optional.of(entry.target())),
+                    cluster,
+                    executor,
+                    verified,
+                    membership.map(Peers::of).orElse(Peers.NONE),
+                    entry.guarded(),
+                    List.of(),
+                    files,
+                    commands,
+                    validations(entry, files),
+                    left
+                            ? List.of()
+                            : entry.reloads().stream()
+                                    .filter(one -> !LegacyFail2ban.replaces(one.command()))
+                                    .map(one -> new Change.Reload(one.command(), one.purpose()))
+                                    .toList(),
+                    List.of(),
+                    notes,
+                    left ? Optional.of(kept) : Optional.empty(),
+                    true));
+        }
+    }
+
+    private static List<Assignment> verifiedOn(Entry.Planned entry, Map<String, Assignment> nodes)
+            throws PlanException {
+        List<Assignment> verified = new ArrayList<>();
+        if (entry.members().isEmpty()) {
+            verified.add(named(nodes, entry.node()));
+        }
+        for (String member : entry.members()) {
+            verified.add(named(nodes, member));
+        }
+        return verified;
+    }
+
+    private static List<Change.Validate> validations(Entry.Planned entry, List<PlannedFile> files) {
+        return entry.validations().stream()
+                .filter(one -> !LegacyFail2ban.replaces(one.command()))
+                // Skip validations of a file that the undo removes.
+                .filter(one -> files.stream()
+                        .noneMatch(file -> !file.keptOnNode()
+                                && file.after().isEmpty()
+                                && one.command().contains(file.named())))
+                .map(one -> new Change.Validate(one.command(), one.purpose()))
+                .toList();
+    }
+
+    /** Refuses to undo an interrupted run that a later one has built on, or whose outcome is not known. */
+    private static void requireUndoable(
+            RecordedRun run, Entry.Planned entry, RootSession.ScriptResult status, String outcome)
+            throws PlanException {
+        Optional<String> later = NodeScript.value(status.output(), "later");
+        if (later.isPresent() && !outcome.equals("confirmed")) {
+            throw new PlanException(
+                    "run %s has since changed %s, and its verified changes will not be overwritten"
+                            .formatted(Clean.line(later.get(), 70), entry.node()),
+                    "undo the later run first if you no longer need its changes");
+        }
+        if (!status.ok() || outcome.isEmpty()) {
+            throw new PlanException(
+                    "%s did not report the outcome of run %s".formatted(entry.node(), run.id()),
+                    "inspect %s/%s on the node".formatted(NodeScript.BASE, NodeScript.state(run.id(), stage(entry))));
+        }
+    }
+
+    private static Optional<WithdrawnContent> withdrawn(Optional<String> base64) {
+        return WithdrawnContent.in(base64.map(Undoer::text));
+    }
+
+    private static String notRestored(Entry.FileChange file, WithdrawnContent old) {
+        return "%s is not restored: its previous version %s".formatted(file.path(), old.harm());
+    }
+
+    /** Whether the run's content is present despite the rollback, because a write arrived late. */
+    private static boolean isInPlace(Entry.Planned entry, String status) {
+        for (int i = 0; i < entry.files().size(); i++) {
+            Entry.FileChange file = entry.files().get(i);
+            String written = file.afterDigest().orElse(PlannedFile.ABSENT);
+            if (!file.keptOnNode()
+                    && withdrawn(file.before()).isEmpty()
+                    && !written.equals(file.beforeDigest().orElse(PlannedFile.ABSENT))
+                    && NodeScript.value(status, "file " + NodeScript.number(i)).equals(Optional.of(written))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether every file already has its previous content, so that nothing is left to undo. */
+    private static boolean isRestored(Entry.Planned entry, List<PlannedFile> files) {
+        return !entry.files().isEmpty()
+                && entry.files().stream().noneMatch(Entry.FileChange::keptOnNode)
+                && entry.files().stream().anyMatch(file -> !file.afterDigest().equals(file.beforeDigest()))
+                && files.stream().noneMatch(PlannedFile::changes);
+    }
+
+    private static Reading<Membership> membership(RootSession session) throws NodeException {
+        Source source = session.read(Membership.PROBE.commands().distinct().toList());
+        return Membership.PROBE.read(source);
+    }
+
+    private static Assignment named(Map<String, Assignment> nodes, String name) throws PlanException {
+        Assignment found = nodes.get(name);
+        if (found == null) {
+            throw new PlanException(
+                    "%s is no longer in the inventory".formatted(name),
+                    "specify the inventory that the run used: -i FILE");
+        }
+        return found;
+    }
+
+    private static List<PlannedFile> files(RecordedRun run, Entry.Planned entry, RootSession session)
+            throws NodeException, PlanException {
+        Set<String> shown = new LinkedHashSet<>();
+        Set<String> kept = new LinkedHashSet<>();
+        entry.files().forEach(file -> (file.keptOnNode() ? kept : shown).add(file.path()));
+        // The journal has no modes, so a removed file gets the mode of its backup on the node.
+        Map<String, String> backups = new HashMap<>();
+        for (int i = 0; i < entry.files().size(); i++) {
+            Entry.FileChange file = entry.files().get(i);
+            if (file.before().isPresent() && file.after().isEmpty()) {
+                backups.put(file.path(), backup(run, entry, i) + "/content");
+            }
+        }
+        kept.addAll(backups.values());
+        Map<String, RemoteFiles.RemoteFile> looks = RemoteFiles.inspect(session, shown, kept);
+        List<PlannedFile> files = new ArrayList<>();
+        for (Entry.FileChange file : entry.files()) {
+            RemoteFiles.RemoteFile look = looks.get(file.path());
+            if (look == null) {
+                throw new PlanException("%s could not be read".formatted(file.path()), "try again");
+            }
+            if (file.keptOnNode()) {
+                files.add(new PlannedFile(
+                        look.real(),
+                        file.path(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        look.digest(),
+                        "0644",
+                        true));
+                continue;
+            }
+            Optional<String> before = file.before().map(Undoer::text);
+            String expected = file.afterDigest().orElse(PlannedFile.ABSENT);
+            Optional<WithdrawnContent> withdrawn = WithdrawnContent.in(before);
+            if (withdrawn.isPresent()) {
+                if (look.text().isEmpty() || WithdrawnContent.in(look.text()).isPresent()) {
+                    throw new PlanException(
+                            notRestored(file, withdrawn.get()),
+                            "install the current version: holdfast fix --checks %s"
+                                    .formatted(
+                                            look.text().isEmpty()
+                                                    ? String.join(",", entry.checks())
+                                                    : withdrawn.get().check()));
+                }
+                before = look.text();
+            }
+            if (withdrawn.isPresent() || withdrawn(file.after()).isPresent()) {
+                // The replacement of withdrawn content is an expected change.
+                expected = look.digest();
+            }
+            String former = file.beforeDigest().orElse(PlannedFile.ABSENT);
+            if (!look.digest().equals(expected) && !look.digest().equals(former)) {
+                List<String> steps = new ArrayList<>(
+                        PlannedFile.diff(file.path(), file.after().map(Undoer::text), look.text()));
+                steps.add("resolve the conflict manually, or restore the file to the content that run %s wrote"
+                        .formatted(run.id()));
+                throw new PlanException(
+                        "%s has been modified since run %s and will not be overwritten"
+                                .formatted(file.path(), run.id()),
+                        steps.toArray(String[]::new));
+            }
+            files.add(new PlannedFile(
+                    look.real(),
+                    file.path(),
+                    look.text(),
+                    file.live() ? look.text() : before,
+                    before,
+                    look.digest(),
+                    Optional.ofNullable(backups.get(file.path()))
+                            .map(looks::get)
+                            .flatMap(RemoteFiles.RemoteFile::mode)
+                            .orElse("0644"),
+                    false));
+        }
+        return files;
+    }
+
+    /** The directory on the node with the backup of one file. */
+    private static String backup(RecordedRun run, Entry.Planned entry, int file) {
+        return "%s/%s/files/%s"
+                .formatted(NodeScript.BASE, NodeScript.state(run.id(), stage(entry)), NodeScript.number(file));
+    }
+
+    private static String text(String base64) {
+        return new String(Base64.getDecoder().decode(base64), UTF_8);
+    }
+
+    private static List<PlannedCommand> commands(RecordedRun run, Entry.Planned entry) {
+        List<PlannedCommand> commands = new ArrayList<>();
+        for (int i = 0; i < entry.files().size(); i++) {
+            Entry.FileChange file = entry.files().get(i);
+            if (file.keptOnNode()) {
+                String kept = backup(run, entry, i);
+                commands.add(new PlannedCommand(
+                        "COPY=" + Shell.quote(kept) + " FILE=" + Shell.quote(file.path()) + "\n" + RESTORE_SCRIPT,
+                        "restore %s from the backup on the node".formatted(file.path()),
+                        "",
+                        List.of(file.path()),
+                        COMMAND_LIMIT,
+                        entry.guarded()));
+            }
+        }
+        for (Entry.CommandChange command : entry.commands().reversed()) {
+            Optional<UndoScript> described = UndoScript.parse(command.undo());
+            if (described.isPresent()) {
+                commands.add(new PlannedCommand(
+                        described.get().command(),
+                        described.get().purpose(),
+                        new UndoScript(command.purpose(), command.command()).text(),
+                        List.of(),
+                        COMMAND_LIMIT,
+                        entry.guarded()));
+            } else if (!command.undo().isBlank()) {
+                commands.add(new PlannedCommand(
+                        /* command= */ command.undo(),
+                        Stage.user(entry.target())
+                                .map(user -> AccountSteps.reverse(command.purpose(), user))
+                                .orElse("undo: " + command.purpose()),
+                        // A recreated token would have a new secret that no client knows.
+                        /* undo= */ run.started().command().startsWith("token ") ? "" : command.command(),
+                        List.of(),
+                        COMMAND_LIMIT,
+                        entry.guarded(),
+                        run.started().command().startsWith("token ")
+                                && command.undo().contains("pveum user token remove ")));
+            }
+        }
+        return commands;
+    }
+
+    /** Returns the assignments by inventory name. */
+    public static Map<String, Assignment> byName(List<Assignment> assignments) {
+        Map<String, Assignment> named = new HashMap<>();
+        assignments.forEach(assignment -> named.put(assignment.target().name(), assignment));
+        return named;
+    }
+}

@@ -1,0 +1,21 @@
+package holdfast.operation.grant;
+
+import holdfast.audit.poll.AccessPoll;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.session.Sessions;
+import java.util.List;
+
+/** A change to who has access. */
+public interface AccessChange {
+
+    /** What planning needs from each node in addition to the access files. */
+    List<Probe<?>> probes();
+
+    /** Plans the change. Changes nothing. */
+    AccessPlan plan(AccessPoll.Result polled, Sessions sessions) throws InterruptedException;
+
+    /** Whether a second plan, made after the change, shows what is left to do. */
+    default boolean canBeRepeated() {
+        return false;
+    }
+}

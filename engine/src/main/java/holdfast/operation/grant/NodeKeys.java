@@ -1,0 +1,87 @@
+package holdfast.operation.grant;
+
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * The SSH keys on one node. They have their own probe, so that a home directory that hangs cannot keep an account open.
+ *
+ * @param gaps what could not be read, and must be
+ * @param unread the files of accounts other than root that could not be read
+ * @param limits why keys may also be accepted from elsewhere
+ */
+record NodeKeys(
+        List<KeyLine> keys, List<Session> sessions, List<String> gaps, List<String> unread, List<String> limits) {
+
+    private static final String SCRIPT = ScriptFile.beside(NodeKeys.class, "node-keys.pl");
+    private static final String FINGERPRINT = "SHA256:[A-Za-z0-9+/]{43}";
+
+    enum Kind {
+        PLAIN,
+        /** Its comment names the root account of a member. */
+        MEMBER,
+        /** A certificate authority. */
+        AUTHORITY,
+        /** A half of the account's own key pair, which authorizes no login. */
+        IDENTITY,
+        /** Another public key in the account's directory, which may be a colleague's. It authorizes no login. */
+        STORED
+    }
+
+    /**
+     * A line of a file.
+     *
+     * @param accounts the accounts that use the file
+     */
+    record KeyLine(String fingerprint, String path, List<String> accounts, Kind kind, String comment) {}
+
+    /** An open SSH session, and the key with which it logged in. */
+    record Session(int pid, String account, String fingerprint) {}
+
+    static Probe<NodeKeys> probe(Collection<String> accounts) {
+        return Probe.command(
+                "access.keys",
+                Perl.command(SCRIPT, String.join(" ", accounts)),
+                Duration.ofSeconds(45),
+                output -> parse(Sections.parse(output.stdout()).finished()));
+    }
+
+    private static NodeKeys parse(Sections sections) {
+        String key = "(-|" + FINGERPRINT + ")\t/[^\t]+\t[^\t]+\t(plain|member|authority|identity|stored)\t[^\t]*";
+        return new NodeKeys(
+                Traces.rows(sections, "keys", key)
+                        .map(row -> new KeyLine(
+                                row[0],
+                                row[1],
+                                List.of(row[2].split(" ", -1)),
+                                Kind.valueOf(row[3].toUpperCase(Locale.ROOT)),
+                                row[4]))
+                        .toList(),
+                Traces.rows(sections, "sessions", "\\d{1,9}\t[^\t]+\t" + FINGERPRINT)
+                        .map(row -> new Session(Integer.parseInt(row[0]), row[1], row[2]))
+                        .toList(),
+                Traces.rows(sections, "gaps", "[^\t]+").map(row -> row[0]).toList(),
+                Traces.rows(sections, "unread", "[^\t]+").map(row -> row[0]).toList(),
+                Traces.rows(sections, "limits", "[^\t]+").map(row -> row[0]).toList());
+    }
+
+    /** The lines that authorize a login. */
+    Stream<KeyLine> authorized() {
+        return keys.stream().filter(key -> key.kind() != Kind.IDENTITY && key.kind() != Kind.STORED);
+    }
+
+    /** The fingerprint of the key with which root logs in to the other members. */
+    List<String> ofNode() {
+        return keys.stream()
+                .filter(key -> key.kind() == Kind.IDENTITY && key.accounts().contains("root"))
+                .map(KeyLine::fingerprint)
+                .toList();
+    }
+}

@@ -1,0 +1,236 @@
+package holdfast.operation.journal;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * One line of a run's journal. Entries are append-only; a later entry records the outcome of an earlier one.
+ *
+ * <p>The JSON property names are part of the file format. Journals are read for years, so these names must not change
+ * when the Java names do.
+ */
+public sealed interface Entry {
+
+    /** Returns the time on the controller. */
+    Instant at();
+
+    /**
+     * The first line, which describes the run.
+     *
+     * @param run the run id
+     * @param command such as {@code fix}, {@code undo} or {@code maintain}
+     * @param check whether it is a dry run
+     * @param operator the local user
+     * @param controller this machine's name
+     * @param version the holdfast version
+     * @param arguments the command line, which never contains secrets
+     * @param inventory the inventory sources as given
+     * @param limit the host pattern; empty for all hosts
+     * @param checks the ids of the selected checks
+     * @param nodes the inventory names of the selected nodes
+     * @param undoes the run that this run undoes
+     * @param options the given or inherited login and policy options, with paths that work from any directory; empty in
+     *     journals from versions that did not record them
+     * @param directory the working directory, since an inventory may contain relative paths; empty in the same older
+     *     journals
+     */
+    record Started(
+            @JsonProperty("at") Instant at,
+            @JsonProperty("run") String run,
+            @JsonProperty("command") String command,
+            @JsonProperty("check") boolean check,
+            @JsonProperty("operator") String operator,
+            @JsonProperty("controller") String controller,
+            @JsonProperty("version") String version,
+            @JsonProperty("arguments") List<String> arguments,
+            @JsonProperty("inventory") List<String> inventory,
+            @JsonProperty("limit") String limit,
+            @JsonProperty("checks") List<String> checks,
+            @JsonProperty("nodes") List<String> nodes,
+            @JsonProperty("undoes") Optional<String> undoes,
+            @JsonProperty("options") Optional<List<String>> options,
+            @JsonProperty("directory") Optional<String> directory)
+            implements Entry {
+        public Started {
+            arguments = List.copyOf(arguments);
+            inventory = List.copyOf(inventory);
+            checks = List.copyOf(checks);
+            nodes = List.copyOf(nodes);
+            options = options.map(List::copyOf);
+        }
+    }
+
+    /**
+     * The plan for one target, with enough detail to apply and to undo it.
+     *
+     * @param target a node name, or {@code cluster NAME}
+     * @param node the node that is changed: the target itself or the chosen cluster member
+     * @param members for a cluster, the inventory names of all members, on which the result is verified
+     * @param checks the failed checks that the plan fixes
+     * @param guarded whether the change can cut off access
+     * @param files every file, with its content before and after
+     * @param commands the commands in execution order, run after the files are written
+     * @param validations the commands that run before anything takes effect
+     * @param reloads the commands that make services reload their files
+     */
+    record Planned(
+            @JsonProperty("at") Instant at,
+            @JsonProperty("target") String target,
+            @JsonProperty("node") String node,
+            @JsonProperty("members") List<String> members,
+            @JsonProperty("checks") List<String> checks,
+            @JsonProperty("guarded") boolean guarded,
+            @JsonProperty("files") List<FileChange> files,
+            @JsonProperty("commands") List<CommandChange> commands,
+            @JsonProperty("validations") List<Purpose> validations,
+            @JsonProperty("reloads") List<Purpose> reloads)
+            implements Entry {
+        public Planned {
+            members = List.copyOf(members);
+            checks = List.copyOf(checks);
+            files = List.copyOf(files);
+            commands = List.copyOf(commands);
+            validations = List.copyOf(validations);
+            reloads = List.copyOf(reloads);
+        }
+    }
+
+    /**
+     * The progress on a target.
+     *
+     * @param step the step name, such as {@code validate}
+     * @param message the result; may be empty
+     */
+    record Step(
+            @JsonProperty("at") Instant at,
+            @JsonProperty("target") String target,
+            @JsonProperty("step") String step,
+            @JsonProperty("message") String message)
+            implements Entry {
+
+        /** Returns the step name shown to users. The journal stores the stable internal name. */
+        public String displayName() {
+            return switch (step) {
+                case "ask for quorum" -> "check quorum";
+                case "judge the merged files" -> "evaluate the merged files";
+                case "arm the way back" -> "arm the rollback timer";
+                case "arm the way back again" -> "extend the rollback timer";
+                case "switch on" -> "activate";
+                case "wait until it takes effect" -> "wait for the change to take effect";
+                case "check again" -> "re-run the checks";
+                case "log in anew" -> "verify a new login";
+                case "put everything back" -> "roll back";
+                default -> step;
+            };
+        }
+    }
+
+    /**
+     * The step that maintenance is about to start on a target, and what is needed to resume or abort it.
+     *
+     * @param target a node name; empty for the run itself
+     */
+    record Checkpoint(
+            @JsonProperty("at") Instant at,
+            @JsonProperty("target") String target,
+            @JsonProperty("step") String step,
+            @JsonProperty("values") Map<String, List<String>> values)
+            implements Entry {}
+
+    /**
+     * The outcome for a target. In a killed run, planned targets may lack this line.
+     *
+     * @param message one sentence
+     */
+    record Finished(
+            @JsonProperty("at") Instant at,
+            @JsonProperty("target") String target,
+            @JsonProperty("state") State state,
+            @JsonProperty("message") String message)
+            implements Entry {}
+
+    /**
+     * The last line.
+     *
+     * @param exitCode the exit code of the process
+     */
+    record Ended(
+            @JsonProperty("at") Instant at,
+            @JsonProperty("exitCode") int exitCode) implements Entry {}
+
+    /**
+     * A line written by a newer version. It can be read but not written.
+     *
+     * @param at the time, or {@link Instant#EPOCH} if the line has none
+     * @param type the entry type
+     * @param line the raw line
+     */
+    record Other(Instant at, String type, String line) implements Entry {}
+
+    /** The outcome for a target. */
+    enum State {
+        /** Changed, verified and confirmed. */
+        APPLIED,
+        /** There was nothing to do. */
+        UNCHANGED,
+        /** The change failed, and the rollback was completed and verified. */
+        ROLLED_BACK,
+        /** The change failed, and the rollback could not be confirmed. */
+        UNCONFIRMED,
+        /** A precondition failed, such as the lock, quorum or a modified file. Nothing was changed. */
+        REFUSED,
+        /** The run stopped before it reached this target. */
+        NOT_TOUCHED;
+
+        /** Returns the name used in reports: lower case with dashes. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /**
+     * A file before and after the change.
+     *
+     * @param path the path on the node
+     * @param before the previous content in Base64; empty if the file did not exist or {@code keptOnNode} is set
+     * @param after the new content, likewise
+     * @param existed whether the file existed before
+     * @param exists whether the file exists afterward
+     * @param beforeDigest the SHA-256 of the previous content; empty if the file did not exist
+     * @param afterDigest the SHA-256 of the new content; empty if there is no file or a command creates it
+     * @param live whether the file takes effect as soon as it is written
+     * @param keptOnNode whether the content must stay on the node (a private key), so that only the node can restore it
+     * @param diff the unified diff shown to the operator
+     */
+    record FileChange(
+            @JsonProperty("path") String path,
+            @JsonProperty("before") Optional<String> before,
+            @JsonProperty("after") Optional<String> after,
+            @JsonProperty("existed") boolean existed,
+            @JsonProperty("exists") boolean exists,
+            @JsonProperty("beforeDigest") Optional<String> beforeDigest,
+            @JsonProperty("afterDigest") Optional<String> afterDigest,
+            @JsonProperty("live") boolean live,
+            @JsonProperty("keptOnNode") boolean keptOnNode,
+            @JsonProperty("diff") String diff) {}
+
+    /** A command and the command that undoes it. */
+    record CommandChange(
+            @JsonProperty("command") String command,
+            @JsonProperty("purpose") String purpose,
+            @JsonProperty("undo") String undo,
+            @JsonProperty("touches") List<String> touches) {
+        public CommandChange {
+            touches = List.copyOf(touches);
+        }
+    }
+
+    /** A command and its purpose. */
+    record Purpose(
+            @JsonProperty("command") String command,
+            @JsonProperty("purpose") String purpose) {}
+}

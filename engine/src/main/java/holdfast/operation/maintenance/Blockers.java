@@ -1,0 +1,123 @@
+package holdfast.operation.maintenance;
+
+import holdfast.base.text.Shell;
+import holdfast.model.proxmox.HighAvailability;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The reasons against taking a node down that need the operator, each in a method of its own.
+ *
+ * @param suspended the state of each paused VM
+ * @param isBusy whether a task is running on the node
+ */
+record Blockers(
+        MaintainedNode node,
+        MaintenanceRequest request,
+        NodeStatus status,
+        HighAvailability ha,
+        GuestPlan guests,
+        Map<String, String> suspended,
+        boolean isBusy,
+        List<OpenFinding> findings,
+        Simulation simulation) {
+
+    List<String> all() {
+        return Stream.of(
+                        controllerIsNode(),
+                        controllerIsGuest(),
+                        unpermittedMoves(),
+                        lockedGuests(),
+                        unknownDisks(),
+                        suspended(guests.moves(), suspended),
+                        haDisarmed(),
+                        haErrors(),
+                        failing(Gate.MEMBER_LOGIN),
+                        request.mayReboot() ? failing(Gate.BOOTS) : List.<String>of(),
+                        simulation.refusals())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private List<String> controllerIsNode() {
+        return status.isController()
+                ? List.of(
+                        "holdfast is running on this node; run it on a machine outside the cluster, or exclude the node with --limit")
+                : List.of();
+    }
+
+    private boolean interruptsController(GuestMove move) {
+        return move.interrupts() && status.controllerGuests().contains(move.guest());
+    }
+
+    private List<String> controllerIsGuest() {
+        return guests.moves().stream()
+                .filter(this::interruptsController)
+                .map(move ->
+                        "holdfast is running in %s, which would be shut down; run it on a machine outside the cluster"
+                                .formatted(move.guest()))
+                .toList();
+    }
+
+    private List<String> unpermittedMoves() {
+        return guests.moves().stream()
+                .filter(move -> !interruptsController(move))
+                .flatMap(move -> move.refusal(request).stream())
+                .toList();
+    }
+
+    /** A locked guest can neither move nor shut down. The run waits for a task that holds a lock. */
+    private List<String> lockedGuests() {
+        return guests.locks().entrySet().stream()
+                .filter(lock -> !isBusy)
+                .map(lock -> "%s is locked (%s), but no task is running; if the lock is stale, remove it: %s unlock %d"
+                        .formatted(
+                                lock.getKey(),
+                                lock.getValue(),
+                                lock.getKey().startsWith("ct:") ? "pct" : "qm",
+                                Job.id(lock.getKey())))
+                .toList();
+    }
+
+    /** Proxmox VE does not list the local disks of a locked VM. */
+    private List<String> unknownDisks() {
+        return guests.moves().stream()
+                .filter(move -> isBusy && request.localDisks() && move.action() == GuestMove.Action.SHUTDOWN)
+                .filter(move -> move.guest().startsWith("vm:") && guests.locks().containsKey(move.guest()))
+                .map(move -> "a task has locked %s, so its disks cannot be planned; try again when the task has ended"
+                        .formatted(move.guest()))
+                .toList();
+    }
+
+    /** Proxmox VE refuses to shut down a paused VM, or powers it off at once (qemu-server, API2/Qemu.pm). */
+    static List<String> suspended(List<GuestMove> moves, Map<String, String> states) {
+        return moves.stream()
+                .filter(move -> move.action() == GuestMove.Action.SHUTDOWN && states.containsKey(move.guest()))
+                .map(move -> "%s cannot move, and cannot shut down while it is %s; stop it, or resume it: qm resume %d"
+                        .formatted(move.guest(), states.get(move.guest()), Job.id(move.guest())))
+                .toList();
+    }
+
+    private List<String> haDisarmed() {
+        return ha.disarmed() && !ha.services().isEmpty()
+                ? List.of("HA is disarmed and moves no guests; arm it first: ha-manager crm-command arm-ha")
+                : List.of();
+    }
+
+    private List<String> haErrors() {
+        return ha.on(node.member()).stream()
+                .filter(service -> service.state().equals("error"))
+                .map(service ->
+                        "HA resource %s is in state error, so HA will not move it; disable it first: ha-manager set %s --state disabled"
+                                .formatted(service.id(), Shell.word(service.id())))
+                .toList();
+    }
+
+    private List<String> failing(String check) {
+        return findings.stream()
+                .filter(finding -> finding.check().equals(check))
+                .map(OpenFinding::describe)
+                .toList();
+    }
+}

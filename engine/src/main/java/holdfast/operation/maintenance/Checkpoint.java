@@ -1,0 +1,147 @@
+package holdfast.operation.maintenance;
+
+import holdfast.base.text.Plural;
+import holdfast.operation.journal.Entry;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The step that a node has reached, and everything needed to continue or abort from there. */
+record Checkpoint(Step step, Map<String, List<String>> values) {
+
+    static final Checkpoint EMPTY = new Checkpoint(Step.GATE, Map.of());
+
+    /** Journals store the labels of these keys. */
+    enum Key {
+        /** The ID of the run that began the maintenance. */
+        ORIGIN,
+        /** How many runs of this maintenance preceded this one. */
+        ATTEMPT,
+        REQUEST,
+        LOCAL_DISKS,
+        PAUSE,
+        DEADLINE,
+        ACCEPT_CHANGES,
+        ALLOWED_REMOVALS,
+        /** Present once {@code --abort} was given. */
+        ABORTED,
+        /** The member name, the cluster name, and the peers. */
+        NODE,
+        /** The restarts, shutdowns and package removals in the confirmed plan. */
+        APPROVED,
+        /** Present if the node is a QDevice server. */
+        QUORUM_SERVER,
+        /** Present if the gate found nothing to do. */
+        UNCHANGED,
+        GUESTS,
+        /** The guests whose migration back or start has failed. */
+        NOT_RETURNED,
+        /** The guests that are no longer returned or started. */
+        IGNORED,
+        /** The VMs that were paused or suspended before the maintenance. */
+        SUSPENDED,
+        /** Present once the run has paused with the node drained. */
+        PAUSED,
+        /** When HA could begin to return the guests. */
+        CLEARED_AT,
+        /** Present while holdfast's request for HA maintenance mode may be in effect. */
+        HA_MAINTENANCE,
+        /** The OSDs on which holdfast may have set {@code noout}. */
+        NOOUT,
+        /** The units that had failed before the maintenance. */
+        FAILED_UNITS,
+        /** The Ceph daemons that were running before the maintenance. */
+        CEPH_DAEMONS,
+        /** The findings before the maintenance. */
+        FINDINGS,
+        /** The digests of their faults. */
+        FAULTS,
+        /** The interfaces and storages that worked before the maintenance. */
+        WORKING,
+        /** The storages that became inactive when guests were shut down. */
+        SERVED_BY_GUESTS,
+        /** The packages that were not fully installed before the maintenance. */
+        UNFINISHED,
+        /** The boot ID before the reboot. */
+        BOOT_ID,
+        /** The kernel that the reboot must start. */
+        KERNEL,
+        PACKAGES,
+        /** This and the following keys are each a {@link Remark}. */
+        GUEST_CHANGES,
+        DIFFERENCES,
+        KEPT_BACK,
+        NEW_FILES,
+        WARNINGS
+    }
+
+    Checkpoint {
+        values = Collections.unmodifiableMap(new TreeMap<>(values));
+    }
+
+    List<String> get(Key key) {
+        return values.getOrDefault(MaintenanceRequest.label(key), List.of());
+    }
+
+    boolean has(Key key) {
+        return !get(key).isEmpty();
+    }
+
+    Checkpoint with(Key key, Collection<String> list) {
+        Map<String, List<String>> changed = new TreeMap<>(values);
+        changed.put(MaintenanceRequest.label(key), List.copyOf(list));
+        changed.values().removeIf(List::isEmpty);
+        return new Checkpoint(step, changed);
+    }
+
+    Checkpoint with(Key key, boolean isSet) {
+        return with(key, isSet ? List.of("true") : List.of());
+    }
+
+    Checkpoint adding(Key key, Collection<String> more) {
+        return with(
+                key, Stream.concat(get(key).stream(), more.stream()).distinct().toList());
+    }
+
+    Optional<String> first(Key key) {
+        return get(key).stream().findFirst();
+    }
+
+    Checkpoint at(Step other) {
+        return new Checkpoint(other, values);
+    }
+
+    List<GuestMove> guests() {
+        return get(Key.GUESTS).stream().map(GuestMove::parse).toList();
+    }
+
+    /** Describes what holdfast has set and not cleared yet. */
+    List<String> stillSet() {
+        List<String> set = new ArrayList<>();
+        if (has(Key.HA_MAINTENANCE)) {
+            set.add("HA maintenance mode");
+        }
+        if (has(Key.NOOUT)) {
+            set.add("noout on " + String.join(", ", get(Key.NOOUT)));
+        }
+        if (step.holdsNode() && has(Key.GUESTS)) {
+            set.add("guests that may not be back: "
+                    + Plural.list(guests().stream().map(GuestMove::guest).toList(), 20));
+        }
+        return set;
+    }
+
+    Entry.Checkpoint entry(Instant at, String target) {
+        return new Entry.Checkpoint(at, target, step.label(), values);
+    }
+
+    static Checkpoint of(Entry.Checkpoint entry) {
+        return new Checkpoint(MaintenanceRequest.constant(Step.class, entry.step()), entry.values());
+    }
+}

@@ -1,0 +1,115 @@
+package holdfast.operation.maintenance;
+
+import holdfast.base.text.Digests;
+import holdfast.base.text.Plural;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Compares the high and critical findings of a node and its cluster before and after the maintenance. */
+record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operations operations, NodeTracker tracker) {
+
+    /** How long a node may take after its return to pass its checks, such as to synchronize its clock. */
+    private static final Duration SETTLING = Duration.ofMinutes(3);
+
+    private static final String CEPH = "ceph.health";
+
+    /** Scans before the maintenance. A check that is unknown is repeated, because the node is still busy. */
+    List<OpenFinding> before() throws StopException, InterruptedException {
+        List<OpenFinding> findings = new ArrayList<>(tracker.retry(() -> severe(operations.scan(node, check -> true))));
+        Set<String> unknown = findings.stream()
+                .filter(finding -> !finding.failed())
+                .map(OpenFinding::check)
+                .collect(Collectors.toSet());
+        if (!unknown.isEmpty()) {
+            findings.removeIf(finding -> unknown.contains(finding.check()));
+            findings.addAll(tracker.retry(() -> severe(operations.scan(node, unknown::contains))));
+        }
+        return findings;
+    }
+
+    private static List<OpenFinding> severe(List<OpenFinding> findings) {
+        return findings.stream().filter(OpenFinding::severe).toList();
+    }
+
+    /** Each check has one entry even without faults. Journals of older versions have none. */
+    Checkpoint record(Checkpoint state, List<OpenFinding> findings) {
+        return state.with(
+                        Checkpoint.Key.FINDINGS,
+                        findings.stream().map(OpenFinding::key).toList())
+                .with(
+                        Checkpoint.Key.FAULTS,
+                        findings.stream()
+                                .flatMap(finding -> Stream.concat(Stream.of(""), finding.faults().stream())
+                                        .map(fault -> digest(finding, fault)))
+                                .toList());
+    }
+
+    /** A guest's fault names the member that runs it, and is no new fault if the guest has stayed on another one. */
+    private String digest(OpenFinding finding, String fault) {
+        List<String> words = new ArrayList<>(List.of(fault.split("[= ]", -1)));
+        if (words.stream().anyMatch(word -> word.matches("(?:vm|ct):\\d+"))) {
+            words.removeIf(word -> word.equals(node.member()) || node.members().contains(word));
+        }
+        return Digests.sha256(finding.check() + " " + words).substring(0, 12);
+    }
+
+    /** Waits until no finding is worse than before. */
+    void require() throws StopException, InterruptedException {
+        tracker.announce("scan the node and its cluster");
+        tracker.await(Collections.min(List.of(SETTLING, request.waitLimit())), () -> {
+            List<OpenFinding> findings = severe(operations.scan(node, check -> true));
+            List<String> worse = new ArrayList<>();
+            for (OpenFinding finding : findings) {
+                worsening(finding).ifPresent(worse::add);
+            }
+            if (!worse.isEmpty()) {
+                worse.add("fix the cause, or accept the finding with 'holdfast waive', before you resume the run");
+                return worse;
+            }
+            List<String> codes = findings.stream()
+                    .flatMap(finding -> finding.faults().stream().filter(fault -> isKeyMigration(finding, fault)))
+                    .map(fault -> fault.replaceFirst(".*=", ""))
+                    .toList();
+            if (!codes.isEmpty()) {
+                tracker.add(
+                        Checkpoint.Key.WARNINGS,
+                        List.of("Ceph reports %s; migrate its keys when all nodes are upgraded"
+                                .formatted(String.join(", ", codes))));
+            }
+            return List.of();
+        });
+    }
+
+    private static boolean isKeyMigration(OpenFinding finding, String fault) {
+        return finding.check().equals(CEPH) && CephRecovery.KEY_MIGRATION.contains(fault.replaceFirst("^health=", ""));
+    }
+
+    /** A check that can no longer be evaluated has not passed. */
+    private Optional<String> worsening(OpenFinding finding) {
+        List<String> before = tracker.state().get(Checkpoint.Key.FINDINGS);
+        List<String> known = tracker.state().get(Checkpoint.Key.FAULTS);
+        List<String> added = finding.faults().stream()
+                .filter(fault -> !known.contains(digest(finding, fault)) && !isKeyMigration(finding, fault))
+                .toList();
+        if (before.contains(finding.check() + " fail")) {
+            return added.isEmpty() || !known.contains(digest(finding, ""))
+                    ? Optional.empty()
+                    : Optional.of("new fault (%s) in a check that already failed: %s"
+                            .formatted(Plural.list(added, 3), finding.describe()));
+        }
+        if (before.contains(finding.key())
+                || (added.isEmpty() && !finding.faults().isEmpty())) {
+            return Optional.empty();
+        }
+        return Optional.of((before.contains(finding.check() + " unknown")
+                        ? "a check was unknown before, so this finding may be old: "
+                        : "new finding: ")
+                + finding.describe());
+    }
+}

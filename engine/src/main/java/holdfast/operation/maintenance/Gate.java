@@ -1,0 +1,130 @@
+package holdfast.operation.maintenance;
+
+import holdfast.model.proxmox.HighAvailability;
+import holdfast.remote.node.NodeException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Decides whether a node may be taken down, and what happens to each of its guests. Changes nothing. */
+record Gate(Operations operations, MaintenanceRequest request) {
+
+    static final String BOOTS = "host.boots";
+    static final String MEMBER_LOGIN = "cluster.member-login";
+    static final String RUNNING = "updates.running";
+    private static final String REPOSITORIES = "updates.possible";
+
+    /** Returns the plan to show before a run. Tasks are not considered, because the run waits for them. */
+    NodePlan preview(MaintainedNode node) throws InterruptedException {
+        try {
+            Optional<String> holder = operations.lockHolder(node);
+            if (holder.isPresent()) {
+                return NodePlan.refused(node, holder.get());
+            }
+            NodePlan plan = plan(node, request.upgrade() ? operations.simulate(node.name(), true) : Simulation.NOTHING);
+            return plan.hasWork() ? plan.refusing(unready(node)) : plan;
+        } catch (NodeException e) {
+            return NodePlan.refused(node, e.why());
+        }
+    }
+
+    /** Returns the reasons against taking the node down that can disappear without the operator. */
+    List<String> unready(MaintainedNode node) throws NodeException, InterruptedException {
+        ClusterStatus cluster = operations.cluster(node);
+        List<String> reasons = new ArrayList<>(cluster.faults());
+        NodeStatus status = operations.status(node.name());
+        reasons.addAll(status.notUp());
+        reasons.addAll(status.neededElsewhere());
+        reasons.addAll(cluster.haActivity());
+        return reasons.isEmpty() ? operations.obstacles(node) : reasons;
+    }
+
+    boolean hasWork(MaintainedNode node, Simulation simulation) throws NodeException, InterruptedException {
+        return hasWork(simulation, rebootReason(operations.status(node.name()), readiness(node)));
+    }
+
+    private boolean hasWork(Simulation simulation, Optional<String> reboot) {
+        return !simulation.changes().isEmpty()
+                || reboot.isPresent()
+                || request.command().isPresent()
+                || request.pause() == MaintenanceRequest.Pause.DRAINED;
+    }
+
+    NodePlan plan(MaintainedNode node, Simulation simulation) throws NodeException, InterruptedException {
+        NodeStatus status = operations.status(node.name());
+        List<OpenFinding> findings = readiness(node);
+        Optional<String> reboot = rebootReason(status, findings);
+        Map<Remark, List<String>> remarks = new EnumMap<>(Remark.class);
+        remarks.put(Remark.KEPT_BACK, simulation.keptBack());
+        if (findings.stream().anyMatch(finding -> finding.faults().contains("no-proxmox-repository="))) {
+            remarks.put(
+                    Remark.WARNINGS,
+                    List.of("no Proxmox VE repository is enabled, so Proxmox VE gets no updates; see the check "
+                            + REPOSITORIES));
+        }
+        if (!hasWork(simulation, reboot)) {
+            return new NodePlan(
+                    node, List.of(), List.of(), List.of(), reboot, List.of(), List.of(), remarks, false, false);
+        }
+        HighAvailability ha = operations.cluster(node).ha();
+        GuestPlan guests = operations.guests(node, ha, request.localDisks());
+        remarks.put(Remark.STARTED_AT_BOOT, request.mayReboot() ? guests.startedAtBoot() : List.of());
+        boolean shutsDown = guests.moves().stream().anyMatch(move -> move.action() == GuestMove.Action.SHUTDOWN);
+        Blockers blockers = new Blockers(
+                node,
+                request,
+                status,
+                ha,
+                guests,
+                shutsDown ? operations.suspended(node.name()) : Map.of(),
+                !guests.locks().isEmpty()
+                        && !operations.tasks(node.withoutPeers()).isEmpty(),
+                findings,
+                simulation);
+        return new NodePlan(
+                node,
+                guests.moves(),
+                simulation.changes(),
+                simulation.refusals().isEmpty() ? simulation.removals(request) : List.of(),
+                reboot,
+                osds(status.cephDaemons()),
+                blockers.all(),
+                remarks,
+                status.quorumServer().isPresent(),
+                true);
+    }
+
+    List<OpenFinding> readiness(MaintainedNode node) throws NodeException, InterruptedException {
+        return operations.scan(
+                node,
+                check -> Set.of(BOOTS, MEMBER_LOGIN, RUNNING).contains(check)
+                        || (request.upgrade() && check.equals(REPOSITORIES)));
+    }
+
+    /** If it is unknown whether the installed versions are running, a reboot is the only way to be sure. */
+    Optional<String> rebootReason(NodeStatus status, List<OpenFinding> findings) {
+        return switch (request.reboot()) {
+            case NEVER -> Optional.empty();
+            case ALWAYS -> Optional.of("--reboot always");
+            case IF_NEEDED ->
+                findings.stream()
+                        .filter(finding -> finding.check().equals(RUNNING))
+                        .map(finding -> finding.failed() ? finding.message() : finding.describe())
+                        .findFirst()
+                        .or(() -> status.rebootRequested()
+                                ? Optional.of("/run/reboot-required exists")
+                                : Optional.empty());
+        };
+    }
+
+    static List<String> osds(Collection<String> daemons) {
+        return daemons.stream()
+                .filter(daemon -> daemon.matches("osd\\.\\d+"))
+                .sorted()
+                .toList();
+    }
+}

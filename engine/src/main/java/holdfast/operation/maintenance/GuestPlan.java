@@ -1,0 +1,13 @@
+package holdfast.operation.maintenance;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The guests of a node before its maintenance.
+ *
+ * @param moves what happens to each running guest, in start order
+ * @param locks the lock of each running guest that has one, such as {@code backup}
+ * @param startedAtBoot the stopped guests that a boot starts
+ */
+public record GuestPlan(List<GuestMove> moves, Map<String, String> locks, List<String> startedAtBoot) {}

@@ -1,0 +1,242 @@
+package holdfast.operation.maintenance;
+
+import holdfast.operation.fix.Recorder;
+import holdfast.operation.journal.JournalException;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.session.Lanes;
+import holdfast.remote.session.Parallel;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/** Maintains a fleet: one canary node, then all clusters in parallel, each until its first failure. */
+public final class Maintenance {
+
+    private final MaintenanceState state;
+    private final Operations operations;
+    private final Recorder journal;
+    private final Listener listener;
+    private final Pacing pacing;
+    private final int forks;
+    private final Map<String, NodeOutcome> outcomes = new ConcurrentHashMap<>();
+    private volatile boolean paused;
+
+    /** Receives the progress. Called from several threads. */
+    public interface Listener {
+        void progress(String node, Step step, String message);
+
+        void finished(NodeOutcome outcome);
+    }
+
+    public Maintenance(
+            MaintenanceState state,
+            Operations operations,
+            Recorder journal,
+            Listener listener,
+            Pacing pacing,
+            int forks) {
+        this.state = state;
+        this.operations = operations;
+        this.journal = journal;
+        this.listener = listener;
+        this.pacing = pacing;
+        this.forks = forks;
+    }
+
+    /** Returns what a run would do, without changing anything. */
+    public static List<NodePlan> plan(List<MaintainedNode> nodes, MaintenanceRequest request, Operations operations)
+            throws InterruptedException {
+        // Planning a node queries all members of its cluster, so only a few are planned at once.
+        return Parallel.map(8, nodes, new Gate(operations, request)::preview);
+    }
+
+    /** Returns the plans of the clusters in which no node is refused. A node with an unfinished upgrade comes first. */
+    public static List<NodePlan> possible(List<NodePlan> plans) {
+        Set<String> refused = plans.stream()
+                .filter(plan -> !plan.refusals().isEmpty())
+                .flatMap(plan -> plan.node().members().stream())
+                .collect(Collectors.toSet());
+        return plans.stream()
+                .filter(plan -> plan.hasWork() && !refused.contains(plan.node().name()))
+                .sorted(Comparator.comparing(plan -> plan.packages().stream().noneMatch(PackageChange::isUnfinished)))
+                .toList();
+    }
+
+    /**
+     * Starts or continues the maintenance, or clears what it has set if it was aborted.
+     *
+     * @return an outcome for every node, in plan order
+     * @throws JournalException if the plan cannot be recorded; nothing was changed
+     */
+    public List<NodeOutcome> run() throws JournalException {
+        state.record(journal, pacing.now());
+        boolean mayProceed = state.wasAborted() || canary();
+        // A QDevice server and a member that it serves could each pass the gate just before the other goes down.
+        Map<Boolean, List<MaintainedNode>> serving =
+                state.nodes().stream().collect(Collectors.partitioningBy(this::clusterServesQuorum));
+        runLanes(
+                state.request().pause() == MaintenanceRequest.Pause.NEVER ? forks : 1,
+                serving.getOrDefault(false, List.of()),
+                mayProceed);
+        runLanes(1, serving.getOrDefault(true, List.of()), mayProceed);
+        return state.nodes().stream().map(this::outcome).toList();
+    }
+
+    private boolean clusterServesQuorum(MaintainedNode node) {
+        return node.members().stream()
+                .anyMatch(member -> state.checkpoint(member).has(Checkpoint.Key.QUORUM_SERVER));
+    }
+
+    private void runLanes(int parallel, List<MaintainedNode> nodes, boolean mayProceed) {
+        Lanes.run(parallel, nodes, MaintainedNode::lane, lane -> {
+            for (MaintainedNode node : lane) {
+                if (!outcomes.containsKey(node.name())) {
+                    finish(
+                            (mayProceed && !hasFailed(node)) || state.step(node) == Step.DONE
+                                    ? maintain(node)
+                                    : notStarted(node));
+                }
+            }
+            release(lane);
+            return List.of();
+        });
+    }
+
+    /** Maintains nodes alone until one has passed all steps. Returns false if one stopped. */
+    private boolean canary() {
+        if (state.nodes().stream().anyMatch(this::wasMaintained)) {
+            return true;
+        }
+        // A resumed run must begin with the node that is already drained.
+        for (MaintainedNode node : state.nodes().stream()
+                .sorted(Comparator.comparing(node -> state.step(node) == Step.GATE))
+                .toList()) {
+            if (!hasFailed(node)) {
+                NodeOutcome.Status status = finish(maintain(node)).status();
+                if (paused || status == NodeOutcome.Status.DONE || status == NodeOutcome.Status.STOPPED) {
+                    return status != NodeOutcome.Status.STOPPED;
+                }
+            }
+        }
+        return true;
+    }
+
+    private boolean wasMaintained(MaintainedNode node) {
+        return state.step(node) == Step.DONE && !state.checkpoint(node.name()).has(Checkpoint.Key.UNCHANGED);
+    }
+
+    private boolean hasFailed(MaintainedNode node) {
+        return node.peers().stream().map(outcomes::get).anyMatch(outcome -> outcome != null && outcome.failed());
+    }
+
+    private NodeOutcome notStarted(MaintainedNode node) {
+        return NodeOutcome.of(node, NodeOutcome.Status.NOT_STARTED, state.checkpoint(node.name()), List.of());
+    }
+
+    /** Returns why no further node is started in this run. */
+    private List<String> postponement() {
+        if (paused) {
+            return List.of("the run is paused");
+        }
+        return state.request().deadline().filter(pacing.now()::isAfter).isPresent()
+                ? List.of("the deadline has passed")
+                : List.of();
+    }
+
+    private NodeOutcome outcome(MaintainedNode node) {
+        return Objects.requireNonNull(outcomes.get(node.name()));
+    }
+
+    private NodeOutcome maintain(MaintainedNode node) {
+        MaintenanceRequest request = state.request();
+        NodeTracker tracker = new NodeTracker(
+                node.name(), state.checkpoint(node.name()), journal, listener, pacing, request.waitLimit());
+        NodeMaintenance machine = new NodeMaintenance(node, request, operations, tracker);
+        String reason;
+        try {
+            if (state.wasAborted() && state.step(node) != Step.DONE) {
+                if (state.step(node) == Step.GATE) {
+                    return notStarted(node);
+                }
+                machine.abort();
+                return NodeOutcome.of(node, NodeOutcome.Status.ABORTED, tracker.state(), List.of());
+            }
+            if (state.step(node) != Step.DONE
+                    && (state.step(node) != Step.GATE || postponement().isEmpty())) {
+                machine.run(() -> postponement().isEmpty());
+            }
+            return ended(node, tracker.state());
+        } catch (StopException | NodeException e) {
+            reason = String.valueOf(e.getMessage());
+        } catch (InterruptedException e) {
+            reason = "interrupted\n" + String.join("\n", OperatorCommand.stillRunning(state.origin()));
+        } catch (RuntimeException e) {
+            // Other clusters continue, and the operator must still learn what is set on this one.
+            reason = "internal error: " + e;
+        }
+        NodeOutcome.Status status =
+                tracker.state().step() == Step.GATE ? NodeOutcome.Status.REFUSED : NodeOutcome.Status.STOPPED;
+        return withLock(
+                NodeOutcome.of(node, status, tracker.state(), reason.lines().toList()));
+    }
+
+    /** Returns the outcome for a node whose steps have ended without an error, and begins a pause if one is due. */
+    private NodeOutcome ended(MaintainedNode node, Checkpoint reached) {
+        if (reached.step() == Step.GATE) {
+            return NodeOutcome.of(node, NodeOutcome.Status.NOT_STARTED, reached, postponement());
+        }
+        if (reached.step() != Step.DONE) {
+            paused = true;
+            return withLock(NodeOutcome.of(
+                    node,
+                    NodeOutcome.Status.PAUSED,
+                    reached,
+                    List.of("the node is drained, and may be shut down or rebooted now")));
+        }
+        if (reached.has(Checkpoint.Key.UNCHANGED)) {
+            return NodeOutcome.of(node, NodeOutcome.Status.UNCHANGED, reached, List.of());
+        }
+        if (state.step(node) != Step.DONE && state.request().pause() == MaintenanceRequest.Pause.DONE) {
+            paused = true;
+        }
+        return NodeOutcome.of(node, NodeOutcome.Status.DONE, reached, List.of());
+    }
+
+    private NodeOutcome withLock(NodeOutcome outcome) {
+        return keepsLock(outcome) ? outcome.alsoSet("the maintenance lock") : outcome;
+    }
+
+    /** An abort gives up the lock once the flags are cleared, so that {@code fix} can repair the cluster. */
+    private boolean keepsLock(NodeOutcome outcome) {
+        return outcome.step().holdsNode() && !(state.wasAborted() && outcome.step() == Step.MOVE_BACK);
+    }
+
+    private NodeOutcome finish(NodeOutcome outcome) {
+        outcomes.put(outcome.node().name(), outcome);
+        try {
+            journal.add(outcome.entry(pacing.now()));
+        } catch (JournalException e) {
+            // The checkpoints are what a resumed run needs, and the next one fails for the same reason.
+            listener.progress(outcome.node().name(), outcome.step(), e.why());
+        }
+        listener.finished(outcome);
+        return outcome;
+    }
+
+    private void release(List<MaintainedNode> lane) {
+        if (lane.stream().map(this::outcome).anyMatch(this::keepsLock)) {
+            return;
+        }
+        try {
+            operations.unlock(lane.getLast());
+        } catch (NodeException e) {
+            outcomes.put(
+                    lane.getLast().name(),
+                    outcome(lane.getLast()).alsoSet("the maintenance lock, which could not be released: " + e.why()));
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package holdfast.operation.maintenance;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * What to do on each node, and what may happen to its guests.
+ *
+ * @param command a shell command to run on the controller for each drained node
+ * @param waitLimit how long any one condition may take
+ * @param shutdownLimit how long a guest may take to shut down, unless its own setting is longer
+ * @param localDisks whether VMs may move with local disks that are not replicated
+ * @param deadline after which no further node is started
+ * @param acceptChanges whether to accept how the node that is being maintained now differs from before
+ * @param allowedRemovals the packages that an upgrade may remove
+ */
+public record MaintenanceRequest(
+        boolean upgrade,
+        Reboot reboot,
+        Optional<String> command,
+        boolean restartContainers,
+        Unmovable unmovable,
+        Duration waitLimit,
+        Duration shutdownLimit,
+        boolean localDisks,
+        Pause pause,
+        Optional<Instant> deadline,
+        boolean acceptChanges,
+        List<String> allowedRemovals) {
+
+    /** Where the run stops for each node, until it is resumed. */
+    public enum Pause {
+        NEVER,
+        DRAINED,
+        DONE
+    }
+
+    /** When a node is rebooted. */
+    public enum Reboot {
+        NEVER,
+        IF_NEEDED,
+        ALWAYS
+    }
+
+    /** What happens to a running guest that no other member can take. */
+    public enum Unmovable {
+        REFUSE,
+        SHUTDOWN,
+        /** Shut it down, and power it off if it is still running after the time limit. */
+        STOP
+    }
+
+    /** Whether the node may be rebooted, by holdfast, by the operator's command or during a pause. */
+    public boolean mayReboot() {
+        return reboot != Reboot.NEVER || command.isPresent() || pause == Pause.DRAINED;
+    }
+
+    /** Returns a constant as it is spelled in options, journals and reports. */
+    public static String label(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    static <T extends Enum<T>> T constant(Class<T> type, String label) {
+        return Enum.valueOf(type, label.toUpperCase(Locale.ROOT).replace('-', '_'));
+    }
+
+    Checkpoint addTo(Checkpoint saved) {
+        return saved.with(
+                        Checkpoint.Key.REQUEST,
+                        List.of(
+                                String.valueOf(upgrade),
+                                label(reboot),
+                                command.orElse(""),
+                                String.valueOf(restartContainers),
+                                label(unmovable),
+                                waitLimit.toString(),
+                                shutdownLimit.toString()))
+                .with(Checkpoint.Key.LOCAL_DISKS, localDisks)
+                .with(Checkpoint.Key.PAUSE, List.of(label(pause)))
+                .with(
+                        Checkpoint.Key.DEADLINE,
+                        deadline.map(Instant::toString).stream().toList())
+                .with(Checkpoint.Key.ACCEPT_CHANGES, acceptChanges)
+                .with(Checkpoint.Key.ALLOWED_REMOVALS, allowedRemovals);
+    }
+
+    static MaintenanceRequest of(Checkpoint saved) {
+        List<String> values = saved.get(Checkpoint.Key.REQUEST);
+        return new MaintenanceRequest(
+                Boolean.parseBoolean(values.get(0)),
+                constant(Reboot.class, values.get(1)),
+                Optional.of(values.get(2)).filter(text -> !text.isEmpty()),
+                Boolean.parseBoolean(values.get(3)),
+                constant(Unmovable.class, values.get(4)),
+                Duration.parse(values.get(5)),
+                Duration.parse(values.get(6)),
+                saved.has(Checkpoint.Key.LOCAL_DISKS),
+                saved.first(Checkpoint.Key.PAUSE)
+                        .map(label -> constant(Pause.class, label))
+                        .orElse(Pause.NEVER),
+                saved.first(Checkpoint.Key.DEADLINE).map(Instant::parse),
+                saved.has(Checkpoint.Key.ACCEPT_CHANGES),
+                saved.get(Checkpoint.Key.ALLOWED_REMOVALS));
+    }
+}

@@ -1,0 +1,172 @@
+package holdfast.operation.maintenance;
+
+import holdfast.operation.fix.Recorder;
+import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.JournalDirectory;
+import holdfast.operation.journal.JournalException;
+import holdfast.operation.journal.RecordedRun;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The progress of a maintenance. A resumed run has a journal of its own, which refers to the first run. */
+public final class MaintenanceState {
+
+    /** The command's name in journals. */
+    public static final String COMMAND = "maintain";
+
+    /** The target of the checkpoints that describe the run instead of a node. */
+    static final String RUN = "";
+
+    private final Map<String, Checkpoint> checkpoints;
+
+    private MaintenanceState(Map<String, Checkpoint> checkpoints) {
+        this.checkpoints = checkpoints;
+    }
+
+    /** The state at the beginning of a confirmed plan. */
+    public static MaintenanceState of(String run, MaintenanceRequest request, List<NodePlan> plans) {
+        Map<String, Checkpoint> checkpoints = new LinkedHashMap<>();
+        checkpoints.put(RUN, request.addTo(Checkpoint.EMPTY.with(Checkpoint.Key.ORIGIN, List.of(run))));
+        for (NodePlan plan : plans) {
+            MaintainedNode node = plan.node();
+            checkpoints.put(
+                    node.name(),
+                    Checkpoint.EMPTY
+                            .with(
+                                    Checkpoint.Key.NODE,
+                                    Stream.concat(Stream.of(node.member(), node.cluster()), node.peers().stream())
+                                            .toList())
+                            .with(Checkpoint.Key.QUORUM_SERVER, plan.servesQuorum())
+                            .with(Checkpoint.Key.APPROVED, plan.approvals()));
+        }
+        return new MaintenanceState(checkpoints);
+    }
+
+    /**
+     * Reads the latest state of the maintenance that a run belongs to.
+     *
+     * @throws JournalException if the run started no maintenance, or one of its journals is unreadable
+     */
+    public static MaintenanceState read(JournalDirectory runs, RecordedRun run) throws JournalException {
+        String origin = origin(run.entries())
+                .orElseThrow(() -> new JournalException(
+                        "run %s did not start any maintenance (see 'holdfast history')", run.id()));
+        List<List<Entry>> journals = new ArrayList<>();
+        for (RecordedRun.Summary other : runs.all(unreadable -> {})) {
+            if (other.started().command().equals(COMMAND)) {
+                List<Entry> entries = runs.read(other.id()).entries();
+                if (origin(entries).equals(Optional.of(origin))) {
+                    journals.add(entries);
+                }
+            }
+        }
+        // The controller's clock may have been set back between two runs.
+        journals.sort(Comparator.comparingInt(entries -> replay(entries).attempt()));
+        MaintenanceState state = replay(journals.stream().flatMap(List::stream).toList());
+        if (state.attempt() != journals.size() - 1) {
+            throw new JournalException(
+                    "a journal of maintenance %s is missing or corrupt; check with 'holdfast history verify'", origin);
+        }
+        return state;
+    }
+
+    /**
+     * Returns the latest run that started, resumed or aborted a maintenance.
+     *
+     * @throws JournalException if there is none, or if a newer journal is corrupt, since that might be the run
+     */
+    public static RecordedRun last(JournalDirectory runs) throws JournalException {
+        return runs.latest(run -> origin(run.entries()).isPresent())
+                .orElseThrow(() -> new JournalException(
+                        "no maintenance is recorded for this user on this machine (see 'holdfast history')"));
+    }
+
+    /** Returns the ID of the first run, if this run resumed or aborted a maintenance. */
+    public static Optional<String> continuedBy(RecordedRun run) {
+        return origin(run.entries()).filter(origin -> !origin.equals(run.id()));
+    }
+
+    /** Returns the state after these journal entries. */
+    static MaintenanceState replay(List<Entry> entries) {
+        Map<String, Checkpoint> checkpoints = new LinkedHashMap<>();
+        for (Entry entry : entries) {
+            if (entry instanceof Entry.Checkpoint checkpoint) {
+                checkpoints.put(checkpoint.target(), Checkpoint.of(checkpoint));
+            }
+        }
+        return new MaintenanceState(checkpoints);
+    }
+
+    private static Optional<String> origin(List<Entry> entries) {
+        return entries.stream()
+                .flatMap(entry -> entry instanceof Entry.Checkpoint checkpoint
+                                && checkpoint.target().equals(RUN)
+                        ? Checkpoint.of(checkpoint).get(Checkpoint.Key.ORIGIN).stream()
+                        : Stream.empty())
+                .findFirst();
+    }
+
+    /** The ID of the first run. It identifies the maintenance in the cluster's lock and on the nodes. */
+    public String origin() {
+        return checkpoint(RUN).get(Checkpoint.Key.ORIGIN).getFirst();
+    }
+
+    private int attempt() {
+        return checkpoint(RUN).get(Checkpoint.Key.ATTEMPT).stream()
+                .mapToInt(Integer::parseInt)
+                .sum();
+    }
+
+    public MaintenanceRequest request() {
+        return MaintenanceRequest.of(checkpoint(RUN));
+    }
+
+    public boolean wasAborted() {
+        return checkpoint(RUN).has(Checkpoint.Key.ABORTED);
+    }
+
+    /** Returns the state for a run that resumes or aborts this maintenance. */
+    public MaintenanceState continued(MaintenanceRequest request, boolean abort) {
+        Map<String, Checkpoint> next = new LinkedHashMap<>(checkpoints);
+        next.put(
+                RUN,
+                request.addTo(checkpoint(RUN))
+                        .with(Checkpoint.Key.ATTEMPT, List.of(String.valueOf(attempt() + 1)))
+                        .with(Checkpoint.Key.ABORTED, abort));
+        return new MaintenanceState(next);
+    }
+
+    /** The nodes in the order of the plan. */
+    public List<MaintainedNode> nodes() {
+        return checkpoints.entrySet().stream()
+                .filter(entry -> !entry.getKey().equals(RUN))
+                .map(entry -> {
+                    List<String> values = entry.getValue().get(Checkpoint.Key.NODE);
+                    return new MaintainedNode(
+                            entry.getKey(), values.get(0), values.get(1), values.subList(2, values.size()));
+                })
+                .toList();
+    }
+
+    public Step step(MaintainedNode node) {
+        return checkpoint(node.name()).step();
+    }
+
+    Checkpoint checkpoint(String target) {
+        return checkpoints.getOrDefault(target, Checkpoint.EMPTY);
+    }
+
+    /** Writes the initial checkpoints. The run's own comes last, so that an incomplete plan cannot be resumed. */
+    void record(Recorder journal, Instant at) throws JournalException {
+        for (MaintainedNode node : nodes()) {
+            journal.add(checkpoint(node.name()).entry(at, node.name()));
+        }
+        journal.add(checkpoint(RUN).entry(at, RUN));
+    }
+}

@@ -1,0 +1,111 @@
+package holdfast.operation.maintenance;
+
+import holdfast.operation.journal.Entry;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The result of a run for one node.
+ *
+ * @param step the step at which it stopped, or {@link Step#DONE}
+ * @param reasons why it stopped; for a node that was not started, the pause or deadline that postponed it
+ * @param stillSet what holdfast has set and not cleared
+ * @param packages the packages that changed
+ */
+public record NodeOutcome(
+        MaintainedNode node,
+        Status status,
+        Step step,
+        List<String> reasons,
+        List<String> stillSet,
+        List<PackageChange> packages,
+        Map<Remark, List<String>> remarks,
+        boolean rebooted) {
+
+    private static final String STOP = "stopped";
+
+    /** How far a node got. */
+    public enum Status {
+        DONE,
+        /** There was nothing to do. */
+        UNCHANGED,
+        /** The gate was not passed, so the node was not changed. */
+        REFUSED,
+        /** A step failed or was interrupted. */
+        STOPPED,
+        /** The node is drained, and waits for the operator. */
+        PAUSED,
+        NOT_STARTED,
+        /** Everything that holdfast had set was cleared. */
+        ABORTED
+    }
+
+    static NodeOutcome of(MaintainedNode node, Status status, Checkpoint state, List<String> reasons) {
+        return new NodeOutcome(
+                node,
+                status,
+                state.step(),
+                reasons,
+                state.stillSet(),
+                state.get(Checkpoint.Key.PACKAGES).stream()
+                        .map(PackageChange::parse)
+                        .toList(),
+                Map.of(
+                        Remark.GUEST_CHANGES, state.get(Checkpoint.Key.GUEST_CHANGES),
+                        Remark.DIFFERENCES, state.get(Checkpoint.Key.DIFFERENCES),
+                        Remark.KEPT_BACK, state.get(Checkpoint.Key.KEPT_BACK),
+                        Remark.NEW_FILES, state.get(Checkpoint.Key.NEW_FILES),
+                        Remark.WARNINGS, state.get(Checkpoint.Key.WARNINGS)),
+                state.has(Checkpoint.Key.BOOT_ID) && state.step().compareTo(Step.REBOOT) > 0);
+    }
+
+    public boolean failed() {
+        return status == Status.REFUSED || status == Status.STOPPED;
+    }
+
+    /** Whether only {@code --pause} or {@code --deadline} keeps the node from being done. */
+    public boolean isPaused() {
+        return status == Status.PAUSED || (status == Status.NOT_STARTED && !reasons.isEmpty());
+    }
+
+    NodeOutcome alsoSet(String what) {
+        return new NodeOutcome(
+                node,
+                status,
+                step,
+                reasons,
+                Stream.concat(stillSet.stream(), Stream.of(what)).toList(),
+                packages,
+                remarks,
+                rebooted);
+    }
+
+    /** Whether a journal entry records that the maintenance stopped on its node. */
+    public static boolean isStop(Entry.Step entry) {
+        return entry.step().equals(STOP);
+    }
+
+    /** A node that stopped gets no outcome in the journal, because it can be resumed. */
+    Entry entry(Instant at) {
+        String changed = packages.stream().map(PackageChange::describe).collect(Collectors.joining(", "));
+        String why = String.join("; ", reasons);
+        return switch (status) {
+            case DONE -> new Entry.Finished(at, node.name(), Entry.State.APPLIED, changed);
+            case ABORTED ->
+                new Entry.Finished(
+                        at, node.name(), Entry.State.APPLIED, "the abort cleared what the maintenance had set");
+            case UNCHANGED -> new Entry.Finished(at, node.name(), Entry.State.UNCHANGED, "");
+            case REFUSED -> new Entry.Finished(at, node.name(), Entry.State.REFUSED, why);
+            case NOT_STARTED -> new Entry.Finished(at, node.name(), Entry.State.NOT_TOUCHED, why);
+            case STOPPED, PAUSED ->
+                new Entry.Step(
+                        at,
+                        node.name(),
+                        STOP,
+                        stillSet.isEmpty() ? why : why + "; still set: " + String.join("; ", stillSet));
+        };
+    }
+}

@@ -1,0 +1,72 @@
+package holdfast.operation.maintenance;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What maintenance would do to one node now.
+ *
+ * @param packages the changes that apt simulates
+ * @param removals the removed packages that need a confirmation
+ * @param rebootReason why the node already needs a reboot
+ * @param osds its running OSDs
+ * @param refusals why it cannot be maintained
+ * @param servesQuorum whether it is a QDevice server
+ * @param hasWork whether there is any reason to drain it
+ */
+public record NodePlan(
+        MaintainedNode node,
+        List<GuestMove> guests,
+        List<PackageChange> packages,
+        List<String> removals,
+        Optional<String> rebootReason,
+        List<String> osds,
+        List<String> refusals,
+        Map<Remark, List<String>> remarks,
+        boolean servesQuorum,
+        boolean hasWork) {
+
+    /** A node that cannot be planned. */
+    static NodePlan refused(MaintainedNode node, String reason) {
+        return new NodePlan(
+                node,
+                List.of(),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                List.of(reason),
+                Map.of(),
+                false,
+                true);
+    }
+
+    NodePlan refusing(List<String> more) {
+        return new NodePlan(
+                node,
+                guests,
+                packages,
+                removals,
+                rebootReason,
+                osds,
+                Stream.concat(more.stream(), refusals.stream()).distinct().toList(),
+                remarks,
+                servesQuorum,
+                hasWork);
+    }
+
+    /** Returns the plan for a run without a prompt, which removes only the packages that an option names. */
+    public NodePlan unconfirmed() {
+        return refusing(Simulation.refusal(removals, "--yes does not confirm that"));
+    }
+
+    /** What the operator confirms with this plan, such as {@code restart ct:200} and {@code remove chrony}. */
+    List<String> approvals() {
+        return Stream.concat(
+                        guests.stream().filter(GuestMove::interrupts).map(GuestMove::approval),
+                        removals.stream().map(Simulation::approval))
+                .toList();
+    }
+}

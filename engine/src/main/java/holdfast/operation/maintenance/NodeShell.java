@@ -1,0 +1,70 @@
+package holdfast.operation.maintenance;
+
+import holdfast.base.text.Shell;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
+import java.time.Duration;
+import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Calls the functions of {@code maintain.sh}. Each call uses a new connection, because nodes restart in between.
+ *
+ * @param origin the ID of the run that began the maintenance
+ */
+record NodeShell(Sessions sessions, ClusterReader clusters, String origin) {
+
+    static final Duration LIMIT = Duration.ofMinutes(1);
+
+    private static final String SCRIPT = ScriptFile.beside(NodeShell.class, "maintain.sh");
+
+    /** Returns the output of a command that must succeed. */
+    String call(String node, String command) throws NodeException {
+        return output(node, execute(node, LIMIT, command));
+    }
+
+    /** Queries a list from the API. */
+    JsonNode list(String node, String path, String options) throws NodeException {
+        JsonNode list = json(node, call(node, "list %s %s".formatted(Shell.quote(path), options)));
+        if (!list.isArray()) {
+            throw new NodeException(
+                    Phase.PROBE, "on %s: the result of %s is not a JsonMapper.shared() array", node, path);
+        }
+        return list;
+    }
+
+    static JsonNode json(String node, String text) throws NodeException {
+        try {
+            return JsonMapper.shared().readTree(text);
+        } catch (JacksonException e) {
+            throw new NodeException(
+                    e, Phase.PROBE, "on %s: the output of pvesh is not valid JsonMapper.shared()", node);
+        }
+    }
+
+    RootSession.ScriptResult execute(String node, Duration limit, String command) throws NodeException {
+        try (RootSession session = sessions.open(clusters.assignment(node).target())) {
+            return session.query("RUN=%s\n%s\n%s".formatted(Shell.quote(origin), SCRIPT, command), limit, 4 << 20);
+        }
+    }
+
+    static String output(String node, RootSession.ScriptResult result) throws NodeException {
+        if (!result.ok()) {
+            List<String> lines =
+                    result.output().lines().filter(line -> !line.isBlank()).toList();
+            throw new NodeException(
+                    Phase.PROBE,
+                    "on %s: %s",
+                    node,
+                    lines.isEmpty()
+                            ? "exit status " + result.exit()
+                            : String.join("\n", lines.subList(Math.max(0, lines.size() - 8), lines.size())));
+        }
+        return result.output();
+    }
+}

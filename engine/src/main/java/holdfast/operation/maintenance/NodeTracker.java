@@ -1,0 +1,161 @@
+package holdfast.operation.maintenance;
+
+import holdfast.operation.fix.Recorder;
+import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.JournalException;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+
+/** Records one node's progress in the journal, reports it, and waits for conditions. */
+final class NodeTracker {
+
+    /** The extra pauses after a refused login. A node refuses logins while it boots, and penalizes frequent failures. */
+    private static final int PAUSES_AFTER_REFUSAL = 4;
+
+    private final String node;
+    private final Recorder journal;
+    private final Maintenance.Listener listener;
+    private final Pacing pacing;
+    private final Duration limit;
+    private Checkpoint state;
+
+    NodeTracker(
+            String node,
+            Checkpoint state,
+            Recorder journal,
+            Maintenance.Listener listener,
+            Pacing pacing,
+            Duration limit) {
+        this.node = node;
+        this.state = state;
+        this.journal = journal;
+        this.listener = listener;
+        this.pacing = pacing;
+        this.limit = limit;
+    }
+
+    Checkpoint state() {
+        return state;
+    }
+
+    Instant now() {
+        return pacing.now();
+    }
+
+    /** Writes a checkpoint. What it describes may be done only after this method has returned. */
+    void save(Checkpoint next) throws StopException {
+        record(next.entry(now(), node));
+        state = next;
+    }
+
+    void save(Checkpoint.Key key, Collection<String> values) throws StopException {
+        save(state.with(key, values));
+    }
+
+    void add(Checkpoint.Key key, Collection<String> values) throws StopException {
+        if (!values.isEmpty()) {
+            save(state.adding(key, values));
+        }
+    }
+
+    Pacing pacing() {
+        return pacing;
+    }
+
+    /** Records and reports an action that is about to start. */
+    void announce(String action) throws StopException, InterruptedException {
+        pacing.checkInterrupt();
+        record(new Entry.Step(now(), node, state.step().label(), action));
+        listener.progress(node, state.step(), action);
+    }
+
+    private void record(Entry entry) throws StopException {
+        try {
+            journal.add(entry);
+        } catch (JournalException e) {
+            throw new StopException(e.why());
+        }
+    }
+
+    /** A condition to wait for. */
+    interface Condition {
+        /** Returns what is still missing; empty if the condition holds. */
+        List<String> unmet() throws NodeException, StopException, InterruptedException;
+    }
+
+    /** A query or a repeatable change. */
+    interface Attempt<T> {
+        T result() throws NodeException, StopException, InterruptedException;
+    }
+
+    void await(Condition condition) throws StopException, InterruptedException {
+        await(limit, condition);
+    }
+
+    /** Also allows for a shutdown that may take longer than other conditions. */
+    void awaitShutdown(Duration shutdownLimit, Condition condition) throws StopException, InterruptedException {
+        await(
+                shutdownLimit.isZero() ? limit : Collections.max(List.of(limit, shutdownLimit.plusMinutes(1))),
+                condition);
+    }
+
+    /** Waits until this time. */
+    void sleepUntil(Instant end, String reason) throws StopException, InterruptedException {
+        await(Duration.between(now(), end).plusMinutes(1), () -> now().isBefore(end) ? List.of(reason) : List.of());
+    }
+
+    /** Polls until the condition holds. A node that cannot be read does not meet any condition. */
+    void await(Duration atMost, Condition condition) throws StopException, InterruptedException {
+        Instant deadline = now().plus(atMost);
+        String reported = "";
+        while (true) {
+            pacing.checkInterrupt();
+            int pauses = 1;
+            List<String> unmet;
+            try {
+                unmet = condition.unmet();
+            } catch (NodeException e) {
+                unmet = List.of(e.why());
+                pauses += e.phase() == Phase.AUTHENTICATE || e.phase() == Phase.BECOME ? PAUSES_AFTER_REFUSAL : 0;
+            }
+            if (unmet.isEmpty()) {
+                return;
+            }
+            if (!now().isBefore(deadline)) {
+                throw new StopException("timed out after %s: %s".formatted(duration(atMost), String.join("\n", unmet)));
+            }
+            // A changed count is not worth another line.
+            String first = unmet.getFirst().lines().findFirst().orElse("");
+            String kind = first.replaceAll(" \\d+ |^\\d+ ", " ");
+            if (!kind.equals(reported)) {
+                listener.progress(node, state.step(), "waiting: " + first);
+                reported = kind;
+            }
+            for (int i = 0; i < pauses; i++) {
+                pacing.pause();
+            }
+        }
+    }
+
+    /** Repeats an attempt until the node responds. */
+    <T> T retry(Attempt<T> attempt) throws StopException, InterruptedException {
+        List<T> result = new ArrayList<>();
+        await(() -> {
+            result.add(attempt.result());
+            return List.of();
+        });
+        return result.getFirst();
+    }
+
+    static String duration(Duration length) {
+        return length.toSeconds() % 60 == 0 && !length.isZero()
+                ? length.toMinutes() + " min"
+                : length.toSeconds() + " s";
+    }
+}

@@ -1,0 +1,43 @@
+package holdfast.operation.maintenance;
+
+import holdfast.audit.check.ChecksVersion;
+import holdfast.audit.check.Severity;
+import holdfast.audit.result.Finding;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A check that failed or is unknown, and is not waived.
+ *
+ * @param severe whether its severity is high or critical
+ * @param faults the entries of its fingerprint, such as {@code health=OSD_DOWN}
+ */
+public record OpenFinding(String check, boolean failed, boolean severe, String message, List<String> faults) {
+
+    /** A waiver or {@code checks_version} accepts a pending reboot in scans, but must not hide it from maintenance. */
+    static Optional<OpenFinding> of(Finding finding) {
+        boolean failed = finding.status() == Finding.Status.FAIL;
+        if (failed || finding.status() == Finding.Status.UNKNOWN) {
+            return Optional.of(new OpenFinding(
+                    finding.check(),
+                    failed,
+                    finding.severity().compareTo(Severity.HIGH) >= 0,
+                    finding.message(),
+                    finding.triage().map(Finding.Triage::faults).orElse(List.of())));
+        }
+        boolean isHidden = finding.status() == Finding.Status.WAIVED
+                || finding.message().startsWith(ChecksVersion.NEW_FAILURE)
+                || finding.message().startsWith(ChecksVersion.NEW_UNKNOWN);
+        return isHidden && finding.check().equals(Gate.RUNNING)
+                ? Optional.of(new OpenFinding(finding.check(), true, false, finding.message(), List.of()))
+                : Optional.empty();
+    }
+
+    String key() {
+        return check + (failed ? " fail" : " unknown");
+    }
+
+    String describe() {
+        return "%s %s: %s".formatted(check, failed ? "fails" : "is unknown", message);
+    }
+}

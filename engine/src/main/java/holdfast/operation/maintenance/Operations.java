@@ -1,0 +1,102 @@
+package holdfast.operation.maintenance;
+
+import holdfast.model.proxmox.HighAvailability;
+import holdfast.remote.node.NodeException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Everything that maintenance reads from and does to nodes. Every change can safely be repeated. */
+public interface Operations {
+
+    /** In place of a member's name, the node that is queried. */
+    String LOCALHOST = "localhost";
+
+    NodeStatus status(String node) throws NodeException;
+
+    ClusterStatus cluster(MaintainedNode node) throws NodeException, InterruptedException;
+
+    /** Decides what happens to the node's guests. */
+    GuestPlan guests(MaintainedNode node, HighAvailability ha, boolean copiesDisks)
+            throws NodeException, InterruptedException;
+
+    /** Returns the state of each VM that has a process but is not running, such as {@code paused}. */
+    Map<String, String> suspended(String node) throws NodeException;
+
+    /** Returns the full size of a VM's local disks, by storage. */
+    Map<String, Long> localDisks(String node, String vm) throws NodeException, InterruptedException;
+
+    /** Returns a member's active storages, each with the bytes that copied disks may take. */
+    Map<String, Long> storages(String node, String member) throws NodeException;
+
+    /** Returns the rows {@code up NAME}, {@code carrier NAME} and {@code port NAME MASTER} of the configured interfaces. */
+    Set<String> interfaces(String node) throws NodeException;
+
+    /** Returns the packages that are not fully installed. */
+    Set<String> unfinished(String node) throws NodeException;
+
+    Kernels kernels(String node) throws NodeException;
+
+    /** Returns the resources that HA has failed to move or to start within this time. */
+    Set<String> haFailures(MaintainedNode node, Duration within) throws NodeException;
+
+    /** Returns why quorum or Ceph would not survive without the node. Another absent member is also a reason. */
+    List<String> obstacles(MaintainedNode node) throws NodeException, InterruptedException;
+
+    /** Describes the fixes, backups and migrations on any member, and all other tasks on the node itself. */
+    List<String> tasks(MaintainedNode node) throws NodeException;
+
+    /** Runs the selected checks on the node and its cluster. */
+    List<OpenFinding> scan(MaintainedNode node, Predicate<String> checks) throws NodeException, InterruptedException;
+
+    /**
+     * Downloads the package lists and simulates an upgrade.
+     *
+     * @param readOnly whether to download into a temporary directory, which leaves the node unchanged
+     */
+    Simulation simulate(String node, boolean readOnly) throws NodeException;
+
+    /** Returns the packages that have changed since this maintenance first started an upgrade on the node. */
+    List<PackageChange> upgraded(String node) throws NodeException;
+
+    /** Returns the new {@code .dpkg-dist} and {@code .ucf-dist} files since then. */
+    List<String> newFiles(String node) throws NodeException;
+
+    /** Returns the other run that holds the cluster's lock, if any. */
+    Optional<String> lockHolder(MaintainedNode node) throws NodeException;
+
+    /** Takes the cluster's lock through any member. Returns the other run that holds it, if any. */
+    Optional<String> lock(MaintainedNode node) throws NodeException;
+
+    /** Releases the cluster's lock if this maintenance holds it. */
+    void unlock(MaintainedNode node) throws NodeException;
+
+    /** Writes to {@code /etc/pve} on the node. */
+    void testWrite(String node) throws NodeException;
+
+    void setHaMaintenance(MaintainedNode node, boolean enabled) throws NodeException;
+
+    void setNoout(MaintainedNode node, List<String> osds, boolean enabled) throws NodeException;
+
+    /** Starts a job, unless it is running. */
+    void start(String node, Job job) throws NodeException;
+
+    /** Returns how a job ended; empty while it runs. */
+    Optional<JobResult> result(String node, Job job) throws NodeException;
+
+    /** Runs the operator's command on the controller, and returns its exit status. */
+    int runCommand(MaintainedNode node, String command, Pacing pacing) throws NodeException, InterruptedException;
+
+    /** Reboots the node, unless its boot ID has already changed. */
+    void reboot(String node, String bootId) throws NodeException;
+
+    /**
+     * How a job ended.
+     *
+     * @param output the end of its output, and where to find the rest
+     */
+    record JobResult(boolean succeeded, String output) {}
+}

@@ -1,0 +1,352 @@
+package holdfast.operation.maintenance;
+
+import holdfast.audit.check.Check;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.NodeResult;
+import holdfast.audit.scan.Progress;
+import holdfast.audit.scan.Scan;
+import holdfast.base.template.Templates;
+import holdfast.base.text.Reasons;
+import holdfast.base.text.Shell;
+import holdfast.inventory.Assignment;
+import holdfast.model.proxmox.HighAvailability;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
+
+/** Performs the operations on real nodes. */
+public final class SshOperations implements Operations {
+
+    static final Probe<Set<String>> INTERFACES = Probe.command(
+            "maintenance.interfaces",
+            Perl.command(ScriptFile.beside(SshOperations.class, "interfaces.pl")),
+            Duration.ofSeconds(20),
+            output -> Sections.parse(output.stdout())
+                    .finished()
+                    .required("working")
+                    .lines()
+                    .filter(line -> !line.isEmpty())
+                    .collect(Collectors.toSet()));
+
+    private static final Duration APT_LIMIT = Duration.ofMinutes(10);
+    private static final int LOCKED = 3;
+
+    /** Consoles stay open for days, and hold no work. */
+    private static final Pattern CONSOLE = Pattern.compile("(?:vnc|spice|term)(?:proxy|shell)");
+
+    private static final Pattern CLUSTER_TASK = Pattern.compile("vzdump|.*migrate.*");
+
+    private final Sessions sessions;
+    private final ClusterReader clusters;
+    private final Settings settings;
+    private final Probe<NodeStatus> status;
+    private final NodeShell shell;
+    private final GuestPlanner planner;
+
+    /**
+     * The settings of one maintenance.
+     *
+     * @param origin the ID of the run that began it
+     * @param holder who runs it and where, for the lock
+     * @param directory the working directory of the operator's command
+     */
+    public record Settings(
+            String origin,
+            String holder,
+            Controller controller,
+            List<Check<?>> checks,
+            Probe<Kernels> kernels,
+            Templates templates,
+            Path directory) {}
+
+    public SshOperations(Sessions sessions, ClusterReader clusters, Settings settings) {
+        this.sessions = sessions;
+        this.clusters = clusters;
+        this.settings = settings;
+        this.status = StatusProbe.of(settings.controller());
+        this.shell = new NodeShell(sessions, clusters, settings.origin());
+        this.planner = new GuestPlanner(clusters, shell);
+    }
+
+    @Override
+    public NodeStatus status(String node) throws NodeException {
+        return clusters.read(node, status);
+    }
+
+    @Override
+    public ClusterStatus cluster(MaintainedNode node) throws NodeException, InterruptedException {
+        return node.peers().isEmpty() ? clusters.alone(node, status(node.name())) : clusters.status(node);
+    }
+
+    @Override
+    public GuestPlan guests(MaintainedNode node, HighAvailability ha, boolean copiesDisks)
+            throws NodeException, InterruptedException {
+        return shell.call(node.name(), "[ -d /etc/pve ] || echo other").isBlank()
+                ? planner.plan(node, ha, copiesDisks)
+                : new GuestPlan(List.of(), Map.of(), List.of());
+    }
+
+    @Override
+    public Map<String, String> suspended(String node) throws NodeException {
+        Map<String, String> states = new TreeMap<>();
+        for (JsonNode vm : shell.list(node, "/nodes/localhost/qemu", "--full 1")) {
+            String state = vm.path("qmpstatus").asString("running");
+            if (vm.path("status").asString("").equals("running") && !state.equals("running")) {
+                states.put("vm:" + vm.path("vmid").asString(""), state);
+            }
+        }
+        return states;
+    }
+
+    @Override
+    public Map<String, Long> localDisks(String node, String vm) throws NodeException, InterruptedException {
+        return planner.localDisks(node, vm);
+    }
+
+    @Override
+    public Map<String, Long> storages(String node, String member) throws NodeException {
+        return planner.storages(node, member);
+    }
+
+    @Override
+    public Set<String> interfaces(String node) throws NodeException {
+        return clusters.read(node, INTERFACES);
+    }
+
+    @Override
+    public Set<String> unfinished(String node) throws NodeException {
+        return Simulation.rows(shell.call(node, "unfinished"), "Unfinished").keySet();
+    }
+
+    /** A boot configuration that cannot be read is the concern of {@code host.boots}, which can be waived. */
+    @Override
+    public Kernels kernels(String node) throws NodeException {
+        return clusters.read(node, Probe.attempt(settings.kernels())).orElse(new Kernels("", Optional.empty()));
+    }
+
+    @Override
+    public Set<String> haFailures(MaintainedNode node, Duration within) throws NodeException {
+        Set<String> failed = new TreeSet<>();
+        for (String member : node.members()) {
+            failed.addAll(shell.call(member, "ha_failures " + Math.max(1, within.toSeconds() + 1))
+                    .lines()
+                    .toList());
+        }
+        return failed;
+    }
+
+    @Override
+    public List<String> obstacles(MaintainedNode node) throws NodeException, InterruptedException {
+        return clusters.obstacles(node);
+    }
+
+    @Override
+    public List<String> tasks(MaintainedNode node) throws NodeException {
+        List<String> tasks = new ArrayList<>();
+        for (String member : node.members()) {
+            tasks.addAll(tasks(member, member.equals(node.name()), shell.call(member, "tasks")));
+        }
+        return tasks;
+    }
+
+    static List<String> tasks(String member, boolean all, String output) throws NodeException {
+        if (output.startsWith("fix ")) {
+            return List.of("run %s holds the lock on %s"
+                    .formatted(output.substring(4).lines().findFirst().orElse(""), member));
+        }
+        JsonNode list = NodeShell.json(member, output);
+        if (!list.isArray()) {
+            throw new NodeException(Phase.PROBE, "the active tasks of %s are not a JSON array", member);
+        }
+        List<String> tasks = new ArrayList<>();
+        for (JsonNode task : list) {
+            String type = task.path("type").asString("");
+            if (!task.has("endtime")
+                    && (all
+                            ? !CONSOLE.matcher(type).matches()
+                            : CLUSTER_TASK.matcher(type).matches())) {
+                tasks.add("the task %s is running on %s"
+                        .formatted((type + " " + task.path("id").asString("")).strip(), member));
+            }
+        }
+        return tasks;
+    }
+
+    @Override
+    public List<OpenFinding> scan(MaintainedNode node, Predicate<String> selected)
+            throws NodeException, InterruptedException {
+        List<Finding> findings = new ArrayList<>();
+        for (boolean ofCluster : List.of(false, true)) {
+            List<Check<?>> checks = settings.checks().stream()
+                    .filter(check -> selected.test(check.id()) && (check instanceof Check.OfCluster<?>) == ofCluster)
+                    .toList();
+            List<Assignment> nodes = ofCluster ? clusters.members(node) : List.of(clusters.assignment(node.name()));
+            Scan.Result result = new Scan(sessions, checks, nodes.size(), Progress.NONE, settings.templates())
+                    .forFix()
+                    .run(nodes);
+            for (NodeResult scanned : result.nodes()) {
+                if (scanned.error().isPresent()) {
+                    throw new NodeException(
+                            scanned.error().get().phase(),
+                            "%s: %s",
+                            scanned.name(),
+                            scanned.error().get().message());
+                }
+                findings.addAll(scanned.name().equals(node.name()) ? scanned.findings() : List.of());
+            }
+            result.clusters().forEach(cluster -> findings.addAll(cluster.findings()));
+        }
+        return findings.stream().map(OpenFinding::of).flatMap(Optional::stream).toList();
+    }
+
+    @Override
+    public Simulation simulate(String node, boolean readOnly) throws NodeException {
+        String output =
+                NodeShell.output(node, shell.execute(node, APT_LIMIT, readOnly ? "simulate read-only" : "simulate"));
+        try {
+            return Simulation.parse(output, kernels(node));
+        } catch (IllegalArgumentException e) {
+            throw new NodeException(
+                    e, Phase.PROBE, "the upgrade could not be simulated: %s", String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public List<PackageChange> upgraded(String node) throws NodeException {
+        return PackageChange.between(shell.call(node, "cat \"$S/packages\""), shell.call(node, "packages"));
+    }
+
+    @Override
+    public List<String> newFiles(String node) throws NodeException {
+        return shell.call(node, "new_files").lines().sorted().toList();
+    }
+
+    @Override
+    public Optional<String> lockHolder(MaintainedNode node) throws NodeException {
+        return otherRun(onAnyMember(node, "lock_holder"));
+    }
+
+    @Override
+    public Optional<String> lock(MaintainedNode node) throws NodeException {
+        return otherRun(onAnyMember(node, "lock " + Shell.quote(settings.holder())));
+    }
+
+    private static Optional<String> otherRun(RootSession.ScriptResult result) {
+        if (result.ok()) {
+            return Optional.empty();
+        }
+        List<String> lines = result.output().lines().toList();
+        List<String> holder = lines.subList(Math.max(0, lines.size() - 3), lines.size());
+        return Optional.of(
+                holder.size() == 3
+                                && holder.getFirst().startsWith("/")
+                                && holder.get(1).matches("[\\w-]+")
+                        ? "run %s by %s holds the maintenance lock; wait for it, or resume or abort it on that machine:\nholdfast maintain --resume %s\nholdfast maintain --abort %s\nif its journal is lost, clear its noout flags and HA maintenance mode, and remove %s"
+                                .formatted(
+                                        holder.get(1), holder.get(2), holder.get(1), holder.get(1), holder.getFirst())
+                        : "the maintenance lock has no valid holder; if no maintenance is running, remove /etc/pve/priv/holdfast-maintenance");
+    }
+
+    @Override
+    public void unlock(MaintainedNode node) throws NodeException {
+        NodeShell.output(node.name(), onAnyMember(node, "unlock"));
+    }
+
+    @Override
+    public void testWrite(String node) throws NodeException {
+        shell.call(node, "test_write");
+    }
+
+    @Override
+    public void setHaMaintenance(MaintainedNode node, boolean enabled) throws NodeException {
+        NodeShell.output(
+                node.name(),
+                onAnyMember(
+                        node,
+                        "ha-manager crm-command node-maintenance %s %s"
+                                .formatted(enabled ? "enable" : "disable", Shell.quote(node.member()))));
+    }
+
+    @Override
+    public void setNoout(MaintainedNode node, List<String> osds, boolean enabled) throws NodeException {
+        NodeShell.output(
+                node.name(),
+                onAnyMember(
+                        node,
+                        "timeout 40 ceph osd %s noout %s --connect-timeout 10"
+                                .formatted(
+                                        enabled ? "set-group" : "unset-group",
+                                        osds.stream().map(Shell::quote).collect(Collectors.joining(" ")))));
+    }
+
+    @Override
+    public void start(String node, Job job) throws NodeException {
+        shell.call(node, "start %s %s".formatted(Shell.quote(job.name()), Shell.quote(job.command())));
+    }
+
+    @Override
+    public Optional<JobResult> result(String node, Job job) throws NodeException {
+        String[] parts = shell.call(node, "result " + Shell.quote(job.name())).split("\n", 2);
+        return parts[0].equals("running")
+                ? Optional.empty()
+                : Optional.of(new JobResult(parts[0].equals("0"), parts[parts.length - 1].strip()));
+    }
+
+    @Override
+    public int runCommand(MaintainedNode node, String command, Pacing pacing)
+            throws NodeException, InterruptedException {
+        Map<String, String> variables = Map.of(
+                "HOLDFAST_NODE", node.name(),
+                "HOLDFAST_ADDRESS", clusters.assignment(node.name()).target().host(),
+                "HOLDFAST_CLUSTER", node.cluster(),
+                "HOLDFAST_RUN", settings.origin());
+        try {
+            return OperatorCommand.run(settings.origin(), command, settings.directory(), variables, pacing);
+        } catch (IOException e) {
+            throw new NodeException(
+                    e, Phase.PROBE, "the command could not be started in %s: %s", settings.directory(), Reasons.of(e));
+        }
+    }
+
+    @Override
+    public void reboot(String node, String bootId) throws NodeException {
+        shell.call(node, "reboot_from " + Shell.quote(bootId));
+    }
+
+    /** Returns the first conclusive result. The node itself comes last, because it may be down. */
+    private RootSession.ScriptResult onAnyMember(MaintainedNode node, String command) throws NodeException {
+        NodeException failure = null;
+        for (String member : node.members().reversed()) {
+            try {
+                RootSession.ScriptResult result = shell.execute(member, NodeShell.LIMIT, command);
+                if (result.exit() != LOCKED || !command.startsWith("lock")) {
+                    NodeShell.output(member, result);
+                }
+                return result;
+            } catch (NodeException e) {
+                failure = failure == null ? e : failure;
+            }
+        }
+        throw Objects.requireNonNull(failure);
+    }
+}

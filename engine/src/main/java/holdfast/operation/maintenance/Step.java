@@ -1,0 +1,32 @@
+package holdfast.operation.maintenance;
+
+import java.util.List;
+
+/** The steps for one node, in order. Journals store their names. Each step can be repeated after an interruption. */
+public enum Step {
+    GATE,
+    DRAIN,
+    NOOUT,
+    UPGRADE,
+    RUN,
+    REBOOT,
+    REJOIN,
+    CLEAR,
+    MOVE_BACK,
+    SCAN,
+    DONE;
+
+    /** Whether a node at this step may have flags set or guests elsewhere. */
+    boolean holdsNode() {
+        return this != GATE && compareTo(SCAN) < 0;
+    }
+
+    Step next() {
+        List<Step> all = List.of(values());
+        return all.get(all.indexOf(this) + 1);
+    }
+
+    public String label() {
+        return MaintenanceRequest.label(this);
+    }
+}

@@ -1,0 +1,96 @@
+package holdfast.operation.maintenance;
+
+import holdfast.base.text.Plural;
+import holdfast.remote.node.NodeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Upgrades a drained node. */
+record Upgrader(MaintainedNode node, MaintenanceRequest request, Operations operations, NodeTracker tracker) {
+
+    /** An older simulation is repeated, because a timer may have updated the package lists. */
+    private static final Duration SIMULATION_AGE = Duration.ofMinutes(2);
+
+    /** Waits until the node may be changed. */
+    interface Precondition {
+        void await() throws StopException, InterruptedException, NodeException;
+    }
+
+    /** Simulates the upgrade, once no other program holds a lock of apt. Any other error stops the run. */
+    Simulation simulate() throws StopException, InterruptedException {
+        return tracker.retry(() -> {
+            try {
+                return operations.simulate(node.name(), false);
+            } catch (NodeException e) {
+                int lock = e.why().indexOf("Could not get lock");
+                if (lock < 0) {
+                    throw new StopException(String.valueOf(e.getMessage()));
+                }
+                throw new NodeException(
+                        e, e.phase(), "apt is in use: %s", e.why().substring(lock));
+            }
+        });
+    }
+
+    /** Returns why this upgrade is not permitted, or is not the one that the operator confirmed. */
+    List<String> refusals(Simulation simulation) {
+        List<String> approved = tracker.state().get(Checkpoint.Key.APPROVED);
+        return simulation.refusals().isEmpty()
+                ? Simulation.refusal(
+                        simulation.removals(request).stream()
+                                .filter(name -> !approved.contains(Simulation.approval(name)))
+                                .toList(),
+                        "the confirmed plan did not show that")
+                : simulation.refusals();
+    }
+
+    void upgrade(Precondition safe) throws StopException, InterruptedException, NodeException {
+        JobRunner jobs = new JobRunner(operations, tracker);
+        jobs.awaitEarlier(List.of(node.name()));
+        Simulation simulation;
+        Instant simulated;
+        do {
+            simulation = simulate();
+            simulated = tracker.now();
+            StopException.throwIfAny(refusals(simulation));
+            safe.await();
+        } while (tracker.now().isAfter(simulated.plus(SIMULATION_AGE)) && !simulation.equals(simulate()));
+        tracker.save(Checkpoint.Key.KEPT_BACK, simulation.keptBack());
+        tracker.announce("upgrade " + Plural.count(simulation.changes().size(), "package"));
+        try {
+            jobs.finish(
+                    node.name(),
+                    new Job.Upgrade(simulation.changes().stream()
+                            .anyMatch(change -> change.after().isEmpty())));
+        } catch (StopException e) {
+            // A failed upgrade may have changed some packages.
+            try {
+                List<String> reasons = new ArrayList<>(recordResult());
+                reasons.addFirst(String.valueOf(e.getMessage()));
+                StopException.throwIfAny(reasons);
+            } catch (NodeException unreadable) {
+                e.addSuppressed(unreadable);
+            }
+            throw e;
+        }
+        List<String> unfinished = new ArrayList<>(tracker.retry(this::recordResult));
+        if (!unfinished.isEmpty()) {
+            unfinished.add("see the cause on the node: dpkg --audit");
+            StopException.throwIfAny(unfinished);
+        }
+    }
+
+    /** Records what has changed, and describes the packages that are not fully installed. */
+    private List<String> recordResult() throws NodeException, StopException {
+        tracker.save(tracker.state()
+                .with(
+                        Checkpoint.Key.PACKAGES,
+                        operations.upgraded(node.name()).stream()
+                                .map(PackageChange::text)
+                                .toList())
+                .with(Checkpoint.Key.NEW_FILES, operations.newFiles(node.name())));
+        return new NodeComparison(node, request, operations, tracker).unfinished(List.of());
+    }
+}

@@ -1,0 +1,291 @@
+package holdfast.operation.token;
+
+import holdfast.audit.poll.WritableMember;
+import holdfast.audit.scan.Progress;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.inventory.Assignment;
+import holdfast.model.access.AccessFiles;
+import holdfast.model.access.Principal;
+import holdfast.model.access.Pveum;
+import holdfast.model.access.UserConfig;
+import holdfast.operation.fix.Recorder;
+import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.JournalException;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import holdfast.remote.node.Secret;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.session.Parallel;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Runs the commands of a token operation on one cluster: {@code pveum} on one writable member, recorded in the journal
+ * first, and queries on every member.
+ */
+public final class TokenOperator implements AutoCloseable {
+
+    /** Each command takes a second of Perl, more under load, and pveum waits up to ten seconds for a lock. */
+    private static final Duration COMMAND = Duration.ofSeconds(40);
+
+    /** Proxmox VE deliberately delays the response to a rejected request by three seconds (pve-http-server). */
+    private static final Duration CALL = Duration.ofSeconds(20);
+
+    static final Duration READ = Duration.ofSeconds(15);
+    static final int OUTPUT = 256 * 1024;
+
+    /** The number of members queried concurrently. Each task has its own timeouts. */
+    private static final int PARALLELISM = 32;
+
+    /** Matches a token secret, so that a command that fails after printing one does not leak it into a message. */
+    private static final Pattern SECRET = Pattern.compile("(?i)[0-9a-f]{8}-(?:[0-9a-f]{4}-){3}[0-9a-f]{12}");
+
+    record Member(Assignment assignment, RootSession session) {
+        String name() {
+            return assignment.target().name();
+        }
+    }
+
+    private final String cluster;
+    private final List<Member> members;
+    private final Map<String, String> unreachable;
+    private final Clock time;
+    private final Recorder journal;
+
+    private TokenOperator(
+            String cluster, List<Member> members, Map<String, String> unreachable, Clock time, Recorder journal) {
+        this.cluster = cluster;
+        this.members = List.copyOf(members);
+        this.unreachable = unreachable;
+        this.time = time;
+        this.journal = journal;
+    }
+
+    /**
+     * Logs in to all members.
+     *
+     * @param cluster the cluster's name in the journal
+     * @param assignments its members; {@link #unreachable} lists the unreachable ones
+     * @param journal records every change before it is made
+     * @throws TokenException if no member is reachable
+     */
+    public static TokenOperator open(
+            Sessions sessions, String cluster, List<Assignment> assignments, Progress progress, Recorder journal)
+            throws TokenException, InterruptedException {
+        Map<String, String> unreachable = new LinkedHashMap<>();
+        List<Member> members = new ArrayList<>();
+        List<Reading<RootSession>> opened = Parallel.map(PARALLELISM, assignments, assignment -> {
+            try {
+                RootSession session = sessions.openUrgently(
+                        assignment.target(),
+                        phase -> progress.reached(assignment.target().name(), phase));
+                progress.reached(assignment.target().name(), Phase.DONE);
+                return Reading.known(session);
+            } catch (NodeException e) {
+                return new Reading.Unknown<>(Clean.line(e.why(), 500));
+            }
+        });
+        for (int i = 0; i < assignments.size(); i++) {
+            switch (opened.get(i)) {
+                case Reading.Known<RootSession>(var session) -> members.add(new Member(assignments.get(i), session));
+                case Reading.Unknown<RootSession>(var why) ->
+                    unreachable.put(assignments.get(i).target().name(), why);
+            }
+        }
+        if (members.isEmpty()) {
+            throw new TokenException(
+                    false, "no member of %s is reachable: %s".formatted(cluster, describe(unreachable)));
+        }
+        return new TokenOperator(cluster, members, unreachable, sessions.time(), journal);
+    }
+
+    private static String describe(Map<String, String> why) {
+        return why.entrySet().stream()
+                .map(entry -> entry.getKey() + ": " + entry.getValue())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** The unreachable members, with the reasons. */
+    public Map<String, String> unreachable() {
+        return Collections.unmodifiableMap(unreachable);
+    }
+
+    Instant now() {
+        return time.instant();
+    }
+
+    @Override
+    public void close() {
+        members.forEach(member -> member.session().close());
+    }
+
+    /** The executing member's current access files and node name. */
+    record Writer(Member executor, AccessFiles files, String nodeName) {}
+
+    /**
+     * Checks that a change could be made now.
+     *
+     * @throws TokenException if no member is writable
+     */
+    public void requireWritable() throws TokenException {
+        findWritableMember();
+    }
+
+    /** Reads the first writable member, or fails with the reason for each member. */
+    Writer findWritableMember() throws TokenException {
+        List<String> why = new ArrayList<>();
+        for (Member member : members) {
+            try {
+                switch (WritableMember.of(member.session().read(WritableMember.commands()))) {
+                    case Reading.Known<WritableMember>(var found) -> {
+                        return new Writer(
+                                member, found.files(), found.membership().nodeName());
+                    }
+                    case Reading.Unknown<WritableMember>(var reason) -> why.add(member.name() + ": " + reason);
+                }
+            } catch (NodeException e) {
+                why.add(member.name() + ": " + e.why());
+            }
+        }
+        throw new TokenException(
+                false,
+                "nothing was changed: no member of %s is currently writable: %s"
+                        .formatted(cluster, Clean.line(String.join("; ", why), 900)));
+    }
+
+    void record(String purpose, Member member, List<Entry.CommandChange> commands) throws TokenException {
+        try {
+            journal.add(new Entry.Planned(
+                    time.instant(),
+                    cluster,
+                    member.name(),
+                    members.stream().map(Member::name).toList(),
+                    List.of(purpose),
+                    false,
+                    List.of(),
+                    commands,
+                    List.of(),
+                    List.of()));
+        } catch (JournalException e) {
+            throw new TokenException(false, e.why() + "; nothing was changed");
+        }
+    }
+
+    void finished(Entry.State state, String message) {
+        try {
+            journal.add(new Entry.Finished(time.instant(), cluster, state, Clean.line(message, 500)));
+        } catch (JournalException e) {
+            // The change is complete and reported on screen. The journal will show an interrupted run.
+            return;
+        }
+    }
+
+    /**
+     * Runs one pveum command and logs it to the node's syslog. pveum's warnings about invalid lines in user.cfg never
+     * leave the node, because they quote those lines, whatever they contain.
+     */
+    static String run(Member member, String command) throws NodeException, TokenException {
+        String logLine = Clean.line(command.replaceFirst("^LC_ALL=\\S+ ", ""), 300);
+        RootSession.ScriptResult response =
+                member.session().run("""
+                said=$(%s 2>&1)
+                status=$?
+                printf '%%s\\n' "$said" | grep -av '^user config - '
+                [ "$status" = 0 ] || exit "$status"
+                # The command has succeeded even if syslog rejects the line.
+                logger -t holdfast %s || :
+                """.formatted(command, Shell.quote(logLine)), COMMAND, OUTPUT);
+        if (!response.ok()) {
+            throw new TokenException(
+                    false,
+                    "%s failed on %s: %s"
+                            .formatted(logLine, member.name(), Clean.line(errorMessage(response.output()), 400)));
+        }
+        return response.output();
+    }
+
+    private static String withoutSecrets(String output) {
+        return SECRET.matcher(output).replaceAll("(secret redacted)");
+    }
+
+    /** pveum prints repeated messages while it waits for a lock. The last lines give the cause. */
+    private static String errorMessage(String output) {
+        return withoutSecrets(output)
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("trying to acquire") && !line.startsWith("pveum "))
+                .reduce((one, other) ->
+                        other.startsWith("400 ") ? one : one.startsWith("400 ") ? other : one + "; " + other)
+                .orElse("no output");
+    }
+
+    /**
+     * Makes the request on every member.
+     *
+     * @param token as returned by {@link UserConfig#nativeForm}
+     */
+    public Map<String, Reading<ApiCall.Status>> call(Principal token, Secret secret, ApiCall call, int port)
+            throws InterruptedException {
+        String script = call.script(token, secret, port);
+        return onEach(member -> true, member -> {
+            try {
+                RootSession.ScriptResult response = member.session().run(script, CALL, OUTPUT);
+                return ApiCall.status(response.output())
+                        .<Reading<ApiCall.Status>>map(Reading::known)
+                        .orElseGet(() -> Reading.unknown(
+                                "the API did not respond%s",
+                                response.output().isBlank()
+                                        ? ""
+                                        : ": "
+                                                + Clean.line(
+                                                        withoutSecrets(response.output())
+                                                                .strip(),
+                                                        200)));
+            } catch (NodeException e) {
+                return new Reading.Unknown<>(e.why());
+            }
+        });
+    }
+
+    /** Runs the work on the selected members in parallel, and returns the results by member name. */
+    <T> Map<String, Reading<T>> onEach(Predicate<Member> selected, Function<Member, Reading<T>> work)
+            throws InterruptedException {
+        List<Member> targets = members.stream().filter(selected).toList();
+        List<Reading<T>> results = Parallel.map(PARALLELISM, targets, work::apply);
+        Map<String, Reading<T>> all = new LinkedHashMap<>();
+        for (int i = 0; i < targets.size(); i++) {
+            all.put(targets.get(i).name(), results.get(i));
+        }
+        return all;
+    }
+
+    /** Changes the comment of a token. */
+    public void comment(Principal token, String comment) throws TokenException {
+        Writer writer = findWritableMember();
+        String command = Pveum.comment(writer.files().config().nativeForm(token), comment);
+        record(
+                "token.comment",
+                writer.executor(),
+                List.of(new Entry.CommandChange(command, "update the token's comment", "", List.of())));
+        try {
+            run(writer.executor(), command);
+            finished(Entry.State.APPLIED, "updated the comment of " + token.id());
+        } catch (NodeException e) {
+            finished(Entry.State.UNCONFIRMED, e.why());
+            throw new TokenException(true, e.why());
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package holdfast.output.notify;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Runs a user-supplied command with the notice as one line of JSON on standard input. No part of the notice is passed
+ * in arguments or the environment.
+ *
+ * @param command the command for {@code /bin/sh -c}
+ * @param limit the timeout
+ */
+public record CommandChannel(String command, Duration limit) implements Channel {
+
+    @Override
+    public void send(Notice notice) throws NotifyException, InterruptedException {
+        DeliveryProcess.run(List.of("/bin/sh", "-c", command), notice.json() + "\n", limit, name());
+    }
+
+    /** Checks the shell syntax of the command and that its program exists. */
+    @Override
+    public void checkConnection() throws NotifyException, InterruptedException {
+        DeliveryProcess.run(List.of("/bin/sh", "-n", "-c", command), "", limit, name());
+        String first = command.strip().split("[\\s;&|<>()]", 2)[0];
+        if (PROGRAM.matcher(first).matches()) {
+            DeliveryProcess.run(
+                    List.of(
+                            "/bin/sh",
+                            "-c",
+                            "command -v \"$1\" >/dev/null || { echo \"$1 not found or not executable\"; exit 127; }",
+                            "sh",
+                            first),
+                    "",
+                    limit,
+                    name());
+        }
+    }
+
+    /** A plain program name: not an assignment, and nothing that the shell would expand. */
+    private static final Pattern PROGRAM = Pattern.compile("[A-Za-z0-9_./-]+");
+
+    @Override
+    public String name() {
+        return "the --notify command";
+    }
+
+    @Override
+    public String destination() {
+        return "command\n" + command;
+    }
+}

@@ -1,0 +1,236 @@
+package holdfast.output.notify;
+
+import holdfast.audit.check.Severity;
+import holdfast.audit.result.Counts;
+import holdfast.audit.result.Finding;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Digests;
+import holdfast.base.text.Plural;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The payload of a notification, {@code holdfast.notice/1}. The JSON Schema is {@value #SCHEMA_RESOURCE}.
+ *
+ * @param id stays the same when the same events are sent again, so that a receiver can discard duplicates
+ * @param at the creation time
+ * @param series the series of the run
+ * @param run the run id; empty if there was no run
+ * @param controller the machine that performed the run
+ * @param counts the finding counts; empty if there was no run
+ * @param events the events to report
+ * @param showOptions the shell-quoted options that {@code report show} needs for this run
+ */
+public record Notice(
+        String id,
+        Instant at,
+        String series,
+        Optional<String> run,
+        String controller,
+        Optional<Counts> counts,
+        List<Notification.Event> events,
+        String showOptions) {
+
+    /** The schema name, used as the value of the {@code schema} field. */
+    public static final String SCHEMA = "holdfast.notice/1";
+
+    /** The class path location of the JSON Schema. */
+    public static final String SCHEMA_RESOURCE = "/holdfast/notify/notice-1.schema.json";
+
+    private static final int MAX_JSON_EVENTS = 500;
+    private static final int MAX_TEXT_EVENTS = 40;
+
+    /** If more checks than this have events, the text lists only the first groups, without messages. */
+    private static final int MANY_CHECKS = 20;
+
+    private static final int MAX_GROUPS = 15;
+
+    public Notice {
+        events = List.copyOf(events);
+    }
+
+    /** Creates the notice for a notification. */
+    public static Notice of(
+            String series,
+            Optional<String> run,
+            String controller,
+            Optional<Counts> counts,
+            Notification notification,
+            Instant at) {
+        StringBuilder all = new StringBuilder(series);
+        notification.events().forEach(event -> all.append('\n').append(event));
+        notification
+                .conditions()
+                .forEach((key, state) -> all.append('\n').append(key).append(state));
+        return new Notice(
+                "notice_" + Digests.sha256(all.toString()).substring(0, 32),
+                at,
+                series,
+                run,
+                controller,
+                counts,
+                notification.events(),
+                "");
+    }
+
+    /** Returns a copy whose suggested command has these options. */
+    public Notice withShowOptions(String options) {
+        return new Notice(id, at, series, run, controller, counts, events, options);
+    }
+
+    /** Creates a notice without events, for testing delivery. */
+    public static Notice test(String controller, Instant at) {
+        return new Notice(
+                "notice_" + Digests.sha256("test\n" + controller + "\n" + at).substring(0, 32),
+                at,
+                "",
+                Optional.empty(),
+                controller,
+                Optional.empty(),
+                List.of(),
+                "");
+    }
+
+    /** Returns a one-line summary of the events. */
+    public String headline() {
+        if (events.isEmpty()) {
+            return "holdfast: test notification";
+        }
+        Map<String, Integer> counted = new LinkedHashMap<>();
+        events.forEach(event -> counted.merge(event.description(), 1, Integer::sum));
+        long critical = events.stream()
+                .filter(event -> event.change() != Notification.Change.ENDED
+                        && event.severity().filter(Severity.CRITICAL::equals).isPresent())
+                .count();
+        List<String> parts = new ArrayList<>();
+        counted.forEach((label, count) -> parts.add(
+                (label.endsWith(" failing") ? Plural.count(count, "check") : String.valueOf(count)) + " " + label));
+        if (events.size() == 1
+                && (events.get(0).kind() == Condition.Kind.RUN_FAILED
+                        || events.get(0).kind() == Condition.Kind.MAINTENANCE)) {
+            return "holdfast: " + events.get(0).description();
+        }
+        return "holdfast: %s%s"
+                .formatted(String.join(", ", parts), critical == 0 ? "" : " (%d critical)".formatted(critical));
+    }
+
+    /** Returns the human-readable text: the headline, a line for each of the first events, and the origin. */
+    public String text() {
+        StringBuilder text = new StringBuilder(headline()).append('\n').append('\n');
+        lines().forEach(line -> text.append("- ").append(line).append('\n'));
+        counts.ifPresent(known -> text.append('\n')
+                .append("%s (%d unreachable): %d passed, %d failed, %d unknown, %d waived\n"
+                        .formatted(
+                                Plural.count(known.nodes(), "node"),
+                                known.unreachable(),
+                                known.of(Finding.Status.PASS),
+                                known.of(Finding.Status.FAIL),
+                                known.of(Finding.Status.UNKNOWN),
+                                known.of(Finding.Status.WAIVED))));
+        if (events.isEmpty()) {
+            return "%s\n\nNotifications about changes will be delivered here. Sent from %s.\n"
+                    .formatted(headline(), Clean.line(controller, 80));
+        }
+        text.append("series %s, sent from %s%s\n"
+                .formatted(
+                        Clean.line(series, 300),
+                        Clean.line(controller, 80),
+                        run.map(id -> ", run " + Clean.line(id, 64)).orElse("")));
+        run.ifPresent(id -> text.append("holdfast report show ")
+                .append(Clean.line(id, 64))
+                .append(Clean.line(showOptions))
+                .append('\n'));
+        return text.toString();
+    }
+
+    private List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        int listed = 0;
+        if (events.stream().map(Notification.Event::check).distinct().count() > MANY_CHECKS) {
+            Map<List<Object>, List<Notification.Event>> groups = events.stream()
+                    .collect(Collectors.groupingBy(
+                            event -> List.of(event.check(), event.description(), event.severity()),
+                            LinkedHashMap::new,
+                            Collectors.toList()));
+            for (List<Notification.Event> same :
+                    groups.values().stream().limit(MAX_GROUPS).toList()) {
+                List<String> names = same.stream()
+                        .map(event -> event.subject().displayName())
+                        .toList();
+                lines.add(line(same.getFirst(), Plural.list(names, 3), ""));
+                listed += same.size();
+            }
+        } else {
+            events.stream()
+                    .limit(MAX_TEXT_EVENTS)
+                    .forEach(event -> lines.add(line(event, event.subject().displayName(), event.message())));
+            listed = lines.size();
+        }
+        if (listed < events.size()) {
+            lines.add("and %d more".formatted(events.size() - listed));
+        }
+        return lines;
+    }
+
+    private static String line(Notification.Event event, String where, String message) {
+        return "%s%s: %s%s%s"
+                .formatted(
+                        event.severity()
+                                .filter(severity -> event.change() != Notification.Change.ENDED)
+                                .map(severity -> severity.label().toUpperCase(Locale.ROOT) + " ")
+                                .orElse(""),
+                        Clean.line(where, 120),
+                        event.description(),
+                        event.check().isEmpty() ? "" : ": " + Clean.line(event.check(), 80),
+                        message.isEmpty() ? "" : ": " + Clean.line(message, 300));
+    }
+
+    /** Returns the JSON on one line, without a trailing newline. */
+    public String json() {
+        ObjectNode root = JsonMapper.shared().createObjectNode();
+        root.put("schema", SCHEMA);
+        root.put("id", id);
+        root.put("at", at.truncatedTo(ChronoUnit.MILLIS).toString());
+        // Chat services display the field with this name.
+        root.put("text", text());
+        root.put("headline", headline());
+        root.put("series", Clean.line(series, 1000));
+        root.put("run", run.orElse(null));
+        root.put("controller", Clean.line(controller, 255));
+        if (counts.isPresent()) {
+            ObjectNode summary = root.putObject("summary");
+            summary.put("nodes", counts.get().nodes());
+            summary.put("unreachable", counts.get().unreachable());
+            for (Finding.Status status : Finding.Status.values()) {
+                summary.put(status.label(), counts.get().of(status));
+            }
+        } else {
+            root.putNull("summary");
+        }
+        ArrayNode array = root.putArray("events");
+        events.stream().limit(MAX_JSON_EVENTS).forEach(event -> {
+            ObjectNode json = array.addObject();
+            json.put("event", event.change().label());
+            json.put("kind", event.kind().label());
+            ArrayNode topics = json.putArray("topics");
+            event.topics().forEach(topic -> topics.add(topic.label()));
+            json.put("scope", event.subject().scope());
+            json.put("subject", Clean.line(event.subject().name(), 400));
+            json.put("check", event.check().isEmpty() ? null : Clean.line(event.check(), 100));
+            json.put("severity", event.severity().map(Severity::label).orElse(null));
+            json.put("message", Clean.line(event.message(), 1200));
+        });
+        root.put("eventsLeftOut", Math.max(0, events.size() - MAX_JSON_EVENTS));
+        return JsonMapper.shared().writeValueAsString(root);
+    }
+}

@@ -1,0 +1,344 @@
+package holdfast.output.notify;
+
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.Fingerprint;
+import holdfast.audit.result.NodeResult;
+import holdfast.audit.result.Run;
+import holdfast.audit.result.WaiverReview;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * The events that a channel has not received yet, and the channel's state once they are delivered. Runs are compared
+ * with what was last delivered, not with the previous run, so failed deliveries are retried with the next run and no
+ * state is reported twice.
+ *
+ * @param events the new events, worst first
+ * @param conditions the state of every reported condition after delivery, by key
+ */
+public record Notification(List<Event> events, Map<String, String> conditions) {
+
+    public Notification {
+        events = List.copyOf(events);
+        conditions = new LinkedHashMap<>(conditions);
+    }
+
+    /**
+     * Returns the state to store if delivery failed. It excludes the events, so the next run reports them again.
+     *
+     * @param before the previously stored state
+     */
+    public Map<String, String> withoutEvents(Map<String, String> before) {
+        Map<String, String> kept = new LinkedHashMap<>(conditions);
+        for (Event event : events) {
+            String former = before.get(event.key());
+            if (former == null) {
+                kept.remove(event.key());
+            } else {
+                kept.put(event.key(), former);
+            }
+        }
+        return kept;
+    }
+
+    /** How a condition changed. */
+    public enum Change {
+        BEGAN,
+        CHANGED,
+        ENDED,
+        /** The condition persists but has been waived. */
+        ACCEPTED;
+
+        /** Returns the name used in notices. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * A reportable change. Its {@code toString()} is part of the notice id.
+     *
+     * @param topics the topics that the event belongs to
+     * @param check empty if the event is not about a check
+     * @param message one sentence; empty if the condition ended
+     */
+    public record Event(
+            Change change,
+            Condition.Kind kind,
+            Condition.Scope subject,
+            String check,
+            Optional<Severity> severity,
+            Set<Topic> topics,
+            String message) {
+
+        public Event {
+            topics = topics.isEmpty() ? EnumSet.noneOf(Topic.class) : EnumSet.copyOf(topics);
+        }
+
+        /** Returns the key of the event's condition. */
+        String key() {
+            return new Condition.Key(kind, subject, check).text();
+        }
+
+        /** Returns a short description of the event. */
+        public String description() {
+            return switch (kind) {
+                case FAILING ->
+                    switch (change) {
+                        case BEGAN -> "newly failing";
+                        case CHANGED -> "changed";
+                        case ENDED -> "no longer failing";
+                        case ACCEPTED -> message.startsWith(Verdict.EXEMPTED) ? "accepted" : "waived";
+                    };
+                case UNTOLD -> change == Change.ENDED ? "no longer unknown" : "now unknown";
+                case LOST -> change == Change.ENDED ? "reachable again" : "unreachable";
+                case PRESENT -> change == Change.ENDED ? "removed" : "new";
+                case WAIVER_EXPIRED ->
+                    switch (change) {
+                        case BEGAN, CHANGED -> "waiver expired";
+                        case ACCEPTED -> "waiver renewed";
+                        case ENDED -> "expired waiver removed";
+                    };
+                case RUN_FAILED -> change == Change.ENDED ? "run succeeded again" : "run failed";
+                case MAINTENANCE -> change == Change.ENDED ? "maintenance completed" : "maintenance stopped";
+            };
+        }
+    }
+
+    /**
+     * Determines the events to report after a run.
+     *
+     * @param run the run
+     * @param notified the previously delivered state; empty for a new channel
+     * @param baseline the run to compare with for a new channel; without one, only critical failures and expired
+     *     waivers are reported
+     * @param previous loads the scan before this one; called only for states that an older version stored
+     * @param wanted the topics
+     */
+    public static Notification of(
+            Run run,
+            Map<String, String> notified,
+            Optional<Run> baseline,
+            Supplier<Optional<Run>> previous,
+            Set<Topic> wanted) {
+        FormerSeverities severities = new FormerSeverities(baseline, previous);
+        List<Condition> now = Condition.of(run);
+        boolean first = isFirst(notified);
+        Map<String, String> before = new LinkedHashMap<>();
+        if (first) {
+            baseline.ifPresent(former -> Condition.of(former).forEach(one -> before.put(one.key(), one.state())));
+        }
+        before.putAll(notified);
+        boolean hasBaseline = !first || baseline.isPresent();
+        List<Event> events = new ArrayList<>();
+        Map<String, String> after = new LinkedHashMap<>();
+        for (Condition condition : now) {
+            after.put(condition.key(), condition.state());
+            String former = before.get(condition.key());
+            if (former == null || hasChanged(condition, former, severities)) {
+                add(events, began(condition, former == null ? Change.BEGAN : Change.CHANGED, hasBaseline), wanted);
+            }
+        }
+        RunCoverage known = RunCoverage.of(run, now);
+        before.forEach((key, state) -> {
+            if (!after.containsKey(key)) {
+                Optional<Condition.Key> missing = Condition.Key.of(key);
+                switch (missing.map(known::statusOf).orElse(ConditionStatus.NOT_KNOWN)) {
+                    case ENDED -> missing.ifPresent(ended -> add(events, ended(ended, run), wanted));
+                    case GONE -> {}
+                    // Keep the state that was last delivered.
+                    case NOT_KNOWN -> after.put(key, state);
+                }
+            }
+        });
+        return new Notification(sorted(events), after);
+    }
+
+    /** Across fingerprint versions, a failure has changed only if its severity is known to differ. */
+    private static boolean hasChanged(Condition condition, String former, FormerSeverities severities) {
+        if (condition.kind() != Condition.Kind.FAILING || Fingerprint.areComparable(former, condition.state())) {
+            return !condition.state().equals(former);
+        }
+        Optional<Severity> severity = severities.of(former);
+        return severity.isPresent() && !severity.equals(condition.severity());
+    }
+
+    /** Determines the events to report when the run itself failed. */
+    public static Notification ofFailure(String message, Map<String, String> notified, Set<Topic> wanted) {
+        Condition failure = Condition.failedRun(message);
+        Map<String, String> after = new LinkedHashMap<>(notified);
+        List<Event> events = new ArrayList<>();
+        if (!failure.state().equals(after.put(failure.key(), failure.state()))) {
+            add(events, began(failure, Change.BEGAN, true), wanted);
+        }
+        return new Notification(events, after);
+    }
+
+    /** Whether the channel has never received the state of a run. */
+    static boolean isFirst(Map<String, String> notified) {
+        return notified.keySet().stream().allMatch(Notification::isOfRun);
+    }
+
+    private static boolean isOfRun(String key) {
+        return Condition.Key.of(key)
+                .filter(known -> known.kind() == Condition.Kind.RUN_FAILED)
+                .isPresent();
+    }
+
+    /** The subjects and checks for which a run has results. */
+    private record RunCoverage(
+            Set<Condition.Scope> unreachable, Set<Condition.Scope> present, Set<String> unknown, Run run) {
+
+        static RunCoverage of(Run run, Collection<Condition> now) {
+            Set<Condition.Scope> unreachable = new HashSet<>();
+            Set<Condition.Scope> present = new HashSet<>();
+            Set<String> unknown = new HashSet<>();
+            for (NodeResult node : run.nodes()) {
+                if (node.state() != NodeResult.State.OK) {
+                    unreachable.add(new Condition.Scope("node", node.name()));
+                }
+            }
+            for (Condition condition : now) {
+                switch (condition.kind()) {
+                    case PRESENT -> present.add(condition.subject());
+                    case UNTOLD -> unknown.add(condition.subject() + "\n" + condition.check());
+                    case FAILING, LOST, WAIVER_EXPIRED, RUN_FAILED, MAINTENANCE -> {}
+                }
+            }
+            return new RunCoverage(unreachable, present, unknown, run);
+        }
+
+        /** Determines the status of an earlier condition that is absent from this run. */
+        ConditionStatus statusOf(Condition.Key key) {
+            return switch (key.kind()) {
+                case FAILING, UNTOLD -> {
+                    if (isGone(key.subject())) {
+                        // The node's removal is reported; its failures are dropped without separate events.
+                        yield ConditionStatus.GONE;
+                    }
+                    boolean evaluated = present.contains(key.subject())
+                            && !unreachable.contains(key.subject())
+                            && run.checks().contains(key.check())
+                            && !unknown.contains(key.subject() + "\n" + key.check());
+                    yield evaluated ? ConditionStatus.ENDED : ConditionStatus.NOT_KNOWN;
+                }
+                case PRESENT -> isGone(key.subject()) ? ConditionStatus.ENDED : ConditionStatus.NOT_KNOWN;
+                case LOST -> isGone(key.subject()) ? ConditionStatus.GONE : ConditionStatus.ENDED;
+                case WAIVER_EXPIRED, RUN_FAILED, MAINTENANCE -> ConditionStatus.ENDED;
+            };
+        }
+
+        /**
+         * While any node is unreachable, a missing cluster does not count as removed: it may have had no member to
+         * report its name.
+         */
+        private boolean isGone(Condition.Scope subject) {
+            return !present.contains(subject) && (!subject.scope().equals("cluster") || unreachable.isEmpty());
+        }
+    }
+
+    private enum ConditionStatus {
+        ENDED,
+        GONE,
+        NOT_KNOWN
+    }
+
+    private static void add(List<Event> events, Event event, Set<Topic> wanted) {
+        if (event.topics().stream().anyMatch(wanted::contains)) {
+            events.add(event);
+        }
+    }
+
+    private static Event began(Condition condition, Change change, boolean hasBaseline) {
+        Set<Topic> topics = EnumSet.noneOf(Topic.class);
+        switch (condition.kind()) {
+            case FAILING -> {
+                if (hasBaseline) {
+                    topics.add(Topic.DRIFT);
+                }
+                if (condition.severity().filter(Severity.CRITICAL::equals).isPresent()) {
+                    topics.add(Topic.CRITICAL);
+                }
+            }
+            case UNTOLD, LOST, PRESENT -> {
+                if (hasBaseline) {
+                    topics.add(Topic.DRIFT);
+                }
+            }
+            case WAIVER_EXPIRED -> topics.add(Topic.WAIVER);
+            case RUN_FAILED, MAINTENANCE -> topics.add(Topic.FAILURE);
+        }
+        return new Event(
+                change,
+                condition.kind(),
+                condition.subject(),
+                condition.check(),
+                condition.severity(),
+                topics,
+                condition.message());
+    }
+
+    private static Event ended(Condition.Key key, Run run) {
+        Optional<String> accepted = accepted(key, run);
+        Topic topic = switch (key.kind()) {
+            case FAILING, UNTOLD, LOST, PRESENT -> Topic.DRIFT;
+            case WAIVER_EXPIRED -> Topic.WAIVER;
+            case RUN_FAILED, MAINTENANCE -> Topic.FAILURE;
+        };
+        return new Event(
+                accepted.isPresent() ? Change.ACCEPTED : Change.ENDED,
+                key.kind(),
+                key.subject(),
+                key.check(),
+                Optional.empty(),
+                EnumSet.of(topic),
+                accepted.orElse(""));
+    }
+
+    /** Describes the waiver that covers a failure or renews an expired waiver; empty if the condition simply ended. */
+    private static Optional<String> accepted(Condition.Key key, Run run) {
+        return switch (key.kind()) {
+            case FAILING ->
+                Condition.findings(run, key.subject())
+                        .filter(finding -> finding.check().equals(key.check()))
+                        .findFirst()
+                        .flatMap(finding -> finding.status() == Finding.Status.WAIVED
+                                ? finding.waiver()
+                                        .map(waiver -> "by %s until %s: %s"
+                                                .formatted(waiver.owner(), waiver.expires(), waiver.reason()))
+                                : finding.exemption()
+                                        .map(exemption -> "%s (%s)".formatted(Verdict.EXEMPTED, exemption)));
+            case WAIVER_EXPIRED ->
+                run.waivers().stream()
+                        .filter(review -> review.state() != WaiverReview.State.EXPIRED)
+                        .filter(review -> Condition.subject(review.waiver()).equals(key.subject()))
+                        .findFirst()
+                        .map(review -> "by %s until %s"
+                                .formatted(
+                                        review.waiver().owner(), review.waiver().expires()));
+            case UNTOLD, LOST, PRESENT, RUN_FAILED, MAINTENANCE -> Optional.empty();
+        };
+    }
+
+    private static List<Event> sorted(List<Event> events) {
+        return events.stream()
+                .sorted(Comparator.comparing((Event event) -> event.change() == Change.ENDED)
+                        .thenComparing(
+                                event -> event.severity().map(Severity::ordinal).orElse(Integer.MAX_VALUE),
+                                Comparator.reverseOrder())
+                        .thenComparing(Event::kind))
+                .toList();
+    }
+}

@@ -1,0 +1,96 @@
+package holdfast.output.notify;
+
+import holdfast.base.text.Clean;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.NoSuchAlgorithmException;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** The certificates that are trusted for notification servers. */
+public final class TlsTrust {
+
+    private TlsTrust() {}
+
+    /**
+     * Returns a context that trusts Java's default CAs and those in a file.
+     *
+     * @param file one or more PEM certificates
+     * @throws NotifyException if the file cannot be read or contains no certificate
+     */
+    public static SSLContext with(Path file) throws NotifyException {
+        Collection<? extends Certificate> added;
+        try (InputStream input = Files.newInputStream(file)) {
+            added = CertificateFactory.getInstance("X.509").generateCertificates(input);
+        } catch (IOException e) {
+            throw new NotifyException(
+                    "cannot read %s; specify a file that contains the CA certificate in PEM format", file);
+        } catch (CertificateException e) {
+            throw new NotifyException("%s contains no PEM certificate", file);
+        }
+        if (added.isEmpty()) {
+            throw new NotifyException("%s contains no PEM certificate", file);
+        }
+        try {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            int number = 0;
+            for (X509Certificate known : defaultAuthorities()) {
+                store.setCertificateEntry("java-" + number++, known);
+            }
+            for (Certificate certificate : added) {
+                store.setCertificateEntry("added-" + number++, certificate);
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(store);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, factory.getTrustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("cannot load Java's default trust store", e);
+        }
+    }
+
+    /** Returns Java's default context. */
+    public static SSLContext defaultContext() {
+        try {
+            return SSLContext.getDefault();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("cannot load Java's default trust store", e);
+        }
+    }
+
+    /** Explains why a server is not trusted and what to do. */
+    static String explain(SSLException problem) {
+        return "the server's certificate is not trusted (%s); specify the CA with --notify-ca FILE"
+                .formatted(Clean.line(String.valueOf(problem.getMessage()), 200)
+                        .replace(
+                                "PKIX path building failed: sun.security.provider.certpath.SunCertPathBuilderException: unable to find valid certification path to requested target",
+                                "not signed by a trusted CA"));
+    }
+
+    private static X509Certificate[] defaultAuthorities() throws GeneralSecurityException {
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        @Nullable KeyStore defaultStore = null;
+        factory.init(defaultStore);
+        for (TrustManager manager : factory.getTrustManagers()) {
+            if (manager instanceof X509TrustManager trusted) {
+                return trusted.getAcceptedIssuers();
+            }
+        }
+        return new X509Certificate[0];
+    }
+}

@@ -1,0 +1,42 @@
+package holdfast.output.report;
+
+import holdfast.base.text.Clean;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Writes comma-separated values (RFC 4180). A cell that starts like a spreadsheet formula is prefixed with an
+ * apostrophe (OWASP, CSV Injection).
+ */
+final class Csv {
+
+    /** The characters that start a spreadsheet formula, in ASCII and full-width forms. */
+    private static final String FORMULA = "=+-@\uff1d\uff0b\uff0d\uff20";
+
+    private static final int MAX_CELL_LENGTH = 4000;
+
+    private final StringBuilder text = new StringBuilder();
+
+    /** Adds a line, quoting and sanitizing every cell. */
+    Csv line(List<String> cells) {
+        text.append(text(cells));
+        return this;
+    }
+
+    /** Returns one line with its line break. */
+    static String text(List<String> cells) {
+        return cells.stream().map(Csv::cell).collect(Collectors.joining(",", "", "\r\n"));
+    }
+
+    private static String cell(String value) {
+        String clean = Clean.line(value, MAX_CELL_LENGTH);
+        String bare = clean.strip();
+        boolean formula = !bare.isEmpty() && FORMULA.indexOf(bare.charAt(0)) >= 0;
+        return '"' + (formula ? "'" : "") + clean.replace("\"", "\"\"") + '"';
+    }
+
+    @Override
+    public String toString() {
+        return text.toString();
+    }
+}

@@ -1,0 +1,21 @@
+package holdfast.output.store;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A record that a run shows the desired state of the fleet.
+ *
+ * @param run the id of the approved run
+ * @param series the series of that run
+ * @param who the approver
+ * @param why the reason given
+ * @param at the time of approval
+ */
+public record Approval(String run, String series, String who, String why, Instant at, Optional<Instant> until) {
+
+    /** Creates an approval without an end. */
+    public Approval(String run, String series, String who, String why, Instant at) {
+        this(run, series, who, why, at, Optional.empty());
+    }
+}

@@ -1,0 +1,98 @@
+package holdfast.output.store;
+
+import holdfast.output.report.json.JsonParts;
+import holdfast.output.report.json.JsonReader;
+import holdfast.remote.cached.ConfigSnapshot;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Stores the versions of each cluster's configuration, so that a scan can compare it with that of any approved run. */
+public final class Configurations {
+
+    private final Transactions transactions;
+    private final Connection connection;
+
+    Configurations(Transactions transactions) {
+        this.transactions = transactions;
+        this.connection = transactions.connection;
+    }
+
+    /**
+     * Returns a cluster's configuration as it was last seen when a run was stored; empty if the run did not include it.
+     *
+     * @throws StoreException if the database cannot be read
+     */
+    public Optional<ConfigSnapshot.Approved> at(String run, String cluster) throws StoreException {
+        return transactions.reading("read", () -> {
+            List<ChainEntry> found = new ArrayList<>();
+            ChainEntry.each(connection, "WHERE kind = 'run' AND run = ?", List.of(run), found::add);
+            if (found.isEmpty() || !transactions.has("configuration")) {
+                return Optional.empty();
+            }
+            ChainEntry entry = found.getFirst();
+            try {
+                // A run that did not show the differences cannot approve them.
+                if (!JsonParts.run(entry.body()).checks().contains("config.drift")) {
+                    return Optional.empty();
+                }
+            } catch (JsonReader.InvalidReportException e) {
+                throw new StoreException("run %s is damaged: check the history with holdfast history verify", run);
+            }
+            return Optional.of(
+                    new ConfigSnapshot.Approved(run, Instant.ofEpochMilli(entry.at()), items(cluster, entry.seq())));
+        });
+    }
+
+    /**
+     * Stores what has changed, for the run that is added next.
+     *
+     * @throws StoreException if the database cannot be written
+     */
+    public void add(Map<String, ConfigSnapshot> byCluster) throws StoreException {
+        transactions.writing("written", () -> {
+            long next = Sql.number(connection, "SELECT MAX(seq) FROM entry") + 1;
+            for (Map.Entry<String, ConfigSnapshot> cluster : byCluster.entrySet()) {
+                for (String item : cluster.getValue().changedSince(items(cluster.getKey(), next))) {
+                    String content = cluster.getValue().items().get(item);
+                    Sql.update(
+                            connection,
+                            "INSERT INTO configuration VALUES (?, ?, ?, ?, ?) ON CONFLICT (cluster, item, since) "
+                                    + "DO UPDATE SET present = excluded.present, content = excluded.content",
+                            cluster.getKey(),
+                            item,
+                            next,
+                            content == null ? 0 : 1,
+                            Objects.requireNonNullElse(content, ""));
+                }
+            }
+            return next;
+        });
+    }
+
+    private Map<String, String> items(String cluster, long seq) throws SQLException, StoreException {
+        Map<String, String> items = new HashMap<>();
+        Sql.query(
+                connection,
+                "SELECT item, content FROM configuration c WHERE cluster = ? AND present = 1 AND since = "
+                        + "(SELECT MAX(since) FROM configuration v WHERE v.cluster = c.cluster AND v.item = c.item AND v.since <= ?)",
+                List.of(cluster, seq),
+                row -> items.put(row.getString(1), row.getString(2)));
+        return items;
+    }
+
+    /** Removes the replaced versions that no remaining run has seen. */
+    static void prune(Connection connection) throws SQLException {
+        Database.run(
+                connection,
+                "DELETE FROM configuration WHERE EXISTS (SELECT 1 FROM configuration n WHERE n.cluster = configuration.cluster "
+                        + "AND n.item = configuration.item AND n.since > configuration.since AND NOT EXISTS "
+                        + "(SELECT 1 FROM entry WHERE kind = 'run' AND seq >= configuration.since AND seq < n.since))");
+    }
+}

@@ -1,0 +1,74 @@
+package holdfast.output.store;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Reads and writes the bodies of approval and pruning entries. */
+final class EntryBodies {
+
+    private EntryBodies() {}
+
+    static String approval(String who, String why, Optional<Instant> until) {
+        ObjectNode json = JsonMapper.shared().createObjectNode();
+        json.put("who", who);
+        json.put("why", why);
+        until.ifPresent(end -> json.put("until", end.toEpochMilli()));
+        return JsonMapper.shared().writeValueAsString(json);
+    }
+
+    static Approval approval(ChainEntry link) throws StoreException {
+        JsonNode json = read(link);
+        return new Approval(
+                link.run(),
+                link.series(),
+                json.path("who").asString(""),
+                json.path("why").asString(""),
+                Instant.ofEpochMilli(link.at()),
+                Optional.ofNullable(json.get("until")).map(end -> Instant.ofEpochMilli(end.asLong(0))));
+    }
+
+    /**
+     * A pruned entry.
+     *
+     * @param seq its position
+     * @param digest its digest, which the next entry refers to
+     * @param run the run id
+     */
+    record Removed(long seq, String digest, String run) {}
+
+    static String pruning(String who, String keep, List<Removed> removed) {
+        ObjectNode json = JsonMapper.shared().createObjectNode();
+        json.put("who", who);
+        json.put("kept", keep);
+        ArrayNode all = json.putArray("removed");
+        removed.forEach(one -> all.addArray().add(one.seq()).add(one.digest()).add(one.run()));
+        return JsonMapper.shared().writeValueAsString(json);
+    }
+
+    static List<Removed> removed(ChainEntry link) throws StoreException {
+        List<Removed> all = new ArrayList<>();
+        for (JsonNode one : read(link).path("removed")) {
+            all.add(new Removed(
+                    one.path(0).asLong(0), one.path(1).asString(""), one.path(2).asString("")));
+        }
+        return all;
+    }
+
+    private static JsonNode read(ChainEntry link) throws StoreException {
+        try {
+            return JsonMapper.shared().readTree(link.body());
+        } catch (JacksonException e) {
+            throw new StoreException(
+                    e,
+                    "history entry %d is corrupt; to check the rest of the history, run 'holdfast history verify'",
+                    link.seq());
+        }
+    }
+}

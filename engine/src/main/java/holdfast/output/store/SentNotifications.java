@@ -1,0 +1,128 @@
+package holdfast.output.store;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Stores what each notification channel has reported, and which process may notify it now. */
+public final class SentNotifications {
+
+    /** The name of the lock row. No condition has this name. */
+    private static final String CLAIM = "\t";
+
+    private final Transactions transactions;
+    private final Connection connection;
+
+    SentNotifications(Transactions transactions) {
+        this.transactions = transactions;
+        this.connection = transactions.connection;
+    }
+
+    /**
+     * Locks a channel, so that two runs that finish at the same time do not send the same notification.
+     *
+     * @param limit the age at which an unreleased lock is ignored, because its process was killed
+     * @return false if another process holds the lock
+     * @throws StoreException if the database cannot be written
+     */
+    public boolean claim(String series, String channel, Instant at, Duration limit) throws StoreException {
+        return transactions.writing("written", () -> {
+            List<Long> claims = new ArrayList<>();
+            Sql.query(
+                    connection,
+                    "SELECT at FROM remembered WHERE series = ? AND channel = ? AND name = ?",
+                    List.of(series, channel, CLAIM),
+                    row -> claims.add(row.getLong(1)));
+            if (claims.stream()
+                    .anyMatch(since -> at.toEpochMilli() - since < limit.toMillis()
+                            && since <= at.toEpochMilli() + limit.toMillis())) {
+                return false;
+            }
+            delete(series, channel, CLAIM);
+            Sql.update(
+                    connection,
+                    "INSERT INTO remembered (series, channel, name, digest, at) VALUES (?, ?, ?, ?, ?)",
+                    series,
+                    channel,
+                    CLAIM,
+                    "",
+                    at.toEpochMilli());
+            return true;
+        });
+    }
+
+    /**
+     * Releases the lock on a channel.
+     *
+     * @throws StoreException if the database cannot be written
+     */
+    public void release(String series, String channel) throws StoreException {
+        transactions.writing("written", () -> {
+            delete(series, channel, CLAIM);
+            return true;
+        });
+    }
+
+    private void delete(String series, String channel, String name) throws SQLException {
+        Sql.update(
+                connection,
+                "DELETE FROM remembered WHERE series = ? AND channel = ? AND name = ?",
+                series,
+                channel,
+                name);
+    }
+
+    /**
+     * Returns the last delivered state of each condition, by key.
+     *
+     * @param channel the channel id
+     * @throws StoreException if the database cannot be read
+     */
+    public Map<String, String> sent(String series, String channel) throws StoreException {
+        return transactions.reading("read", () -> {
+            Map<String, String> states = new LinkedHashMap<>();
+            Sql.query(
+                    connection,
+                    "SELECT name, digest FROM remembered WHERE series = ? AND channel = ? AND name <> ?",
+                    List.of(series, channel, CLAIM),
+                    row -> states.put(row.getString(1), row.getString(2)));
+            return states;
+        });
+    }
+
+    /**
+     * Replaces the delivered state of a channel.
+     *
+     * @throws StoreException if the database cannot be written
+     */
+    public void recordSent(String series, String channel, Map<String, String> states, Instant at)
+            throws StoreException {
+        Map<String, String> before = sent(series, channel);
+        transactions.writing("written", () -> {
+            for (String name : before.keySet()) {
+                if (!Objects.equals(before.get(name), states.get(name))) {
+                    delete(series, channel, name);
+                }
+            }
+            for (Map.Entry<String, String> one : states.entrySet()) {
+                if (!Objects.equals(before.get(one.getKey()), one.getValue())) {
+                    Sql.update(
+                            connection,
+                            "INSERT INTO remembered (series, channel, name, digest, at) VALUES (?, ?, ?, ?, ?)",
+                            series,
+                            channel,
+                            one.getKey(),
+                            one.getValue(),
+                            at.toEpochMilli());
+                }
+            }
+            return states.size();
+        });
+    }
+}

@@ -1,5 +1,0 @@
-/** The desired state: policy files, profiles, and how they are merged. */
-@NullMarked
-package holdfast.policy;
-
-import org.jspecify.annotations.NullMarked;

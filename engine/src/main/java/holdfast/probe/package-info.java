@@ -1,5 +1,0 @@
-/** Describes, as data, what to read on a node and how to parse it. */
-@NullMarked
-package holdfast.probe;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,57 @@
+package holdfast.remote.cached;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The configuration of a cluster, without secrets.
+ *
+ * @param items the text of each item: a shared file by its path, a node's file as {@code NODE:PATH}, and the network
+ *     devices of a guest by its name, such as {@code vm:100}. {@code NODE:/} records that the node was read
+ * @param unread the members and the guests (by VMID) that exist but were not read
+ */
+public record ConfigSnapshot(SortedMap<String, String> items, Set<String> unread) {
+
+    /**
+     * The configuration at the time of an approved run.
+     *
+     * @param items empty if none was stored by then
+     */
+    public record Approved(String run, Instant at, Map<String, String> items) {}
+
+    private static final Pattern GUEST = Pattern.compile("(?:vm:|ct:|/etc/pve/firewall/)(\\d+)(?:\\.fw)?");
+
+    public ConfigSnapshot {
+        items = Collections.unmodifiableSortedMap(new TreeMap<>(items));
+        unread = Set.copyOf(unread);
+    }
+
+    /** Returns the node or the VMID that an item belongs to; empty for a shared file. */
+    public static Optional<String> ownerOf(String item) {
+        Matcher guest = GUEST.matcher(item);
+        int colon = item.indexOf(":/");
+        return guest.matches()
+                ? Optional.of(guest.group(1))
+                : colon < 0 || item.startsWith("/") ? Optional.empty() : Optional.of(item.substring(0, colon));
+    }
+
+    /** Returns the items that were added, changed or removed since an earlier state. Those that were not read are left out. */
+    public SortedSet<String> changedSince(Map<String, String> earlier) {
+        return Stream.concat(items.keySet().stream(), earlier.keySet().stream())
+                .filter(item -> !Objects.equals(items.get(item), earlier.get(item)))
+                .filter(item -> ownerOf(item).filter(unread::contains).isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+}

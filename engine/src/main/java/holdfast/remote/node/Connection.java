@@ -1,0 +1,46 @@
+package holdfast.remote.node;
+
+import holdfast.remote.probe.OfferedAlgorithms;
+import java.util.Optional;
+
+/** An open connection to a node. Commands run one at a time. */
+public interface Connection extends AutoCloseable {
+
+    /**
+     * Runs a command until it exits, times out or reaches its output limit. A lost connection, a timeout and an
+     * exceeded limit are reported in the {@link Execution}, together with the output received so far.
+     *
+     * @throws NodeException if the command could not be started
+     */
+    Execution execute(Command command) throws NodeException;
+
+    /** The remote address, such as {@code 192.0.2.1:22}; {@code local} for this machine. */
+    String address();
+
+    /** The user that logged in. */
+    String user();
+
+    /** Whether the login used a key or certificate rather than a password. True for this machine. */
+    boolean byKey();
+
+    /** The fingerprint of the key used to authenticate, such as {@code SHA256:…}, if any. */
+    default Optional<String> key() {
+        return Optional.empty();
+    }
+
+    /** The key used to authenticate, as a line of {@code authorized_keys}; empty for a certificate or a password. */
+    default Optional<String> publicKey() {
+        return Optional.empty();
+    }
+
+    /** What the server offered in the key exchange; empty for this machine. */
+    default Optional<OfferedAlgorithms> offered() {
+        return Optional.empty();
+    }
+
+    /** The server's verified host key; for a certificate, the certified key. Empty for this machine. */
+    Optional<HostKey> hostKey();
+
+    @Override
+    void close();
+}

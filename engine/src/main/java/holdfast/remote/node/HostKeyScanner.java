@@ -1,0 +1,38 @@
+package holdfast.remote.node;
+
+import java.util.Collection;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+
+/** Collects the host keys that a machine presents without logging in, like {@code ssh-keyscan}. */
+public interface HostKeyScanner {
+
+    /**
+     * Resolves a target against the SSH configuration, without connecting.
+     *
+     * @param defaultPort the port to use if neither the target nor the SSH configuration sets one
+     * @throws NodeException if the configuration is invalid
+     */
+    Endpoint endpoint(Target target, OptionalInt defaultPort) throws NodeException;
+
+    /**
+     * The endpoint that ssh would connect to.
+     *
+     * @param host the name or address
+     * @param port the port
+     * @param knownAs the name that ssh looks up in {@code known_hosts}, including the port unless it is 22
+     * @param jumps whether the connection uses jump hosts
+     */
+    record Endpoint(String host, int port, String knownAs, boolean jumps) {}
+
+    /**
+     * Runs one key exchange per type and disconnects once the server has demonstrated possession of the key. No key is
+     * trusted or stored, and no login is attempted.
+     *
+     * @param defaultPort the port to use if neither the target nor the SSH configuration sets one
+     * @param types a non-empty subset of {@link HostKey#TYPES}
+     * @throws NodeException if the host could not be queried at all
+     */
+    ScannedHostKeys scanKeys(Target target, OptionalInt defaultPort, Collection<String> types, Consumer<Phase> progress)
+            throws NodeException;
+}

@@ -1,0 +1,20 @@
+package holdfast.remote.node;
+
+import java.util.Locale;
+
+/** The phase of a connection to a node. Each phase has its own timeout. */
+public enum Phase {
+    WAIT,
+    RESOLVE,
+    CONNECT,
+    HOST_KEY,
+    AUTHENTICATE,
+    BECOME,
+    PROBE,
+    DONE;
+
+    /** The name used in reports and progress output. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

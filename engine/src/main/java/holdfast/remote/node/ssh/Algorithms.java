@@ -1,0 +1,206 @@
+package holdfast.remote.node.ssh;
+
+import holdfast.base.text.Glob;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.sshd.common.NamedFactory;
+import org.apache.sshd.common.NamedResource;
+import org.apache.sshd.common.cipher.BuiltinCiphers;
+import org.apache.sshd.common.cipher.Cipher;
+import org.apache.sshd.common.kex.BuiltinDHFactories;
+import org.apache.sshd.common.kex.KeyExchangeFactory;
+import org.apache.sshd.common.mac.BuiltinMacs;
+import org.apache.sshd.common.mac.Mac;
+import org.apache.sshd.common.signature.BuiltinSignatures;
+import org.apache.sshd.common.signature.Signature;
+
+/** Which algorithms are proposed, and in which order. */
+final class Algorithms {
+
+    static {
+        CurveRegistrar.select();
+    }
+
+    /** See docs/adr/0001-key-exchange.md. */
+    static final List<KeyExchangeFactory> KEX = List.copyOf(NamedFactory.setUpTransformedFactories(
+            true,
+            List.of(
+                    BuiltinDHFactories.mlkem768x25519,
+                    BuiltinDHFactories.curve25519,
+                    BuiltinDHFactories.curve25519_libssh,
+                    BuiltinDHFactories.ecdhp256,
+                    BuiltinDHFactories.ecdhp384,
+                    BuiltinDHFactories.ecdhp521,
+                    BuiltinDHFactories.dhg16_512,
+                    BuiltinDHFactories.dhg14_256,
+                    BuiltinDHFactories.dhg18_512,
+                    // Twenty times as expensive, so used only if the server offers nothing else.
+                    BuiltinDHFactories.sntrup761x25519,
+                    BuiltinDHFactories.sntrup761x25519_openssh),
+            HostCertificateExchange::of));
+
+    static final List<NamedFactory<Cipher>> CIPHERS = List.of(
+            BuiltinCiphers.cc20p1305_openssh,
+            BuiltinCiphers.aes128gcm,
+            BuiltinCiphers.aes256gcm,
+            BuiltinCiphers.aes128ctr,
+            BuiltinCiphers.aes192ctr,
+            BuiltinCiphers.aes256ctr);
+
+    static final List<NamedFactory<Mac>> MACS = List.of(
+            BuiltinMacs.hmacsha256etm, BuiltinMacs.hmacsha512etm, BuiltinMacs.hmacsha256, BuiltinMacs.hmacsha512);
+
+    private static final List<NamedFactory<Signature>> PLAIN = List.of(
+            BuiltinSignatures.ed25519,
+            BuiltinSignatures.nistp256,
+            BuiltinSignatures.nistp384,
+            BuiltinSignatures.nistp521,
+            BuiltinSignatures.rsaSHA512,
+            BuiltinSignatures.rsaSHA256);
+
+    private static final List<NamedFactory<Signature>> CERTIFICATES = List.of(
+            BuiltinSignatures.ed25519_cert,
+            BuiltinSignatures.nistp256_cert,
+            BuiltinSignatures.nistp384_cert,
+            BuiltinSignatures.nistp521_cert,
+            BuiltinSignatures.rsaSHA512_cert,
+            BuiltinSignatures.rsaSHA256_cert);
+
+    static final List<NamedFactory<Signature>> SIGNATURES;
+
+    static {
+        List<NamedFactory<Signature>> all = new ArrayList<>(PLAIN);
+        all.addAll(CERTIFICATES);
+        SIGNATURES = List.copyOf(all);
+    }
+
+    private Algorithms() {}
+
+    /**
+     * Returns the host key algorithms for a host. Those of its known keys come first, so that the server presents a key
+     * that can be verified. Certificates are requested only if a certificate authority is known.
+     */
+    static List<NamedFactory<Signature>> hostKeys(
+            Set<String> knownTypes, Optional<String> configured, Consumer<String> notices) {
+        List<NamedFactory<Signature>> defaults = new ArrayList<>();
+        if (knownTypes.contains("cert")) {
+            defaults.addAll(CERTIFICATES);
+        }
+        defaults.addAll(PLAIN);
+        if (configured.isPresent()) {
+            List<NamedFactory<Signature>> chosen = choose(
+                    configured.get(),
+                    defaults,
+                    name -> NamedResource.findByName(name, String::compareTo, SIGNATURES),
+                    notices);
+            if (!configured.get().startsWith("+") && !configured.get().startsWith("-")) {
+                return chosen;
+            }
+            defaults = new ArrayList<>(chosen);
+        }
+        List<NamedFactory<Signature>> ordered = new ArrayList<>();
+        for (NamedFactory<Signature> factory : defaults) {
+            if (isKnown(factory.getName(), knownTypes)) {
+                ordered.add(factory);
+            }
+        }
+        for (NamedFactory<Signature> factory : defaults) {
+            if (!ordered.contains(factory)) {
+                ordered.add(factory);
+            }
+        }
+        return ordered;
+    }
+
+    /** The signature algorithms for one host key type, excluding certificates. */
+    static List<NamedFactory<Signature>> ofType(String type) {
+        return PLAIN.stream()
+                .filter(factory -> isKnown(factory.getName(), Set.of(type)))
+                .toList();
+    }
+
+    private static boolean isKnown(String algorithm, Set<String> types) {
+        if (algorithm.contains("-cert-")) {
+            return types.contains("cert");
+        }
+        return types.contains(algorithm.startsWith("rsa-sha2-") ? "ssh-rsa" : algorithm);
+    }
+
+    static List<KeyExchangeFactory> kex(String configured, Consumer<String> notices) {
+        return choose(
+                configured,
+                KEX,
+                name -> Optional.ofNullable(NamedResource.findByName(name, String::compareTo, KEX))
+                        .orElseGet(() -> NamedResource.findByName(name, String::compareTo, allKex())),
+                notices);
+    }
+
+    private static List<KeyExchangeFactory> allKex() {
+        return NamedFactory.setUpTransformedFactories(
+                true,
+                BuiltinDHFactories.VALUES.stream()
+                        .filter(factory ->
+                                !factory.isGroupExchange() && !factory.getName().endsWith("-sha1"))
+                        .toList(),
+                HostCertificateExchange::of);
+    }
+
+    static List<NamedFactory<Cipher>> ciphers(String configured, Consumer<String> notices) {
+        return choose(configured, CIPHERS, name -> NamedResource.findByName(name, String::compareTo, CIPHERS), notices);
+    }
+
+    static List<NamedFactory<Mac>> macs(String configured, Consumer<String> notices) {
+        return choose(configured, MACS, name -> NamedResource.findByName(name, String::compareTo, MACS), notices);
+    }
+
+    /**
+     * Parses an ssh_config algorithm list, which replaces the defaults or modifies them with {@code +}, {@code -} or
+     * {@code ^}.
+     */
+    private static <T extends NamedResource> List<T> choose(
+            String configured, List<T> defaults, Function<String, ? extends T> byName, Consumer<String> notices) {
+        char change = configured.charAt(0);
+        boolean changes = change == '+' || change == '-' || change == '^';
+        List<String> names = Arrays.stream((changes ? configured.substring(1) : configured).split(","))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .toList();
+        if (change == '-') {
+            return defaults.stream()
+                    .filter(item -> names.stream().noneMatch(pattern -> Glob.matches(pattern, item.getName())))
+                    .toList();
+        }
+        Set<T> named = new LinkedHashSet<>();
+        for (String name : names) {
+            List<T> matching = defaults.stream()
+                    .filter(item -> Patterns.isPattern(name) && Glob.matches(name, item.getName()))
+                    .toList();
+            named.addAll(matching);
+            T found = byName.apply(name);
+            if (found != null) {
+                named.add(found);
+            } else if (matching.isEmpty()) {
+                notices.accept("ignoring unsupported algorithm %s in the SSH configuration".formatted(name));
+            }
+        }
+        Set<T> result = new LinkedHashSet<>();
+        if (change == '+') {
+            result.addAll(defaults);
+        }
+        result.addAll(named);
+        if (change == '^') {
+            result.addAll(defaults);
+        }
+        if (result.isEmpty()) {
+            notices.accept("none of the SSH algorithms in '%s' is supported: using the defaults".formatted(configured));
+            return defaults;
+        }
+        return List.copyOf(result);
+    }
+}

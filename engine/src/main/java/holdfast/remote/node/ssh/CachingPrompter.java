@@ -1,0 +1,45 @@
+package holdfast.remote.node.ssh;
+
+import holdfast.remote.node.Secret;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** Shows each prompt at most once per run. Other threads wait for the first thread's answer. */
+final class CachingPrompter {
+
+    /** Allows only one prompt on the terminal at a time. */
+    private final ReentrantLock terminal = new ReentrantLock();
+
+    private final Map<String, Secret> passwords = new HashMap<>();
+    private final Prompter prompter;
+
+    CachingPrompter(Prompter prompter) {
+        this.prompter = prompter;
+    }
+
+    /** Returns a user's password. As with Ansible's {@code -k}, one password is used for all hosts. */
+    Secret password(String user, String login) throws IOException {
+        terminal.lock();
+        try {
+            Secret known = passwords.get(user);
+            if (known == null) {
+                known = prompter.password(login);
+                passwords.put(user, known);
+            }
+            return known;
+        } finally {
+            terminal.unlock();
+        }
+    }
+
+    Secret passphrase(java.nio.file.Path file, int attempt) throws IOException {
+        terminal.lock();
+        try {
+            return prompter.passphrase(file, attempt);
+        } finally {
+            terminal.unlock();
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package holdfast.remote.node.ssh;
+
+import holdfast.base.text.Clean;
+import holdfast.remote.node.Secret;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.sshd.client.session.ClientSession;
+import org.apache.sshd.common.AttributeRepository;
+import org.apache.sshd.common.session.Session;
+import org.jspecify.annotations.Nullable;
+
+/** The shared state of one connection, attached to the MINA session. */
+final class ConnectionContext {
+
+    static final AttributeRepository.AttributeKey<ConnectionContext> KEY = new AttributeRepository.AttributeKey<>();
+
+    final HostSettings host;
+    final List<Identity> identities;
+    final Optional<Secret> password;
+    final Set<String> knownTypes;
+    final PausableDeadline authentication;
+
+    /** Completed when the host key has been verified and the transport is encrypted. */
+    final CompletableFuture<ClientSession> secured = new CompletableFuture<>();
+
+    /** Present if the connection only collects the host key and then closes. */
+    final Optional<HostKeyScan> keyScan;
+
+    private final List<String> offered = new ArrayList<>();
+    private @Nullable String serverMethods;
+    private @Nullable String abortReason;
+    private @Nullable String lost;
+    private boolean passwordTried;
+    private Optional<String> signedWith = Optional.empty();
+
+    ConnectionContext(
+            HostSettings host,
+            List<Identity> identities,
+            Optional<Secret> password,
+            Set<String> knownTypes,
+            PausableDeadline authentication) {
+        this.host = host;
+        this.identities = identities;
+        this.password = password;
+        this.knownTypes = knownTypes;
+        this.authentication = authentication;
+        this.keyScan = Optional.empty();
+    }
+
+    /** Creates the context for a host key scan. */
+    ConnectionContext(HostSettings host, HostKeyScan keyScan) {
+        this.host = host;
+        this.identities = List.of();
+        this.password = Optional.empty();
+        this.knownTypes = Set.of(keyScan.type());
+        this.authentication = new PausableDeadline(Duration.ZERO);
+        this.keyScan = Optional.of(keyScan);
+    }
+
+    static ConnectionContext of(Session session) {
+        if (session instanceof ClientSession client && client.getConnectionContext() != null) {
+            ConnectionContext context = client.getConnectionContext().getAttribute(KEY);
+            if (context != null) {
+                return context;
+            }
+        }
+        throw new IllegalStateException("SSH session has no connection context");
+    }
+
+    AttributeRepository attributes() {
+        return AttributeRepository.ofKeyValuePair(KEY, this);
+    }
+
+    synchronized void offers(String description) {
+        if (!offered.contains(description)) {
+            offered.add(description);
+        }
+    }
+
+    synchronized List<String> offered() {
+        return List.copyOf(offered);
+    }
+
+    synchronized void serverAccepts(String methods) {
+        serverMethods = Clean.line(methods, 200);
+    }
+
+    synchronized @Nullable String serverMethods() {
+        return serverMethods;
+    }
+
+    /** Records our own reason for aborting, which takes precedence over the connection's error. The first one wins. */
+    synchronized void abortReason(String reason) {
+        if (abortReason == null) {
+            abortReason = reason;
+        }
+    }
+
+    synchronized @Nullable String abortReason() {
+        return abortReason;
+    }
+
+    /** Records why the connection ended. The first reason wins. */
+    synchronized void lost(String reason) {
+        if (lost == null) {
+            lost = reason;
+        }
+    }
+
+    synchronized @Nullable String lost() {
+        return lost;
+    }
+
+    /**
+     * The fingerprint of the last key that signed. This is the accepted key, since the server requests no further
+     * signatures.
+     */
+    synchronized Optional<String> signedWith() {
+        return signedWith;
+    }
+
+    synchronized void signs(String fingerprint) {
+        signedWith = Optional.of(fingerprint);
+    }
+
+    /** Whether a password was sent. After a successful login, this means that it was accepted. */
+    synchronized boolean passwordTried() {
+        return passwordTried;
+    }
+
+    /** Returns true only once, so that a rejected password is never sent again. */
+    synchronized boolean mayTryPassword() {
+        boolean first = !passwordTried;
+        passwordTried = true;
+        return first;
+    }
+}

@@ -1,0 +1,97 @@
+package holdfast.remote.node.ssh;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The effective settings for one host, merged from the command line, the inventory and the SSH configuration.
+ *
+ * @param alias the name as given
+ * @param host the name or address to connect to
+ * @param portConfigured whether the port is set explicitly in any of these sources
+ * @param from the local end of the connection
+ * @param identityFiles the configured key files, or the defaults
+ * @param identitiesConfigured whether {@code identityFiles} were configured
+ * @param agent the agent's socket
+ * @param jumps the jump hosts, nearest first
+ * @param proxyCommand the location of a {@code ProxyCommand} that is not equivalent to a jump host; it is never run
+ * @param hostKeyAlias in lower case
+ * @param hostKeys {@code StrictHostKeyChecking}, if it maps to a supported mode
+ * @param kex an algorithm list as written, including {@code + - ^}
+ */
+record HostSettings(
+        String alias,
+        String host,
+        int port,
+        boolean portConfigured,
+        String user,
+        LocalEnd from,
+        List<Path> identityFiles,
+        boolean identitiesConfigured,
+        boolean identitiesOnly,
+        Optional<Path> agent,
+        List<Path> certificateFiles,
+        List<Path> userKnownHosts,
+        List<Path> globalKnownHosts,
+        List<Path> revokedHostKeys,
+        Optional<String> hostKeyAlias,
+        boolean hashKnownHosts,
+        List<Destination> jumps,
+        Optional<String> proxyCommand,
+        Optional<HostKeys> hostKeys,
+        Optional<Duration> connectTimeout,
+        Duration aliveInterval,
+        int aliveCount,
+        List<String> preferredAuthentications,
+        boolean publicKeys,
+        Optional<String> kex,
+        Optional<String> hostKeyAlgorithms,
+        Optional<String> ciphers,
+        Optional<String> macs) {
+
+    /** The path that users configure to disable the known_hosts file. */
+    static final Path DEV_NULL = Path.of("/dev/null");
+
+    HostSettings withPort(int other) {
+        return new HostSettings(
+                alias,
+                host,
+                other,
+                true,
+                user,
+                from,
+                identityFiles,
+                identitiesConfigured,
+                identitiesOnly,
+                agent,
+                certificateFiles,
+                userKnownHosts,
+                globalKnownHosts,
+                revokedHostKeys,
+                hostKeyAlias,
+                hashKnownHosts,
+                jumps,
+                proxyCommand,
+                hostKeys,
+                connectTimeout,
+                aliveInterval,
+                aliveCount,
+                preferredAuthentications,
+                publicKeys,
+                kex,
+                hostKeyAlgorithms,
+                ciphers,
+                macs);
+    }
+
+    /** The host's name in known_hosts. */
+    String knownHostsName() {
+        return hostKeyAlias.orElseGet(() -> KnownHosts.nameOf(host, port));
+    }
+
+    String login() {
+        return user + "@" + alias;
+    }
+}

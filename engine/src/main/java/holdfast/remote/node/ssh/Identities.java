@@ -1,0 +1,279 @@
+package holdfast.remote.node.ssh;
+
+import holdfast.base.text.Clean;
+import holdfast.remote.probe.LoginTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.PublicKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.apache.sshd.common.config.keys.OpenSshCertificate;
+
+/**
+ * Selects the keys to offer to a host, and their order. A key set by {@code --private-key} or the inventory is the only
+ * one offered, as with {@code ssh -o IdentitiesOnly=yes -i}. Otherwise the order is: agent keys configured for the
+ * host, other configured key files and, unless {@code IdentitiesOnly} is set, the remaining agent keys and the default
+ * key files. A certificate precedes its key.
+ */
+final class Identities {
+
+    /** {@code MaxAuthTries} defaults to 6, and Debian 13 blocks a source address after a few failures. */
+    static final int OFFER_LIMIT = 5;
+
+    /** Cache entries expire because the user may add a key to the agent during a long-running command. */
+    private static final Duration CACHE_TTL = Duration.ofSeconds(20);
+
+    /** Everything that the selection depends on; the same for most hosts in a fleet. */
+    private record CacheKey(
+            List<Path> identityFiles,
+            boolean configured,
+            boolean only,
+            Optional<Path> agent,
+            List<Path> certificateFiles,
+            Optional<Path> explicit,
+            int limit) {}
+
+    private record Found(List<Identity> identities, long at) {}
+
+    private final Map<CacheKey, Found> found = new ConcurrentHashMap<>();
+    private final Map<Path, KeyFile> files = new ConcurrentHashMap<>();
+    private final Map<Path, String> keyErrors = new ConcurrentHashMap<>();
+    private final CachingPrompter prompter;
+    private final Consumer<String> notices;
+
+    Identities(CachingPrompter prompter, Consumer<String> notices) {
+        this.prompter = prompter;
+        this.notices = notices;
+    }
+
+    /**
+     * Returns the keys for a host.
+     *
+     * @throws KeyFile.Unusable if the explicitly requested key cannot be used
+     */
+    List<Identity> of(HostSettings host, Optional<Path> explicit, int limit) throws KeyFile.Unusable {
+        CacheKey cacheKey = new CacheKey(
+                host.identityFiles(),
+                host.identitiesConfigured(),
+                host.identitiesOnly(),
+                host.agent(),
+                host.certificateFiles(),
+                explicit,
+                limit);
+        Found known = found.get(cacheKey);
+        if (known == null || System.nanoTime() - known.at() > CACHE_TTL.toNanos()) {
+            Agent agent = agent(host);
+            known = new Found(selectKeys(host, explicit, limit, agent), System.nanoTime());
+            // An agent that did not respond may respond for the next host.
+            if (host.agent().isEmpty() || agent.maybe().isPresent()) {
+                found.put(cacheKey, known);
+            }
+        }
+        return known.identities();
+    }
+
+    /** Returns the first key for a host that the node authorizes and that needs no passphrase or touch. */
+    Optional<Identity> listed(HostSettings host, Optional<Path> explicit, LoginTest test) {
+        try {
+            return of(host, explicit, Integer.MAX_VALUE).stream()
+                    .filter(key -> host.publicKeys()
+                            && key.isListedIn(test)
+                            && key.unattended().getAsBoolean())
+                    .findFirst();
+        } catch (KeyFile.Unusable e) {
+            return Optional.empty();
+        }
+    }
+
+    private List<Identity> selectKeys(HostSettings host, Optional<Path> explicit, int limit, Agent agent)
+            throws KeyFile.Unusable {
+        List<Identity> offers = new ArrayList<>();
+        if (explicit.isPresent()) {
+            KeyFile file = file(explicit.get());
+            PublicKey key = file.publicKey();
+            if (!agent.has(key)) {
+                // Prompt for the passphrase now, before the server's login timer starts.
+                file.pair();
+            }
+            offer(host, file, key, agent, offers);
+            return limited(offers, limit);
+        }
+        List<Candidate> candidates = candidates(host);
+        List<Candidate> inAgent = candidates.stream()
+                .filter(candidate -> agent.has(candidate.key))
+                .toList();
+        List<Candidate> others = candidates.stream()
+                .filter(candidate -> !agent.has(candidate.key))
+                .toList();
+        for (Candidate candidate : inAgent) {
+            offer(host, candidate.file, candidate.key, agent, offers);
+        }
+        if (host.identitiesConfigured()) {
+            for (Candidate candidate : others) {
+                offer(host, candidate.file, candidate.key, agent, offers);
+            }
+        }
+        if (!host.identitiesOnly()) {
+            for (AgentClient.Key key : agent.keys) {
+                agent.identity(key).ifPresent(identity -> {
+                    if (offers.stream().noneMatch(offer -> offer.offered().equals(identity.offered()))) {
+                        offers.add(identity);
+                    }
+                });
+            }
+        }
+        if (!host.identitiesConfigured()) {
+            for (Candidate candidate : others) {
+                offer(host, candidate.file, candidate.key, agent, offers);
+            }
+        }
+        return limited(offers, limit);
+    }
+
+    /** Returns the reasons why existing key files for a host were not used. */
+    List<String> keyErrors(HostSettings host) {
+        return host.identityFiles().stream()
+                .flatMap(file -> Optional.ofNullable(keyErrors.get(file)).stream())
+                .toList();
+    }
+
+    private record Candidate(KeyFile file, PublicKey key) {}
+
+    private List<Candidate> candidates(HostSettings host) {
+        List<Candidate> candidates = new ArrayList<>();
+        for (Path path : host.identityFiles()) {
+            KeyFile file = file(path);
+            try {
+                byte[] publicHalf = KeyFile.publicFileBlob(path);
+                if (publicHalf != null) {
+                    // IdentityFile may name the public key of a private key that only the agent holds.
+                    candidates.add(new Candidate(file, Blobs.decode(publicHalf)));
+                } else if (file.exists()) {
+                    candidates.add(new Candidate(file, file.publicKey()));
+                } else {
+                    byte[] beside = KeyFile.publicFileBlob(path.resolveSibling(path.getFileName() + ".pub"));
+                    if (beside != null) {
+                        candidates.add(new Candidate(file, Blobs.decode(beside)));
+                    }
+                }
+            } catch (KeyFile.Unusable e) {
+                keyErrors.put(path, e.why());
+                notices.accept(e.why() + "; skipping this key");
+            } catch (GeneralSecurityException e) {
+                notices.accept("skipping key %s: unsupported key type".formatted(path));
+            }
+        }
+        return candidates;
+    }
+
+    private void offer(HostSettings host, KeyFile file, PublicKey key, Agent agent, List<Identity> offers) {
+        boolean agentSigns = agent.has(key);
+        if (!agentSigns && (!file.exists() || KeyFile.publicFileBlob(file.path()) != null)) {
+            return;
+        }
+        List<Path> certificates = new ArrayList<>();
+        certificates.add(file.path().resolveSibling(file.path().getFileName() + "-cert.pub"));
+        certificates.addAll(host.certificateFiles());
+        byte[] blob = Blobs.of(key);
+        String name = file.path().getFileName().toString();
+        for (Path path : certificates) {
+            certificate(path, blob)
+                    .ifPresent(certificate -> offers.add(
+                            agentSigns
+                                    ? Identity.ofAgent(agent.client(), name + "-cert", blob, certificate)
+                                    : rename(Identity.ofFile(file, certificate), name + "-cert")));
+        }
+        if (!agentSigns && Blobs.typeOf(blob).startsWith("sk-")) {
+            notices.accept("%s is backed by a security key: add it to ssh-agent to use it".formatted(file.path()));
+            return;
+        }
+        offers.add(agentSigns ? Identity.ofAgent(agent.client(), name, blob, key) : Identity.ofFile(file, key));
+    }
+
+    private static Identity rename(Identity identity, String name) {
+        return new Identity(name, identity.offered(), identity.unattended(), identity.signer());
+    }
+
+    /** Returns the certificate in a file if it belongs to this key and is currently valid. */
+    private Optional<OpenSshCertificate> certificate(Path path, byte[] blob) {
+        byte[] content = KeyFile.publicFileBlob(path);
+        if (content == null) {
+            return Optional.empty();
+        }
+        try {
+            if (!(Blobs.decode(content) instanceof OpenSshCertificate certificate)
+                    || !Arrays.equals(Blobs.of(certificate.getCertPubKey()), blob)) {
+                return Optional.empty();
+            }
+            if (certificate.getType() != OpenSshCertificate.Type.USER) {
+                notices.accept("skipping certificate %s: not a user certificate".formatted(path));
+                return Optional.empty();
+            }
+            if (!OpenSshCertificate.isValidNow(certificate)) {
+                notices.accept("skipping certificate %s: expired or not yet valid".formatted(path));
+                return Optional.empty();
+            }
+            return Optional.of(certificate);
+        } catch (GeneralSecurityException e) {
+            notices.accept("skipping certificate %s: unsupported key type".formatted(path));
+            return Optional.empty();
+        }
+    }
+
+    private List<Identity> limited(List<Identity> offers, int limit) {
+        if (offers.size() <= limit) {
+            return List.copyOf(offers);
+        }
+        notices.accept("offering only the first %d of %d SSH keys: select a key with --private-key or IdentityFile"
+                .formatted(limit, offers.size()));
+        return List.copyOf(offers.subList(0, limit));
+    }
+
+    private KeyFile file(Path path) {
+        return files.computeIfAbsent(path.toAbsolutePath().normalize(), key -> new KeyFile(key, prompter));
+    }
+
+    private Agent agent(HostSettings host) {
+        if (host.agent().isEmpty()) {
+            return new Agent(Optional.empty(), List.of());
+        }
+        AgentClient client = new AgentClient(host.agent().get());
+        try {
+            return new Agent(Optional.of(client), client.keys());
+        } catch (IOException | RuntimeException e) {
+            notices.accept("cannot use the ssh-agent at %s: %s"
+                    .formatted(host.agent().get(), Clean.line(String.valueOf(e.getMessage()), 200)));
+            return new Agent(Optional.empty(), List.of());
+        }
+    }
+
+    /** A snapshot of the agent's keys. */
+    private record Agent(Optional<AgentClient> maybe, List<AgentClient.Key> keys) {
+
+        AgentClient client() {
+            return maybe.orElseThrow();
+        }
+
+        boolean has(PublicKey key) {
+            byte[] blob = Blobs.of(key);
+            return keys.stream().anyMatch(held -> Arrays.equals(held.blob(), blob));
+        }
+
+        Optional<Identity> identity(AgentClient.Key key) {
+            try {
+                PublicKey decoded = Blobs.decode(key.blob());
+                String name = key.comment().isEmpty() ? "agent key" : Clean.line(key.comment(), 60);
+                return Optional.of(Identity.ofAgent(client(), name, key.blob(), decoded));
+            } catch (GeneralSecurityException | RuntimeException e) {
+                return Optional.empty();
+            }
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package holdfast.remote.node.ssh;
+
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.apache.sshd.client.session.ClientSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jump hosts of a run, with one connection each that stays open until the run ends. An unreachable jump host is not
+ * retried for every node behind it.
+ */
+final class JumpHosts {
+
+    private final Opener opener;
+
+    /** Keyed by route, so that targets with different credentials or trusted keys do not share a connection. */
+    private final Map<List<HostSettings>, CompletableFuture<Jump>> jumps = new HashMap<>();
+
+    JumpHosts(Opener opener) {
+        this.opener = opener;
+    }
+
+    /** Opens a session to a jump host, possibly through another jump host. */
+    interface Opener {
+        Opened open(HostSettings host, @Nullable Jump via) throws NodeException;
+    }
+
+    /** A session and its context. */
+    record Opened(ClientSession session, ConnectionContext context) {}
+
+    /** A connected jump host. */
+    record Jump(HostSettings host, ClientSession session, ConnectionContext context, TunnelLimiter tunnels) {}
+
+    /** Connects through a chain and returns its last jump host. */
+    Jump through(List<HostSettings> chain) throws NodeException, InterruptedException {
+        Jump last = null;
+        for (int i = 1; i <= chain.size(); i++) {
+            last = connected(List.copyOf(chain.subList(0, i)), last);
+        }
+        if (last == null) {
+            throw new IllegalArgumentException("empty jump host chain");
+        }
+        return last;
+    }
+
+    private Jump connected(List<HostSettings> route, @Nullable Jump via) throws NodeException, InterruptedException {
+        HostSettings hop = route.getLast();
+        CompletableFuture<Jump> mine = new CompletableFuture<>();
+        CompletableFuture<Jump> shared;
+        boolean first = false;
+        synchronized (jumps) {
+            shared = jumps.get(route);
+            if (shared == null || isLost(shared)) {
+                jumps.put(route, mine);
+                shared = mine;
+                first = true;
+            }
+        }
+        if (first) {
+            try {
+                Opened opened = opener.open(hop, via);
+                mine.complete(new Jump(hop, opened.session(), opened.context(), new TunnelLimiter(System::nanoTime)));
+            } catch (NodeException e) {
+                mine.completeExceptionally(e);
+            } catch (RuntimeException | Error e) {
+                mine.completeExceptionally(e);
+                throw e;
+            } finally {
+                if (Thread.currentThread().isInterrupted()) {
+                    synchronized (jumps) {
+                        jumps.remove(route, mine);
+                    }
+                }
+            }
+        }
+        try {
+            return shared.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof NodeException problem) {
+                throw new NodeException(problem, Phase.CONNECT, "jump host %s: %s", hop.alias(), problem.why());
+            }
+            throw new NodeException(e, Phase.CONNECT, "jump host %s: %s", hop.alias(), Failures.reason(e));
+        }
+    }
+
+    private static boolean isLost(CompletableFuture<Jump> future) {
+        return future.isDone()
+                && !future.isCompletedExceptionally()
+                && !future.join().session().isOpen();
+    }
+
+    /** Returns the jump hosts on the route to a host, nearest first. */
+    static List<HostSettings> chain(HostSettings target, SshConfigs configs)
+            throws SshConfigException, InterruptedException {
+        List<HostSettings> chain = new ArrayList<>();
+        extend(chain, target, target.jumps(), configs, 0);
+        return chain;
+    }
+
+    private static void extend(
+            List<HostSettings> chain, HostSettings target, List<Destination> jumps, SshConfigs configs, int depth)
+            throws SshConfigException, InterruptedException {
+        if (depth > 8) {
+            throw new SshConfigException(
+                    "ProxyJump for %s contains a loop or more than 8 hops".formatted(target.alias()));
+        }
+        boolean nearest = true;
+        for (Destination hop : jumps) {
+            HostSettings settings = configs.resolve(hop);
+            if (settings.host().equalsIgnoreCase(target.host()) && settings.port() == target.port()) {
+                // A ProxyJump under "Host *" also matches the jump host itself.
+                continue;
+            }
+            if (nearest) {
+                // As with ssh -J, only the first hop's own ProxyJump applies.
+                extend(chain, settings, settings.jumps(), configs, depth + 1);
+                nearest = false;
+            }
+            chain.add(settings);
+        }
+    }
+
+    void close() {
+        synchronized (jumps) {
+            for (CompletableFuture<Jump> jump : jumps.values()) {
+                if (jump.isDone() && !jump.isCompletedExceptionally()) {
+                    jump.join().session().close(true);
+                }
+            }
+            jumps.clear();
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package holdfast.remote.node.ssh;
+
+import holdfast.remote.node.HostKey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** Looks up host keys in text in {@code known_hosts} format (sshd(8)), including hashed names. */
+public final class KnownKeys {
+
+    private final KnownHosts lines;
+
+    private KnownKeys(KnownHosts lines) {
+        this.lines = lines;
+    }
+
+    /** Parses text received from elsewhere, ignoring malformed lines. */
+    public static KnownKeys of(String text) {
+        return new KnownKeys(KnownHosts.of(text, Path.of("known_hosts")));
+    }
+
+    /** Reads a file; a missing file has no keys. */
+    public static KnownKeys read(Path file) throws IOException {
+        return new KnownKeys(KnownHosts.read(file));
+    }
+
+    /** Whether this key is marked as revoked for the name. */
+    public boolean revokes(String name, HostKey key) {
+        return lines.find(name).stream()
+                .filter(entry -> entry.marker() == KnownHosts.Marker.REVOKED)
+                .anyMatch(entry -> HostKey.of(entry.type(), entry.blob())
+                        .filter(key::equals)
+                        .isPresent());
+    }
+
+    /** Returns the keys for a name, excluding revoked ones. Like ssh, compares names in lower case. */
+    public List<HostKey> keysOf(String name) {
+        List<KnownHosts.Entry> entries = new ArrayList<>(lines.find(name.toLowerCase(Locale.ROOT)));
+        if (!name.equals(name.toLowerCase(Locale.ROOT))) {
+            // Other tools may have hashed the name without converting it to lower case.
+            entries.addAll(lines.find(name));
+        }
+        Set<HostKey> keys = new LinkedHashSet<>();
+        Set<HostKey> revoked = new HashSet<>();
+        for (KnownHosts.Entry entry : entries) {
+            switch (entry.marker()) {
+                case PLAIN -> HostKey.of(entry.type(), entry.blob()).ifPresent(keys::add);
+                case REVOKED -> HostKey.of(entry.type(), entry.blob()).ifPresent(revoked::add);
+                case AUTHORITY -> {
+                    // A CA key is not a host key.
+                }
+            }
+        }
+        keys.removeAll(revoked);
+        return List.copyOf(keys);
+    }
+}

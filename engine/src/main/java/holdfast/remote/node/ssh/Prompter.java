@@ -1,0 +1,39 @@
+package holdfast.remote.node.ssh;
+
+import holdfast.remote.node.Secret;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Prompts the user for secrets. The SSH layer calls it from one thread at a time. */
+public interface Prompter {
+
+    /**
+     * Prompts for the password of a login such as {@code root@pve1}, once per user and run.
+     *
+     * @throws IOException if prompting is not possible; the message says why
+     */
+    Secret password(String login) throws IOException;
+
+    /**
+     * Prompts for the passphrase of a key file.
+     *
+     * @param attempt 1, 2 or 3
+     * @throws IOException if prompting is not possible; the message says why
+     */
+    Secret passphrase(Path keyFile, int attempt) throws IOException;
+
+    /** Returns a prompter that always fails. */
+    static Prompter none() {
+        return new Prompter() {
+            @Override
+            public Secret password(String login) throws IOException {
+                throw new IOException("prompts are disabled");
+            }
+
+            @Override
+            public Secret passphrase(Path keyFile, int attempt) throws IOException {
+                throw new IOException("prompts are disabled");
+            }
+        };
+    }
+}

@@ -1,0 +1,644 @@
+package holdfast.remote.node.ssh;
+
+import holdfast.base.text.Clean;
+import holdfast.model.netfilter.Endpoint;
+import holdfast.remote.node.Connection;
+import holdfast.remote.node.Connector;
+import holdfast.remote.node.HostKey;
+import holdfast.remote.node.HostKeyScanner;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.Phase;
+import holdfast.remote.node.ScannedHostKeys;
+import holdfast.remote.node.Secret;
+import holdfast.remote.node.Target;
+import holdfast.remote.probe.LoginTest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.security.PublicKey;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.sshd.client.session.ClientSession;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens SSH connections as {@code ssh} does, using the user's configuration, with strict host key checking, one attempt
+ * per node, and a timeout for each phase. One client with a few threads serves the entire run.
+ */
+public final class SshConnector implements Connector, HostKeyScanner {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SshConnector.class);
+
+    /** How long to avoid a host that has blocked us: twice the shortest penalty. */
+    private static final Duration BLOCKED_BACKOFF = Duration.ofSeconds(30);
+
+    private final SshOptions options;
+    private final SshConfigs configs;
+    private final HostKeyVerifier trust;
+    private final CachingPrompter prompter;
+    private final Identities identities;
+    private final JumpHosts jumps;
+    private final Resolver resolver;
+    private final Dialer dialer;
+    private final Consumer<String> notices;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** The hosts that have blocked us, and the earliest time to retry each. */
+    private final Map<String, Long> blocked = new ConcurrentHashMap<>();
+
+    private @Nullable Transport transport;
+
+    private SshConnector(SshOptions options, Resolver resolver, SshConfigs configs, Consumer<String> notices) {
+        this.options = options;
+        this.resolver = resolver;
+        this.dialer = new Dialer(resolver, options.timeouts().resolve(), this::transport);
+        this.configs = configs;
+        this.notices = notices;
+        this.trust = new HostKeyVerifier(options.hostKeys());
+        this.prompter = new CachingPrompter(options.prompter());
+        this.identities = new Identities(prompter, notices);
+        this.jumps = new JumpHosts((host, via) -> connect(host, Optional.empty(), via, phase -> {}));
+    }
+
+    /**
+     * Reads the SSH configuration without connecting.
+     *
+     * @throws SshConfigException with the file and line of an error
+     */
+    public static SshConnector of(SshOptions options) throws SshConfigException {
+        Set<String> sink = ConcurrentHashMap.newKeySet();
+        Consumer<String> once = text -> {
+            if (sink.add(text)) {
+                options.notices().accept(text);
+            }
+        };
+        Resolver resolver = new Resolver();
+        SshConfigContext context = new SshConfigContext(
+                options.environment(),
+                (name, family) ->
+                        resolves(name, family, resolver, options.timeouts().resolve()),
+                new MatchCommands(options.environment(), options.timeouts().connect()),
+                once);
+        SshConfigs configs = new SshConfigs(options.configFiles(), context);
+        configs.readDefaults();
+        return new SshConnector(options, resolver, configs, once);
+    }
+
+    private static boolean resolves(String name, LocalEnd.Family family, Resolver resolver, Duration limit)
+            throws SshConfigException, InterruptedException {
+        try {
+            return !family.of(resolver.resolve(name, limit)).isEmpty();
+        } catch (UnknownHostException e) {
+            return false;
+        } catch (TimeoutException e) {
+            throw new SshConfigException(
+                    "CanonicalizeHostname: DNS lookup of %s timed out after %s: check this machine's DNS configuration"
+                            .formatted(name, seconds(limit)));
+        }
+    }
+
+    /** A task that reads the SSH configuration. */
+    private interface Configured<T> {
+        T get() throws NodeException, SshConfigException, InterruptedException;
+    }
+
+    private static <T> T configured(Target target, Configured<T> work) throws NodeException {
+        try {
+            return work.get();
+        } catch (SshConfigException e) {
+            throw new NodeException(e, Phase.RESOLVE, "%s", SshConfigs.errorMessage(target, e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NodeException(e, Phase.CONNECT, "interrupted");
+        }
+    }
+
+    @Override
+    public Connection open(Target target, Consumer<Phase> progress) throws NodeException {
+        return open(target, /* isUrgent= */ false, progress);
+    }
+
+    @Override
+    public Connection openUrgently(Target target, Consumer<Phase> progress) throws NodeException {
+        return open(target, /* isUrgent= */ true, progress);
+    }
+
+    private Connection open(Target target, boolean isUrgent, Consumer<Phase> progress) throws NodeException {
+        return configured(target, () -> {
+            HostSettings host = configs.resolve(target);
+            return through(host, isUrgent, progress, (via, release, sink) -> {
+                JumpHosts.Opened opened = connect(host, target.privateKey(), via, sink);
+                return connection(opened, release);
+            });
+        });
+    }
+
+    @Override
+    public Optional<KeyLogin> keyLogin(Target target, LoginTest test) throws NodeException {
+        return configured(target, () -> {
+            HostSettings host = configs.resolve(target);
+            return identities.listed(host, target.privateKey(), test).map(key -> () -> openWith(key, target, host));
+        });
+    }
+
+    private Optional<Connection> openWith(Identity key, Target target, HostSettings host) throws NodeException {
+        try {
+            return Optional.of(configured(
+                    target,
+                    () -> through(
+                            host,
+                            /* isUrgent= */ true,
+                            phase -> {},
+                            (via, release, sink) ->
+                                    connection(connect(host, List.of(key), Optional.empty(), via, sink), release))));
+        } catch (NodeException e) {
+            if (e.getCause() instanceof LoginRefused) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public ScannedHostKeys scanKeys(
+            Target target, OptionalInt defaultPort, Collection<String> types, Consumer<Phase> progress)
+            throws NodeException {
+        return configured(target, () -> {
+            HostSettings host = settings(target, defaultPort);
+            Map<String, ScannedHostKeys.HostKeyResult> keys = new LinkedHashMap<>();
+            String address = through(
+                    host,
+                    /* isUrgent= */ false,
+                    progress,
+                    (via, release, sink) -> {
+                        try {
+                            return present(host, via, types, keys, sink);
+                        } finally {
+                            release.run();
+                        }
+                    });
+            return new ScannedHostKeys(address, keys);
+        });
+    }
+
+    @Override
+    public Endpoint endpoint(Target target, OptionalInt defaultPort) throws NodeException {
+        return configured(target, () -> {
+            HostSettings host = settings(target, defaultPort);
+            return new Endpoint(
+                    host.host(),
+                    host.port(),
+                    host.knownHostsName(),
+                    !host.jumps().isEmpty());
+        });
+    }
+
+    private HostSettings settings(Target target, OptionalInt defaultPort)
+            throws SshConfigException, InterruptedException {
+        HostSettings host = configs.resolve(target);
+        return host.portConfigured() || defaultPort.isEmpty() ? host : host.withPort(defaultPort.getAsInt());
+    }
+
+    /**
+     * Scans the key types in turn. A failure on the first fails the host; later failures affect only their key type.
+     */
+    private String present(
+            HostSettings host,
+            JumpHosts.@Nullable Jump via,
+            Collection<String> types,
+            Map<String, ScannedHostKeys.HostKeyResult> keys,
+            Consumer<Phase> progress)
+            throws NodeException {
+        String address = "";
+        for (String type : types) {
+            HostKeyScan keyScan = new HostKeyScan(type);
+            try {
+                address = scanKey(host, via, keyScan, progress);
+                keys.put(type, scanResult(host, keyScan));
+            } catch (NodeException e) {
+                if (keys.isEmpty() || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                keys.put(type, new ScannedHostKeys.Unknown(e.why()));
+            }
+        }
+        return address;
+    }
+
+    private ScannedHostKeys.HostKeyResult scanResult(HostSettings host, HostKeyScan keyScan) {
+        if (keyScan.isAbsent()) {
+            return new ScannedHostKeys.Absent(keyScan.offered());
+        }
+        PublicKey key = keyScan.key().join();
+        byte[] blob = Blobs.of(Blobs.plain(key));
+        return HostKey.of(keyScan.type(), blob)
+                .<ScannedHostKeys.HostKeyResult>map(known -> new ScannedHostKeys.Shown(known, trust.status(host, key)))
+                .orElseGet(() -> new ScannedHostKeys.Unknown("%s presented the wrong host key type: expected %s, got %s"
+                        .formatted(host.alias(), keyScan.type(), Clean.line(Blobs.typeOf(blob), 40))));
+    }
+
+    /** Runs a key exchange until the host key is received; returns the remote address. */
+    private String scanKey(
+            HostSettings host, JumpHosts.@Nullable Jump via, HostKeyScan keyScan, Consumer<Phase> progress)
+            throws NodeException {
+        Duration limit = limit(host);
+        PausableDeadline deadline = new PausableDeadline(limit);
+        ClientSession session = null;
+        try {
+            session = reach(host, via, () -> new ConnectionContext(host, keyScan), deadline, limit, progress)
+                    .session();
+            progress.accept(Phase.HOST_KEY);
+            deadline.await(keyScan.key());
+            return text((InetSocketAddress) session.getConnectAddress());
+        } catch (TimeoutException e) {
+            throw new NodeException(e, Phase.CONNECT, "%s", keyExchangeTimeout(host, limit));
+        } catch (ExecutionException e) {
+            if (keyScan.isAbsent() && session != null) {
+                return text((InetSocketAddress) session.getConnectAddress());
+            }
+            throw new NodeException(
+                    e, Phase.CONNECT, "%s: SSH connection failed: %s", host.alias(), Failures.reason(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NodeException(e, Phase.CONNECT, "interrupted");
+        } finally {
+            if (session != null) {
+                session.close(true);
+            }
+        }
+    }
+
+    /** A task to run against a host once its jump hosts are connected. */
+    private interface Work<T> {
+
+        /**
+         * Runs the task.
+         *
+         * @param via the nearest jump host; null if there is none
+         * @param release releases the tunnel; if the task returns normally, it is responsible for calling this
+         */
+        T with(JumpHosts.@Nullable Jump via, Runnable release, Consumer<Phase> progress) throws NodeException;
+    }
+
+    private <T> T through(HostSettings host, boolean isUrgent, Consumer<Phase> progress, Work<T> work)
+            throws NodeException, SshConfigException, InterruptedException {
+        refuseCommand(host);
+        List<HostSettings> chain = JumpHosts.chain(host, configs);
+        for (HostSettings hop : chain) {
+            refuseCommand(hop);
+        }
+        if (chain.isEmpty()) {
+            return work.with(null, () -> {}, progress);
+        }
+        progress.accept(Phase.CONNECT);
+        JumpHosts.Jump jump = jumps.through(chain);
+        if (isUrgent) {
+            return withSlot(jump, jump.tunnels().enterUrgently(), progress, work);
+        }
+        Duration stallTimeout = limit(host).multipliedBy(2);
+        Optional<TunnelLimiter.Slot> free = jump.tunnels().tryEnter();
+        if (free.isEmpty()) {
+            progress.accept(Phase.WAIT);
+        }
+        TunnelLimiter.Slot slot = free.isPresent() ? free.get() : jump.tunnels().enter(stallTimeout);
+        try {
+            return withSlot(jump, slot, progress, work);
+        } catch (NodeException e) {
+            if (!Tunnel.isRefusal(e) || !slot.refused()) {
+                throw e;
+            }
+            progress.accept(Phase.WAIT);
+            return withSlot(jump, jump.tunnels().enterAmongFew(stallTimeout), progress, work);
+        }
+    }
+
+    private static <T> T withSlot(JumpHosts.Jump jump, TunnelLimiter.Slot slot, Consumer<Phase> progress, Work<T> work)
+            throws NodeException {
+        boolean handedOver = false;
+        try {
+            T done = work.with(jump, slot::release, progress.andThen(slot::reached));
+            slot.loggedIn();
+            handedOver = true;
+            return done;
+        } finally {
+            if (!handedOver) {
+                slot.release();
+            }
+        }
+    }
+
+    private static void refuseCommand(HostSettings host) throws NodeException {
+        if (host.proxyCommand().isPresent()) {
+            throw new NodeException(
+                    Phase.CONNECT,
+                    "%s: unsupported ProxyCommand for %s: only 'ssh -W %%h:%%p JUMPHOST' is supported; use ProxyJump instead",
+                    host.proxyCommand().get(),
+                    host.alias());
+        }
+    }
+
+    private static Connection connection(JumpHosts.Opened opened, Runnable release) {
+        opened.session().addCloseFutureListener(future -> release.run());
+        return new SshConnection(opened.session(), opened.context());
+    }
+
+    /** Connects, verifies and logs in, directly or through a jump host. */
+    private JumpHosts.Opened connect(
+            HostSettings host,
+            Optional<java.nio.file.Path> privateKey,
+            JumpHosts.@Nullable Jump via,
+            Consumer<Phase> progress)
+            throws NodeException {
+        try {
+            // Prompt and read files first, before the server's login timer starts.
+            Optional<Secret> password = options.askPassword() ? Optional.of(password(host)) : Optional.empty();
+            List<Identity> keys = host.publicKeys()
+                    ? identities.of(host, privateKey, password.isPresent() ? 3 : Identities.OFFER_LIMIT)
+                    : List.of();
+            return connect(host, keys, password, via, progress);
+        } catch (KeyFile.Unusable e) {
+            throw new NodeException(e, Phase.AUTHENTICATE, "%s", e.why());
+        }
+    }
+
+    private JumpHosts.Opened connect(
+            HostSettings host,
+            List<Identity> keys,
+            Optional<Secret> password,
+            JumpHosts.@Nullable Jump via,
+            Consumer<Phase> progress)
+            throws NodeException {
+        Phase phase = Phase.HOST_KEY;
+        ClientSession session = null;
+        boolean done = false;
+        try {
+            Set<String> knownTypes = trust.knownTypes(host);
+
+            phase = Phase.CONNECT;
+            Duration limit = limit(host);
+            PausableDeadline deadline = new PausableDeadline(limit);
+            JumpHosts.Opened reached =
+                    reach(host, via, () -> context(host, keys, password, knownTypes), deadline, limit, progress);
+            session = reached.session();
+            ConnectionContext context = reached.context();
+            phase = Phase.HOST_KEY;
+            progress.accept(phase);
+            await(host, phase, context.secured, deadline, limit, context);
+            phase = Phase.AUTHENTICATE;
+            progress.accept(phase);
+            context = authenticate(host, session, context);
+            LOG.debug("authenticated as {}", host.login());
+            done = true;
+            return new JumpHosts.Opened(session, context);
+        } catch (HostKeyVerifier.UntrustedKeyException e) {
+            throw new NodeException(e, Phase.HOST_KEY, "%s", e.why());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NodeException(e, phase, "interrupted");
+        } finally {
+            if (!done && session != null) {
+                session.close(true);
+            }
+        }
+    }
+
+    /** Starts a session and its key exchange, directly or through a jump host. */
+    private JumpHosts.Opened reach(
+            HostSettings host,
+            JumpHosts.@Nullable Jump via,
+            Supplier<ConnectionContext> contexts,
+            PausableDeadline deadline,
+            Duration limit,
+            Consumer<Phase> progress)
+            throws NodeException, InterruptedException {
+        Long until = blocked.get(routeKey(host));
+        if (until != null && until - System.nanoTime() > 0) {
+            throw blocked(host, new SourceBlockedException());
+        }
+        if (via == null) {
+            progress.accept(Phase.RESOLVE);
+            List<InetAddress> addresses = dialer.resolve(host);
+            progress.accept(Phase.CONNECT);
+            return dialer.dial(host, addresses, contexts, deadline);
+        }
+        ConnectionContext context = contexts.get();
+        progress.accept(Phase.CONNECT);
+        return new JumpHosts.Opened(dialer.tunnel(host, via, context, deadline, limit), context);
+    }
+
+    /** Penalties apply to the source address that the host sees, which is that of the last jump host, if any. */
+    private static String routeKey(HostSettings host) {
+        return "%s %d %s"
+                .formatted(
+                        host.host(),
+                        host.port(),
+                        host.jumps().stream().map(Destination::text).toList());
+    }
+
+    /** Treated as an authentication failure, because retrying immediately extends the penalty. */
+    private static NodeException blocked(HostSettings host, SourceBlockedException problem) {
+        return new NodeException(
+                problem, Phase.AUTHENTICATE, "%s: %s", host.alias(), String.valueOf(problem.getMessage()));
+    }
+
+    private ConnectionContext context(
+            HostSettings host, List<Identity> keys, Optional<Secret> password, Set<String> knownTypes) {
+        return new ConnectionContext(
+                host,
+                keys,
+                password,
+                knownTypes,
+                new PausableDeadline(options.timeouts().authenticate()));
+    }
+
+    private Secret password(HostSettings host) throws NodeException {
+        try {
+            return prompter.password(host.user(), host.login());
+        } catch (IOException e) {
+            throw new NodeException(
+                    e,
+                    Phase.AUTHENTICATE,
+                    "-k requires a password for %s, but %s",
+                    host.login(),
+                    String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Duration limit(HostSettings host) {
+        return host.connectTimeout().orElse(options.timeouts().connect());
+    }
+
+    private void await(
+            HostSettings host,
+            Phase phase,
+            CompletableFuture<ClientSession> future,
+            PausableDeadline deadline,
+            Duration limit,
+            ConnectionContext context)
+            throws NodeException, InterruptedException {
+        try {
+            deadline.await(future);
+        } catch (TimeoutException e) {
+            throw new NodeException(e, Phase.CONNECT, "%s", keyExchangeTimeout(host, limit));
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof SourceBlockedException problem) {
+                blocked.put(routeKey(host), System.nanoTime() + BLOCKED_BACKOFF.toNanos());
+                throw blocked(host, problem);
+            }
+            String abortReason = context.abortReason();
+            if (abortReason != null) {
+                throw new NodeException(e, phase, "%s", abortReason);
+            }
+            throw new NodeException(
+                    e, Phase.CONNECT, "%s: SSH connection failed: %s", host.alias(), Failures.reason(e));
+        }
+    }
+
+    private static String keyExchangeTimeout(HostSettings host, Duration limit) {
+        return "%s port %d accepted the connection, but the SSH key exchange timed out after %s"
+                .formatted(host.alias(), host.port(), seconds(limit));
+    }
+
+    private ConnectionContext authenticate(HostSettings host, ClientSession session, ConnectionContext secured)
+            throws NodeException, InterruptedException {
+        Duration limit = options.timeouts().authenticate();
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        try {
+            secured.authentication.restart();
+            session.auth().addListener(future -> {
+                Throwable failure = future.getException();
+                if (failure != null) {
+                    result.completeExceptionally(failure);
+                } else {
+                    result.complete(future.isSuccess());
+                }
+            });
+            secured.authentication.await(result);
+            return secured;
+        } catch (TimeoutException e) {
+            throw new NodeException(
+                    e,
+                    Phase.AUTHENTICATE,
+                    "authentication as %s timed out after %s: on Proxmox VE, a hung /etc/pve (which contains root's authorized_keys) can cause this; check pve-cluster from the node's console",
+                    host.login(),
+                    seconds(limit));
+        } catch (ExecutionException | IOException e) {
+            throw new NodeException(
+                    secured.abortReason() == null ? new LoginRefused(e) : e,
+                    Phase.AUTHENTICATE,
+                    "%s",
+                    refusal(host, secured, e));
+        }
+    }
+
+    private String refusal(HostSettings host, ConnectionContext context, Exception problem) {
+        String abortReason = context.abortReason();
+        if (abortReason != null) {
+            return host.login() + ": " + abortReason;
+        }
+        List<String> offered = context.offered();
+        String methods = context.serverMethods();
+        if (methods == null) {
+            return "%s: connection closed before authentication: %s; after several failed logins, PerSourcePenalties (Debian 13) blocks the source address for a few minutes"
+                    .formatted(host.login(), lostOr(context, problem));
+        }
+        String accepts = "server accepts " + methods;
+        String advice;
+        List<String> accepted = List.of(methods.split(","));
+        if (offered.isEmpty()) {
+            advice = context.identities.isEmpty()
+                    ? nothingToOffer(host)
+                    : "no authentication method in common with the server";
+        } else if (host.user().equals("root") && !options.askPassword()) {
+            // The server does not say why. On Proxmox VE, root's keys are stored in /etc/pve.
+            advice =
+                    "if this login worked before, check pve-cluster (root's keys are stored in /etc/pve) and PermitRootLogin, or log in as another user with -e ansible_user=NAME -b; otherwise add the key to root's authorized_keys"
+                            + (accepted.contains("password") || accepted.contains("keyboard-interactive")
+                                    ? ", or use -k to log in with a password"
+                                    : "");
+        } else if (accepted.contains("password") || accepted.contains("keyboard-interactive")) {
+            advice = options.askPassword()
+                    ? "check the password, or install your public key: ssh-copy-id " + host.login()
+                    : "use -k to log in with a password, or install your public key: ssh-copy-id %s"
+                            .formatted(host.login());
+        } else {
+            advice = "add your public key to %s's authorized_keys on the node".formatted(host.user());
+        }
+        String what = offered.isEmpty() ? "no credentials offered" : "offered: " + String.join(", ", offered);
+        String ended = context.lost();
+        return "%s: permission denied (%s; %s%s): %s"
+                .formatted(
+                        host.login(),
+                        what,
+                        accepts,
+                        ended == null || ended.contains("No more authentication methods") ? "" : "; " + ended,
+                        advice);
+    }
+
+    private String nothingToOffer(HostSettings host) {
+        List<String> keyErrors = identities.keyErrors(host);
+        return keyErrors.isEmpty()
+                ? "no SSH key found: specify one with --private-key or IdentityFile, add one to ssh-agent, or use -k to log in with a password"
+                : String.join("; ", keyErrors);
+    }
+
+    private static String lostOr(ConnectionContext context, Exception problem) {
+        String lost = context.lost();
+        return lost == null ? Failures.reason(problem) : lost;
+    }
+
+    static String text(InetSocketAddress address) {
+        InetAddress ip = address.getAddress();
+        String host = ip == null ? address.getHostString() : ip.getHostAddress();
+        return host.indexOf(':') >= 0 ? "[%s]:%d".formatted(host, address.getPort()) : host + ":" + address.getPort();
+    }
+
+    static String seconds(Duration duration) {
+        return duration.toMillis() % 1000 == 0
+                ? duration.toSeconds() + " s"
+                : String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
+    }
+
+    private synchronized Transport transport() {
+        if (closed.get()) {
+            throw new IllegalStateException("closed");
+        }
+        Transport running = transport;
+        if (running == null) {
+            running = Transport.start(trust, notices);
+            transport = running;
+        }
+        return running;
+    }
+
+    @Override
+    public void close() {
+        if (!closed.compareAndSet(false, true)) {
+            return;
+        }
+        jumps.close();
+        resolver.close();
+        synchronized (this) {
+            if (transport != null) {
+                transport.stop();
+            }
+        }
+    }
+}

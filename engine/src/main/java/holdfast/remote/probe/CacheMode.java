@@ -1,0 +1,56 @@
+package holdfast.remote.probe;
+
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** How a command's previous output from the same machine can be reused. */
+public sealed interface CacheMode {
+
+    CacheMode NOTHING = new Nothing();
+
+    CacheMode DAILY = new Daily(output -> true);
+
+    /** The command runs on every collection. */
+    record Nothing() implements CacheMode {}
+
+    /**
+     * An expensive command, whose output is cached for the day (UTC). A script that calls {@code inputs} of {@code sections.pl} is
+     * started by every scan, and continues only if those files have changed.
+     *
+     * @param lasts whether an output may be cached; that of an outage may not
+     * @param isDated whether a scan appends the section {@link #FIRST_SEEN} to the output
+     */
+    record Daily(Predicate<String> lasts, boolean isDated) implements CacheMode {
+
+        /** The section whose lines are dated. A line is identified by its text up to the first tab. */
+        public static final String DATED = "dated";
+
+        /**
+         * Times in milliseconds since the epoch: that of the machine's first scan, and then for each dated line that of the
+         * scan since which it has been present. {@code --deep} does not reset them.
+         */
+        public static final String FIRST_SEEN = "first-seen";
+
+        /**
+         * A scan passes in {@code before} how many members may query a server at once. If more would, the script exits
+         * with this status (EX_TEMPFAIL) and is run again later without the limit.
+         */
+        public static final int DEFERRED = 75;
+
+        /** The exit status of a script whose inputs are those of the cached output. */
+        public static final int UNCHANGED = 76;
+
+        public Daily(Predicate<String> lasts) {
+            this(lasts, false);
+        }
+    }
+
+    /**
+     * An incremental command, which receives a short summary of its previous output in the variable {@code before}.
+     *
+     * @param before derives that summary from the previous output
+     * @param merge merges the previous and the new output
+     */
+    record Continued(UnaryOperator<String> before, BinaryOperator<String> merge) implements CacheMode {}
+}

@@ -1,0 +1,76 @@
+package holdfast.remote.probe;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * One command of the collection script.
+ *
+ * @param name unique among all probes, in lowercase with dots and dashes: {@code sshd.effective}
+ * @param command POSIX shell text, with every external value quoted by {@code Shell.quote}
+ * @param limit its timeout on the node
+ * @param recall how its previous output can be reused
+ * @param before the value of the variable {@code before}; may be empty
+ * @param subjects arguments that {@link #merge} appends to the command
+ */
+public record ProbeCommand(
+        String name, String command, Duration limit, CacheMode recall, String before, List<String> subjects) {
+
+    public ProbeCommand {
+        subjects = List.copyOf(subjects);
+        if (!name.matches("[a-z0-9][a-z0-9.-]*")) {
+            throw new IllegalArgumentException("invalid probe name: " + name);
+        }
+        if (limit.isNegative() || limit.isZero() || limit.compareTo(Duration.ofMinutes(2)) > 0) {
+            throw new IllegalArgumentException("a probe's timeout must be positive and at most two minutes");
+        }
+    }
+
+    public ProbeCommand(String name, String command, Duration limit, CacheMode recall, String before) {
+        this(name, command, limit, recall, before, List.of());
+    }
+
+    /** Creates a command that runs on every collection. */
+    public ProbeCommand(String name, String command, Duration limit) {
+        this(name, command, limit, CacheMode.NOTHING, "");
+    }
+
+    /** Returns the command to send, with a value for {@code before}. */
+    public ProbeCommand given(String words) {
+        return new ProbeCommand(name, command, limit, CacheMode.NOTHING, words);
+    }
+
+    ProbeCommand reading(List<String> others) {
+        return new ProbeCommand(name, command, limit, recall, before, others);
+    }
+
+    /**
+     * Returns one command for each name, with the subjects of all its namesakes as arguments.
+     *
+     * @throws IllegalStateException if different commands have the same name
+     */
+    public static List<ProbeCommand> merge(Collection<ProbeCommand> commands) {
+        Map<String, ProbeCommand> byName = new LinkedHashMap<>();
+        Map<String, Set<String>> arguments = new HashMap<>();
+        for (ProbeCommand one : commands) {
+            ProbeCommand bare = one.subjects.isEmpty() ? one : one.reading(List.of());
+            if (!byName.computeIfAbsent(one.name, name -> bare).equals(bare)) {
+                throw new IllegalStateException("two commands share the probe name " + one.name);
+            }
+            if (!one.subjects.isEmpty()) {
+                arguments.computeIfAbsent(one.name, name -> new TreeSet<>()).addAll(one.subjects);
+            }
+        }
+        arguments.forEach((name, all) -> byName.computeIfPresent(
+                name,
+                (key, one) -> new ProbeCommand(
+                        name, Perl.withArguments(one.command, all), one.limit, one.recall, one.before)));
+        return List.copyOf(byName.values());
+    }
+}

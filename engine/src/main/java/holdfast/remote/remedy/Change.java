@@ -1,0 +1,196 @@
+package holdfast.remote.remedy;
+
+import holdfast.base.text.Plural;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * One action of a fix. The engine applies them in this order: files that take effect only when a service reads them,
+ * validations of the merged configuration, files that take effect immediately and commands, and finally reloads.
+ */
+public sealed interface Change {
+
+    /** The files that it writes or replaces. */
+    default Stream<String> paths() {
+        return switch (this) {
+            case WriteFile write -> Stream.of(write.path());
+            case EditFile edit -> Stream.of(edit.path());
+            case Run run -> run.touches().stream();
+            default -> Stream.empty();
+        };
+    }
+
+    /**
+     * A query that runs on the failed node while the plan is made, and changes nothing. It can refuse its own fix, so
+     * that the fix neither harms a user nor rolls back the node's other fixes.
+     *
+     * @param command POSIX shell text; empty if the scan already knows who loses an access
+     * @param why the reason for the refusal, or the access that ends
+     * @param instead what lets the fix proceed
+     * @param keeping returns the fix that keeps the listed users working
+     */
+    record Precondition(
+            Kind kind, String command, String why, String instead, Optional<Function<List<String>, Remedy>> keeping)
+            implements Change {
+
+        /** How the command's result is used. */
+        public enum Kind {
+            /** The fix is refused unless the command exits with 0. */
+            SUCCEEDS,
+            /** The command prints one user per line. The fix is refused if there is one, or if the command fails. */
+            UNUSED,
+            /** The command prints one user per line. The plan and its summary name them, and the fix proceeds. */
+            ENDS_ACCESS
+        }
+
+        public Precondition(Kind kind, String command, String why, String instead) {
+            this(kind, command, why, instead, Optional.empty());
+        }
+
+        public Precondition(String command, String why, String instead) {
+            this(Kind.SUCCEEDS, command, why, instead);
+        }
+
+        /** For a side effect of a fix: refuses it while something that it restricts or removes has a user. */
+        public static Precondition unused(String listUsers, String why, String instead) {
+            return new Precondition(Kind.UNUSED, listUsers, why, instead);
+        }
+
+        /** For a side effect that a fix can avoid: plans it again for the lines that the command prints. */
+        public static Precondition keeps(String listUsers, String why, Function<List<String>, Remedy> keeping) {
+            return new Precondition(Kind.UNUSED, listUsers, why, "try again", Optional.of(keeping));
+        }
+
+        /** For the purpose of a fix: names the users that lose an access, such as "SSH password logins". */
+        public static Precondition ends(String access, String listUsers) {
+            return new Precondition(Kind.ENDS_ACCESS, listUsers, access, "");
+        }
+
+        /** As {@link #ends(String, String)}, for users that the scan already found. There must be at least one. */
+        public static Precondition ends(String access, Collection<String> users) {
+            return ends(naming(access, users), "");
+        }
+
+        /** Appends the users to a sentence. */
+        public static String naming(String sentence, Collection<String> users) {
+            return sentence + ": " + Plural.list(users, 20);
+        }
+    }
+
+    /**
+     * Writes a file that holdfast owns, rendered from a template. It takes effect with a {@link Reload}.
+     *
+     * @param path absolute, on the node
+     * @param template below {@code templates/}, without {@code .ftl}
+     * @param model the values that the template may use
+     */
+    record WriteFile(String path, String template, Record model) implements Change {}
+
+    /**
+     * Edits a file that administrators also edit.
+     *
+     * @param path the absolute path on the node; a file in {@code /etc/pve} is cluster-wide unless it is in
+     *     {@code /etc/pve/nodes}
+     * @param edit the edit to apply
+     * @param live whether the edit takes effect immediately, so that it must wait until everything else is validated
+     *     and the rollback timer is armed
+     * @param manual the equivalent manual steps, one per line
+     */
+    record EditFile(String path, Edit edit, boolean live, String manual) implements Change {
+        public EditFile(String path, Edit edit, boolean live) {
+            this(path, edit, live, "in %s: %s".formatted(path, edit.purpose()));
+        }
+
+        public EditFile manual(String typed) {
+            return new EditFile(path, edit, live, typed);
+        }
+    }
+
+    /**
+     * A command that must exit with 0 before anything takes effect; otherwise its output is the error message.
+     *
+     * @param command POSIX shell text, with every external value quoted by {@code Shell.quote}
+     * @param purpose what is validated, as a noun phrase
+     * @param manual the equivalent manual command; empty if none is needed
+     */
+    record Validate(String command, String purpose, String manual) implements Change {
+        public Validate(String command, String purpose) {
+            this(command, purpose, command);
+        }
+
+        public Validate manual(String typed) {
+            return new Validate(command, purpose, typed);
+        }
+    }
+
+    /**
+     * A command that changes the node. It must be idempotent.
+     *
+     * @param command POSIX shell text, as above
+     * @param purpose what it does, in the imperative
+     * @param undo the shell text that reverses it, run after the files are restored; empty if restoring the files is
+     *     enough
+     * @param touches the files that the command replaces; they are backed up on the node and restored in a rollback
+     * @param limit the timeout
+     * @param manual the equivalent manual command, without the guards
+     */
+    record Run(String command, String purpose, String undo, List<String> touches, Duration limit, String manual)
+            implements Change {
+        /**
+         * Ends an undo that expects its command to have succeeded, as rmdir does after mkdir. If both fail, the rollback
+         * completes with a note and does not keep the node locked.
+         */
+        public static final String UNLESS_FAILED = "\n# may fail if the step failed";
+
+        public Run {
+            touches = List.copyOf(touches);
+        }
+
+        public Run(String command, String purpose, String undo, List<String> touches, Duration limit) {
+            this(command, purpose, undo, touches, limit, command);
+        }
+
+        public Run manual(String typed) {
+            return new Run(command, purpose, undo, touches, limit, typed);
+        }
+    }
+
+    /**
+     * A side effect of the other changes. Nothing is run for it, but a rollback or undo reverses it.
+     *
+     * @param purpose the effect, in the imperative
+     * @param undo POSIX shell text that works on any member of the node's cluster; run after the files are restored
+     */
+    record SideEffect(String purpose, String undo) implements Change {}
+
+    /**
+     * Restores access when the files cannot be restored immediately because {@code /etc/pve} is read-only without
+     * quorum. Runs on the node, also from the rollback timer.
+     *
+     * @param command POSIX shell text
+     * @param end the command that reverses it once the files are restored
+     * @param purpose what it does, in the imperative
+     */
+    record Rescue(String command, String end, String purpose) implements Change {}
+
+    /**
+     * Reloads a service; repeated when the files are restored.
+     *
+     * @param command POSIX shell text, such as {@code systemctl reload ssh.service}
+     * @param purpose what it does, in the imperative
+     * @param manual the equivalent manual command
+     */
+    record Reload(String command, String purpose, String manual) implements Change {
+        public Reload(String command, String purpose) {
+            this(command, purpose, command);
+        }
+
+        public Reload manual(String typed) {
+            return new Reload(command, purpose, typed);
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package holdfast.remote.remedy;
+
+import java.util.regex.Pattern;
+
+/** Which changes can keep an administrator from logging in. This decides a warning, and never whether a fix is guarded. */
+public final class Lockout {
+
+    /** Ends a command, and its undo, that is known to leave logins alone. Any other command could do anything. */
+    public static final String NO_EFFECT = "\n# does not affect logins";
+
+    /** What logins, sudo, the network or the boot depend on, including the programs and jobs that could change those. */
+    private static final Pattern PATHS =
+            Pattern.compile("/(etc|var|var/lib)?|/(root|home|s?bin|lib\\w*|boot|opt|var/spool)(/.*)?"
+                    + "|/usr(?!/share/(doc|keyrings|man)\\b)(/.*)?|/etc/(g?shadow|passwd|group|crontab)|/etc/cron\\.\\w+/.+"
+                    + "|/etc/(ssh|pam|secur|sudo|nologin|nsswitch|login\\.|shells|profile|bash\\.|zsh|environment|host|resolv|net"
+                    + "|nftables|iptables|ufw|fail2ban|crowdsec|sssd|nslcd|krb5|ldap|ssl|default/(ssh|pve|grub|net)|udev|sysctl|modprobe"
+                    + "|modules|kernel|fstab|crypttab|ld\\.so|corosync|pve|apparmor|wireguard|openvpn|frr|update-motd|rc\\.local|init"
+                    + "|systemd(?!/(journal|coredump|timesyncd))).*");
+
+    /** The restart that follows a change of their settings. */
+    private static final Pattern HARMLESS_RELOAD =
+            Pattern.compile("if systemctl is-active --quiet (systemd-(?:journald|journal-upload|timesyncd)\\.service); "
+                    + "then systemctl reset-failed \\1 && systemctl restart \\1(?: && journalctl --flush)?; fi");
+
+    private Lockout() {}
+
+    public static boolean isPossible(Change change) {
+        return switch (change) {
+            case Change.Run run -> byCommand(run.command());
+            case Change.Reload reload ->
+                !HARMLESS_RELOAD.matcher(reload.command()).matches();
+            case Change.Rescue rescue -> true;
+            default -> change.paths().anyMatch(Lockout::byFile);
+        };
+    }
+
+    public static boolean byCommand(String command) {
+        return !command.stripTrailing().endsWith(NO_EFFECT);
+    }
+
+    public static boolean byFile(String path) {
+        return PATHS.matcher(path).matches();
+    }
+}

@@ -1,0 +1,15 @@
+package holdfast.remote.remedy;
+
+/** The steps that follow every change to the sshd configuration. */
+public final class SshdService {
+
+    public static final Change.Validate VALIDATE = new Change.Validate("sshd -t", "the complete sshd configuration");
+
+    /** A reload terminates a socket-activated sshd. This is decided on the node, since an undo repeats the command. */
+    public static final Change.Reload RELOAD = new Change.Reload(
+            "if systemctl is-active --quiet ssh.socket; then systemctl try-restart ssh.service; else systemctl reload ssh.service; fi",
+            "reload sshd (existing sessions stay open)",
+            "systemctl reload ssh");
+
+    private SshdService() {}
+}

@@ -1,0 +1,159 @@
+package holdfast.remote.session;
+
+import holdfast.remote.node.Phase;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits concurrent node connections to what this machine and the network can sustain, up to the configured maximum.
+ * Below that maximum, unresponsive nodes and nodes waiting for a jump host do not occupy a slot.
+ */
+final class Admission {
+
+    /** A login that is unresponsive for this long keeps running but no longer counts toward the limit. */
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(2);
+
+    /**
+     * On a slow link, a login is queued behind earlier nodes' scripts. Each script extends the grace period by this
+     * much.
+     */
+    private static final Duration SCRIPT = Duration.ofMillis(500);
+
+    /** The number of responses that fit in memory while they are being parsed. */
+    private static final int MAX_ACTIVE = 250;
+
+    private final int maximum;
+    private final LongSupplier clock;
+    private final LoginLimit pace = new LoginLimit();
+    private final Set<Slot> slots = new HashSet<>();
+
+    /** Whether the last caller had to wait only because of the login limit. */
+    private boolean isFull;
+
+    /** The start time of the latest successful login. Everything sent before then has been transmitted. */
+    private long drained = Long.MIN_VALUE;
+
+    /** When the current load began. Only logins started later show whether the link can sustain more. */
+    private long loaded = Long.MAX_VALUE;
+
+    /**
+     * Creates a limiter.
+     *
+     * @param maximum the maximum number of concurrent connections, at least 1
+     */
+    Admission(int maximum) {
+        this(maximum, System::nanoTime);
+    }
+
+    /**
+     * Creates a limiter with a custom clock.
+     *
+     * @param clock in nanoseconds
+     */
+    Admission(int maximum, LongSupplier clock) {
+        this.maximum = Math.max(1, maximum);
+        this.clock = clock;
+    }
+
+    /** The slot of one connection, which reports its progress. */
+    final class Slot implements Parallel.Ticket, AutoCloseable {
+        private Phase phase = Phase.RESOLVE;
+        private final long begun = clock.getAsLong();
+
+        /** Unset before the first phase, when the delay is the password prompt shared by all nodes. */
+        private long lastProgress = Long.MAX_VALUE;
+
+        private boolean hasWaited;
+        private boolean hasScript;
+
+        private Slot() {}
+
+        @Override
+        public void reached(Phase reached) {
+            synchronized (Admission.this) {
+                if (isLogin() && reached.compareTo(Phase.BECOME) >= 0 && !hasWaited) {
+                    loggedIn();
+                }
+                boolean makesRoom = isLogin() && (reached == Phase.WAIT || reached.compareTo(Phase.BECOME) >= 0);
+                hasWaited |= reached == Phase.WAIT;
+                phase = reached;
+                lastProgress = clock.getAsLong();
+                if (makesRoom) {
+                    Admission.this.notifyAll();
+                }
+            }
+        }
+
+        @Override
+        public void scriptArrived() {
+            synchronized (Admission.this) {
+                hasScript = true;
+            }
+        }
+
+        @Override
+        public void close() {
+            synchronized (Admission.this) {
+                slots.remove(this);
+                Admission.this.notifyAll();
+            }
+        }
+
+        private boolean isLogin() {
+            return phase.compareTo(Phase.BECOME) < 0;
+        }
+
+        private void loggedIn() {
+            long now = clock.getAsLong();
+            int before = pace.limit();
+            pace.recordLogin(now - begun, isFull && begun >= loaded);
+            loaded = pace.limit() > before ? now : Math.min(loaded, now);
+            drained = Math.max(drained, begun);
+        }
+
+        private boolean mayBeSending() {
+            return !isLogin() && !hasScript && !hasWaited && lastProgress > drained;
+        }
+
+        /**
+         * Whether this slot counts toward the limit.
+         *
+         * @param scripts the number of scripts that may be in transit
+         */
+        private boolean counts(int scripts) {
+            long gracePeriod = GRACE_PERIOD.toNanos() + (lastProgress < drained ? 0 : scripts * SCRIPT.toNanos());
+            return phase != Phase.WAIT
+                    && !(isLogin()
+                            && lastProgress != Long.MAX_VALUE
+                            && clock.getAsLong() - lastProgress >= gracePeriod);
+        }
+    }
+
+    /** Waits for a free slot. */
+    synchronized Slot enter() throws InterruptedException {
+        while (!hasRoom()) {
+            // Poll, because no event signals that a login has become unresponsive.
+            wait(100);
+        }
+        Slot slot = new Slot();
+        slots.add(slot);
+        return slot;
+    }
+
+    synchronized boolean hasRoom() {
+        int scripts = (int) slots.stream().filter(Slot::mayBeSending).count();
+        int active = 0;
+        int logins = 0;
+        for (Slot slot : slots) {
+            if (slot.counts(scripts)) {
+                active++;
+                logins += slot.isLogin() ? 1 : 0;
+            }
+        }
+        boolean belowMaximum = slots.size() < maximum && active < MAX_ACTIVE;
+        isFull = belowMaximum && logins >= pace.limit();
+        return belowMaximum && !isFull;
+    }
+}

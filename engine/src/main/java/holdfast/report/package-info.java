@@ -1,5 +1,0 @@
-/** Renders finished runs and query results in the supported report formats. */
-@NullMarked
-package holdfast.report;
-
-import org.jspecify.annotations.NullMarked;

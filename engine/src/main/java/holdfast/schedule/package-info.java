@@ -1,5 +1,0 @@
-/** Scheduled scans: the schedule model and its unit files. Has no side effects. */
-@NullMarked
-package holdfast.schedule;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Root sessions on nodes, and the single script that collects all probe output. */
-@NullMarked
-package holdfast.session;
-
-import org.jspecify.annotations.NullMarked;

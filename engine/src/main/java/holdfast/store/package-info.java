@@ -1,5 +1,0 @@
-/** The history of all runs as a hash chain in SQLite or PostgreSQL. This is the only package that uses JDBC. */
-@NullMarked
-package holdfast.store;
-
-import org.jspecify.annotations.NullMarked;

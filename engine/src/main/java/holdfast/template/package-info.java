@@ -1,5 +1,0 @@
-/** Renders the text that is written to nodes. This is the only package that uses FreeMarker. */
-@NullMarked
-package holdfast.template;
-
-import org.jspecify.annotations.NullMarked;

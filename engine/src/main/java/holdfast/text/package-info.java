@@ -1,5 +1,0 @@
-/** Text utilities, including shell quoting and sanitizing for display. */
-@NullMarked
-package holdfast.text;
-
-import org.jspecify.annotations.NullMarked;

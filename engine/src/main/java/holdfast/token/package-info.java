@@ -1,5 +1,0 @@
-/** The API token lifecycle: listing, creating, rotating, revoking, tracing and diagnosing. */
-@NullMarked
-package holdfast.token;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package holdfast.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,46 @@
+package holdfast.audit.result;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class CausesTest {
+
+    @Test
+    void tokenOfAnotherUserIsAnotherCause() {
+        String root = "long-lived-token=expire=0\tsubject=root@pam!a";
+        assertThat(Causes.of("access.token-expiry", List.of(root, "max-days=90")))
+                .containsExactly("token:root@pam!a");
+        assertThat(Causes.of("access.token-expiry", List.of(root, "long-lived-token=subject=ci@pve!a")))
+                .isEmpty();
+        assertThat(Causes.of("access.token-expiry", List.of(root, "new-kind"))).isEmpty();
+    }
+
+    @Test
+    void natIsAnotherCauseThanStoppedFirewall() {
+        String direct = "open-to-internet=TCP 22 sshd  false";
+        assertThat(Causes.of("firewall.exposure", List.of(direct)))
+                .isEqualTo(Causes.of("firewall.enabled", List.of("node-disabled")))
+                .isNotEmpty();
+        assertThat(Causes.of("firewall.exposure", List.of(direct, "open-to-internet=TCP 22 sshd 2222 false")))
+                .isEmpty();
+        assertThat(Causes.of("network.guest-separation", List.of("reachable=UNFILTERED vmbr0  22 sshd ")))
+                .isNotEmpty();
+        assertThat(Causes.of("network.guest-separation", List.of("reachable=NAT vmbr1 pve2 22 sshd rule")))
+                .isEmpty();
+        assertThat(Causes.of("firewall.enabled", List.of("input-policy=ACCEPT")))
+                .isEmpty();
+    }
+
+    @Test
+    void marginThatIsTooSmallWithAllMembersIsAnotherCause() {
+        String view = "view=pve1 true 2 3 2 false pve1,pve2";
+        assertThat(Causes.of("cluster.margin", List.of("min-margin=1", "no-view=pve3", view)))
+                .containsExactly("absent-member:pve3");
+        assertThat(Causes.of("cluster.margin", List.of("min-margin=2", "no-view=pve3", view)))
+                .isEmpty();
+        assertThat(Causes.of("cluster.votes", List.of("missing-member=pve3", "no-qdevice-vote=pve1/")))
+                .isEmpty();
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package holdfast.lifecycle;
-
-import org.jspecify.annotations.NullMarked;

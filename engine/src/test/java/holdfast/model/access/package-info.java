@@ -1,0 +1,4 @@
+@NullMarked
+package holdfast.model.access;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,199 @@
+package holdfast.model.policy;
+
+import holdfast.model.policy.PolicyKeys.Field;
+import holdfast.model.policy.PolicyKeys.Item;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Generates the policy reference page and the JSON Schema from the table of keys. */
+final class PolicyPages {
+
+    private PolicyPages() {}
+
+    /** Returns the JSON Schema of a policy file and of a {@code holdfast:} map, as maps and lists. */
+    static Map<String, Object> jsonSchema() {
+        Policy baseline = Policies.builtIn().base();
+        Map<String, Object> properties = new LinkedHashMap<>();
+        for (PolicyKeys.Key key : PolicyKeys.all()) {
+            Map<String, Object> schema = new LinkedHashMap<>();
+            schema.put("description", key.doc());
+            schema.putAll(schema(key.type()));
+            schema.put("default", key.get().apply(baseline));
+            if (key.section().isEmpty()) {
+                properties.put(key.name(), schema);
+            } else {
+                section(properties, key.section()).put(key.name(), schema);
+            }
+        }
+        Map<String, Object> root = new LinkedHashMap<>();
+        root.put("$schema", "https://json-schema.org/draft/2020-12/schema");
+        root.put("title", "holdfast policy");
+        root.put("description", "A policy file, or a holdfast: map in the inventory. Every key is optional.");
+        root.put("type", "object");
+        root.put("additionalProperties", false);
+        root.put("properties", properties);
+        return root;
+    }
+
+    @SuppressWarnings("unchecked")
+    private static Map<String, Object> section(Map<String, Object> properties, String name) {
+        Map<String, Object> section = (Map<String, Object>) properties.computeIfAbsent(name, n -> {
+            Map<String, Object> created = new LinkedHashMap<>();
+            created.put("type", List.of("object", "null"));
+            created.put("additionalProperties", false);
+            created.put("properties", new LinkedHashMap<String, Object>());
+            return created;
+        });
+        return (Map<String, Object>) section.getOrDefault("properties", Map.of());
+    }
+
+    private static Map<String, Object> schema(PolicyKeys.Type type) {
+        Map<String, Object> schema = new LinkedHashMap<>();
+        switch (type) {
+            case PolicyKeys.Type.Choice(List<String> words) -> {
+                List<Object> allowed = new ArrayList<>(words);
+                if (words.contains("yes")) {
+                    allowed.add(false);
+                    allowed.add(true);
+                }
+                schema.put("enum", allowed);
+            }
+            case PolicyKeys.Type.Flag() -> schema.put("enum", List.of(true, false, "yes", "no"));
+            case PolicyKeys.Type.IntegerRange(int min, int max) -> {
+                schema.put("type", "integer");
+                schema.put("minimum", min);
+                schema.put("maximum", max);
+            }
+            case PolicyKeys.Type.One(Item item) -> {
+                schema.put("type", "string");
+                schema.put("pattern", item.pattern);
+            }
+            case PolicyKeys.Type.CaFilePath() -> schema.put("type", "string");
+            case PolicyKeys.Type.Maps(String one, List<Field> fields) -> {
+                Map<String, Object> properties = new LinkedHashMap<>();
+                for (Field field : fields) {
+                    Map<String, Object> property = new LinkedHashMap<>();
+                    property.put("description", field.doc());
+                    property.putAll(schema(field.type()));
+                    properties.put(field.name(), property);
+                }
+                Map<String, Object> items = new LinkedHashMap<>();
+                items.put("type", "object");
+                items.put("additionalProperties", false);
+                items.put(
+                        "required",
+                        fields.stream().filter(Field::required).map(Field::name).toList());
+                items.put("properties", properties);
+                schema.put("type", "array");
+                schema.put("items", items);
+            }
+            case PolicyKeys.Type.ListOf(Item item) -> {
+                schema.put("type", "array");
+                schema.put("uniqueItems", true);
+                Map<String, Object> items = new LinkedHashMap<>();
+                items.put("type", "string");
+                items.put("pattern", item.pattern);
+                schema.put("items", items);
+            }
+            case PolicyKeys.Type.Variables() -> {
+                schema.put("type", "object");
+                schema.put("propertyNames", Map.of("pattern", "^" + PolicyVariables.NAME + "$"));
+                schema.put("additionalProperties", Map.of("not", Map.of("type", "object")));
+            }
+            case PolicyKeys.Type.Waivers() -> {
+                Map<String, Object> text = new LinkedHashMap<>();
+                text.put("type", "string");
+                text.put("minLength", 1);
+                Map<String, Object> nodes = new LinkedHashMap<>();
+                nodes.put("type", "array");
+                nodes.put("minItems", 1);
+                nodes.put("items", text);
+                Map<String, Object> date = new LinkedHashMap<>();
+                date.put("type", "string");
+                date.put("pattern", "^[0-9]{4}-[0-9]{2}-[0-9]{2}$");
+                Map<String, Object> properties = new LinkedHashMap<>();
+                for (String key : PolicyKeys.WAIVER_KEYS) {
+                    properties.put(key, key.equals("nodes") ? nodes : key.equals("expires") ? date : text);
+                }
+                Map<String, Object> waiver = new LinkedHashMap<>();
+                waiver.put("type", "object");
+                waiver.put("additionalProperties", false);
+                waiver.put("required", PolicyKeys.WAIVER_KEYS);
+                waiver.put("properties", properties);
+                schema.put("type", "array");
+                schema.put("items", waiver);
+            }
+        }
+        return schema;
+    }
+
+    private static void table(StringBuilder page, String path, PolicyKeys.Type.Maps maps) {
+        page.append("\nKeys of %s in `%s`:\n\n| Key | Values | Meaning |\n| --- | --- | --- |\n"
+                .formatted(maps.one(), path));
+        for (Field field : maps.fields()) {
+            page.append("| `%s`%s | %s | %s |\n"
+                    .formatted(
+                            field.name(),
+                            field.required() ? " (required)" : "",
+                            field.type().expected().replace("|", "\\|"),
+                            field.doc()));
+        }
+        for (Field field : maps.fields()) {
+            if (field.type() instanceof PolicyKeys.Type.Maps inner) {
+                table(page, path + "." + field.name(), inner);
+            }
+        }
+    }
+
+    /** Returns the reference page. */
+    static String markdown() {
+        Policy baseline = Policies.builtIn().base();
+        Policy enhanced = Policies.builtIn("enhanced").base();
+        StringBuilder page = new StringBuilder("""
+                # Policy keys
+
+                Generated from the code (`PolicyKeys`): do not edit.
+
+                The effective policy is merged from these layers. Later layers take precedence.
+
+                1. The built-in profile.
+                2. The files given with `--policy`, in order.
+                3. The `holdfast:` maps in the inventory, from the group `all` down to the host.
+
+                Maps are merged key by key, and lists are replaced. See `inventories/policy-example.yml` for an example and
+                `inventories/schema/policy.schema.json` for a JSON Schema that editors can use.
+
+                | Key | Values | `baseline` | `enhanced` | Meaning |
+                | --- | --- | --- | --- | --- |
+                """);
+        for (PolicyKeys.Key key : PolicyKeys.all()) {
+            page.append("| `%s` | %s | `%s` | `%s` | %s |\n"
+                    .formatted(
+                            key.path(),
+                            key.type().expected().replace("|", "\\|"),
+                            key.get().apply(baseline),
+                            key.get().apply(enhanced),
+                            key.doc()));
+        }
+        for (PolicyKeys.Key key : PolicyKeys.all()) {
+            if (key.type() instanceof PolicyKeys.Type.Maps maps) {
+                table(page, key.path(), maps);
+            }
+        }
+        page.append("""
+
+                A waiver requires all five keys:
+
+                | Key | Meaning |
+                | --- | --- |
+                | `check` | a check ID, or a glob such as `certificate.*` |
+                | `nodes` | one or more node names or globs; to waive a cluster finding, match the cluster name or all of its members |
+                | `reason` | why the failure is accepted |
+                | `owner` | the person or team responsible |
+                | `expires` | the last day on which the waiver is valid, such as `2026-12-31` |
+                """);
+        return page.toString();
+    }
+}

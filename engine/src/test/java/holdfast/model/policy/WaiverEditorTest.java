@@ -1,0 +1,43 @@
+package holdfast.model.policy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.LocalDate;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class WaiverEditorTest {
+
+    private static final Waiver WAIVER = new Waiver(
+            "time.skew", List.of("pve1", "1"), "ticket: #47 'a' \"b\" ü", "no", LocalDate.parse("2027-01-31"));
+    private static final String OLD = "{check: sshd.crypto, nodes: [a], reason: r, owner: o, expires: 2027-01-01}";
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "# only a comment",
+                "profile: enhanced # strict\n# waivers:\n#   - check: x\n",
+                "waivers: [] # none yet\nprofile: enhanced\n",
+                "waivers: # none yet\n",
+                "---\nwaivers:\n# old\n- " + OLD + "\ntime: {max_skew_ms: 9}",
+                "waivers:\n    # old\n    - check: a\n      nodes: [a]\n      reason: r\n      owner: o\n      expires: 2027-01-01\n"
+            })
+    void addsWaiverAndPreservesEveryOtherLine(String policy) {
+        String edited = WaiverEditor.add(policy, WAIVER).orElseThrow();
+        assertThat(WaiverEditor.waivers(edited))
+                .startsWith(WAIVER)
+                .hasSize(WaiverEditor.waivers(policy).size() + 1);
+        assertThat(edited.lines())
+                .containsAll(policy.replace(" [] #", " #").lines().toList());
+    }
+
+    @Test
+    void refusesLayoutsThatItCannotEdit() {
+        assertThat(WaiverEditor.add("waivers: [" + OLD + "]\n", WAIVER)).isEmpty();
+        assertThat(WaiverEditor.add("{\"profile\": \"enhanced\"}\n", WAIVER)).isEmpty();
+        assertThat(WaiverEditor.add("profile: enhanced\n...\n", WAIVER)).isEmpty();
+    }
+}

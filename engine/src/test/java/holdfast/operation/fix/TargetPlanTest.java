@@ -1,0 +1,52 @@
+package holdfast.operation.fix;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.inventory.Assignment;
+import holdfast.model.policy.Policies;
+import holdfast.remote.node.Target;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class TargetPlanTest {
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "4, 8", "5, 10", "6, 10", "100, 10"})
+    void guardedCommandsExtendTheTimerByAtMostTenMinutes(int guarded, int minutes) {
+        List<PlannedCommand> commands = new ArrayList<>(Collections.nCopies(guarded, command(true)));
+        commands.add(command(false));
+
+        assertThat(plan(commands).timerExtension()).isEqualTo(Duration.ofMinutes(minutes));
+    }
+
+    private static PlannedCommand command(boolean guarded) {
+        return new PlannedCommand("true", "do nothing", "true", List.of(), Duration.ofMinutes(2), guarded);
+    }
+
+    private static TargetPlan plan(List<PlannedCommand> commands) {
+        Target node = new Target("pve1", "pve1", OptionalInt.empty(), Optional.empty(), Optional.empty(), true, false);
+        return new TargetPlan(
+                "pve1",
+                Optional.empty(),
+                Optional.empty(),
+                new Assignment(node, Policies.builtIn().base()),
+                List.of(),
+                Peers.NONE,
+                true,
+                List.of(),
+                List.of(),
+                commands,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                false);
+    }
+}

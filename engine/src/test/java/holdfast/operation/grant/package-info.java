@@ -1,0 +1,4 @@
+@NullMarked
+package holdfast.operation.grant;
+
+import org.jspecify.annotations.NullMarked;

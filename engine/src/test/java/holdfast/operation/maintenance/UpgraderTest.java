@@ -1,0 +1,82 @@
+package holdfast.operation.maintenance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@NullUnmarked
+class UpgraderTest extends SimulatedRuns {
+
+    private static final List<PackageChange> REMOVAL = List.of(new PackageChange("chrony", "4.6", ""));
+
+    @Test
+    void locksOfAptAreAwaited() throws InterruptedException {
+        busyCluster();
+        SimulatedFleet.Node first = fleet.nodes.get("a1");
+        first.aptLockedUntil = Instant.EPOCH.plusSeconds(600);
+        first.afterFullScan = () -> first.aptLockedUntil = fleet.now().plusSeconds(1200);
+        assertThat(statuses(start(EVERYTHING))).containsOnly("DONE");
+        assertThat(fleet.startedAt.get("upgrade")).isAfter(Instant.EPOCH.plusSeconds(1800));
+    }
+
+    @Test
+    void summaryListsKeptBackPackagesAndNewFiles() throws InterruptedException {
+        fleet.keptBack = List.of("held");
+        assertThat(start(plain()).getFirst().remarks())
+                .containsEntry(Remark.KEPT_BACK, List.of("held"))
+                .containsEntry(Remark.NEW_FILES, List.of("/etc/example.conf.dpkg-dist"));
+        assertThat(fleet.lastJobs.get("upgrade").command()).contains("--no-remove");
+        assertThat(plan(plain()).getFirst())
+                .matches(plan ->
+                        !plan.hasWork() && plan.remarks().get(Remark.KEPT_BACK).contains("held"));
+    }
+
+    @Test
+    void halfUpgradedNodeStopsRunAndIsFirstInNextOne() throws InterruptedException {
+        SimulatedFleet.Node second = fleet.nodes.get("a2");
+        second.afterUpgrade = () -> second.unfinished.add("labtool");
+        List<NodeOutcome> outcomes = start(plain());
+        assertThat(statuses(outcomes)).containsExactly("DONE", "STOPPED UPGRADE", "NOT_STARTED");
+        assertThat(reasons(outcomes)).contains("the package labtool is not fully installed");
+        assertThat(resume(plain(), true).get(1).remarks().get(Remark.DIFFERENCES))
+                .containsExactly("the package labtool is not fully installed");
+
+        fleet.nodes.get("a1").upgraded = false;
+        assertThat(confirmed(plain()).nodes()).map(MaintainedNode::name).containsExactly("a2", "a1", "a3");
+    }
+
+    @Test
+    void removalNeedsPromptOrOption() throws InterruptedException {
+        fleet.updates = REMOVAL;
+        assertThat(plan(plain()).getFirst().unconfirmed().refusals())
+                .singleElement()
+                .asString()
+                .endsWith("--allow-removal chrony");
+        assertThat(plan(with(plain(), Checkpoint.Key.ALLOWED_REMOVALS, "chrony"))
+                        .getFirst()
+                        .unconfirmed()
+                        .refusals())
+                .isEmpty();
+        assertThat(statuses(start(plain()))).containsOnly("DONE");
+        assertThat(fleet.lastJobs.get("upgrade").command()).doesNotContain("--no-remove");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void removalPublishedAfterConfirmationNeedsOption(boolean beforeGate) throws InterruptedException {
+        MaintenanceState state = confirmed(plain());
+        fleet.updates = beforeGate ? REMOVAL : fleet.updates;
+        fleet.nodes.get("a1").afterFullScan = () -> fleet.updates = REMOVAL;
+        List<NodeOutcome> outcomes = run(state);
+        assertThat(statuses(outcomes)).startsWith(beforeGate ? "REFUSED GATE" : "STOPPED UPGRADE");
+        assertThat(reasons(outcomes)).contains("would remove chrony, and the confirmed plan did not show that");
+        assertThat(fleet.started).isEmpty();
+        assertThat(statuses(resume(with(plain(), Checkpoint.Key.ALLOWED_REMOVALS, "chrony"), false)))
+                .containsOnly("DONE");
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package holdfast.operation.token;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of the history on both databases. */
-@NullMarked
-package holdfast.store;
-
-import org.jspecify.annotations.NullMarked;

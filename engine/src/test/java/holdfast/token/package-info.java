@@ -1,4 +1,0 @@
-@NullMarked
-package holdfast.token;
-
-import org.jspecify.annotations.NullMarked;
