@@ -20,6 +20,7 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.Architectures;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.checks.Catalogue;
@@ -29,6 +30,7 @@ import holdfast.cli.console.Environment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 @AnalyzeClasses(packages = "holdfast", importOptions = ArchitectureTest.MainClassesOnly.class)
@@ -297,14 +299,6 @@ final class ArchitectureTest {
             .callMethod(Runtime.class, "halt", int.class);
 
     @ArchTest
-    static final ArchRule engine_does_not_depend_on_checks = noClasses()
-            .that()
-            .resideOutsideOfPackages("holdfast.checks..", "holdfast.cli..", "holdfast.lab..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("holdfast.checks..", "holdfast.cli..", "holdfast.lab..");
-
-    @ArchTest
     static final ArchRule checks_are_final_and_described = classes()
             .that(JAVA_CHECKS)
             .should()
@@ -326,18 +320,26 @@ final class ArchitectureTest {
     }
 
     @ArchTest
-    static void docs_list_every_package(JavaClasses all) throws IOException {
+    static void layers_depend_only_on_the_layers_below(JavaClasses all) throws IOException {
         String page = Files.readString(Path.of("../docs/architecture.md"));
-        String list = page.substring(page.indexOf("## Packages"), page.indexOf("## Scan"));
-        assertThat(list.lines()
-                        .filter(line -> line.startsWith("    "))
-                        .map(line -> line.strip().split(" ", 2)[0]))
-                .containsExactlyInAnyOrderElementsOf(all.stream()
-                        .map(JavaClass::getPackageName)
-                        .filter(name -> name.startsWith("holdfast."))
-                        .map(name -> name.substring("holdfast.".length()))
-                        .distinct()
-                        .toList());
+        // The table in the documentation is the rule.
+        List<String> layers = page.substring(page.indexOf("## Layers"), page.indexOf("## Scan"))
+                .lines()
+                .filter(line -> line.startsWith("| `"))
+                .map(line -> line.split("`", -1)[1])
+                .toList();
+        Architectures.LayeredArchitecture rule = Architectures.layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .ensureAllClassesAreContainedInArchitecture();
+        for (String layer : layers) {
+            rule = rule.layer(layer).definedBy("holdfast." + layer + "..");
+        }
+        rule = rule.whereLayer(layers.getFirst()).mayNotBeAccessedByAnyLayer();
+        for (int i = 1; i < layers.size(); i++) {
+            rule = rule.whereLayer(layers.get(i))
+                    .mayOnlyBeAccessedByLayers(layers.subList(0, i).toArray(String[]::new));
+        }
+        rule.check(all);
     }
 
     @ArchTest
