@@ -4,15 +4,19 @@ on:
   push:
     branches: [main]
   pull_request:
+  # The weekly run includes the exhaustive tests.
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
 permissions:
   contents: read
 concurrency:
-  group: verify-${{ github.ref }}
+  group: verify-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 jobs:
   verify:
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 150 || 45 }}
     container:
       image: debian:12
       # The tests create containers and network namespaces.
@@ -32,4 +36,6 @@ jobs:
           distribution: temurin
           java-version: "25"
       - name: Verify
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && ./verify
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && ./verify $ALL
+        env:
+          ALL: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--all' || '' }}
