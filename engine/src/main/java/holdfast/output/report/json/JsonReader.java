@@ -48,8 +48,6 @@ import tools.jackson.databind.node.StringNode;
  */
 public final class JsonReader {
 
-    /** A mapper with default settings. */
-
     /** Reads one value from the middle of a stream. */
     private static final ObjectReader VALUES =
             JsonMapper.shared().reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
