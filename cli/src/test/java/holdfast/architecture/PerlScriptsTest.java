@@ -88,7 +88,7 @@ final class PerlScriptsTest {
         // keys.pl continues effective.pl, so it is sent after it.
         String before = script.endsWith("sshd/keys.pl") ? read(script.resolveSibling("effective.pl")) : "";
         String rows = script.endsWith("rows.pl") || !read(script).contains("subject(") ? "" : read(ROWS);
-        String readers = script.getParent().endsWith("readers") ? "" : SourceReader.code(SourceReader.values());
+        String readers = name(script).contains("/readers/") ? "" : SourceReader.code(SourceReader.values());
         String text =
                 read(COMMON) + read(FILES) + readers + rows + before + "#line 1 \"" + script + "\"\n" + read(script);
         return Files.writeString(directory.resolve(assembledName(script)), text).toString();

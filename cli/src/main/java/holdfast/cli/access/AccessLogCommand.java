@@ -11,7 +11,9 @@ import holdfast.cli.options.Choice;
 import holdfast.cli.options.DurationConverter;
 import holdfast.model.access.AclPaths;
 import holdfast.model.access.ActivityFilter;
+import holdfast.model.access.ClusterAccess;
 import holdfast.model.access.Principal;
+import holdfast.remote.probe.Reading;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,9 +131,9 @@ public final class AccessLogCommand implements Callable<Integer> {
             gaps.addAll(coverage.gaps());
             notes.addAll(coverage.notes());
             if (by != null
-                    && cluster.access()
-                            .matches(access -> access.files().config().user(by).isEmpty()
-                                    && access.files().config().token(by).isEmpty())) {
+                    && cluster.access() instanceof Reading.Known<ClusterAccess>(var access)
+                    && access.files().config().user(by).isEmpty()
+                    && access.files().config().token(by).isEmpty()) {
                 notes.add("%s does not currently exist in %s".formatted(by, cluster.name()));
             }
         }

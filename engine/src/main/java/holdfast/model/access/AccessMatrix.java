@@ -147,7 +147,7 @@ public record AccessMatrix(List<Row> rows, boolean truncated) {
         SortedSet<Integer> guests = new TreeSet<>();
         SortedSet<String> storages = new TreeSet<>();
         files.guests().ifKnown(known -> known.forEach(guest -> guests.add(guest.id())));
-        files.storages().ifKnown(storages::addAll);
+        files.storages().ifKnown(known -> storages.addAll(known));
         List<String> paths = new ArrayList<>();
         guests.forEach(guest -> paths.add("/vms/" + guest));
         storages.forEach(storage -> paths.add("/storage/" + storage));

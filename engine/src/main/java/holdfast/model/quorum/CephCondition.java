@@ -36,7 +36,7 @@ public record CephCondition(String queriedOn, Reading<CephStatus> status, Collec
     private QuorumDecision noResponse(QuorumDecision decision, String why) {
         List<MemberLoad> known = loads.stream()
                 .<MemberLoad>mapMulti((load, sink) -> {
-                    load.ifKnown(sink::accept);
+                    load.ifKnown(sink);
                 })
                 .toList();
         List<String> stopped = monitors(known.stream().flatMap(load -> load.cephStopped().stream()));

@@ -254,7 +254,7 @@ public sealed interface Probe<T> {
         /** None where the facts are unknown or incomplete; the check reports that. */
         public List<LoginTest> tests(Source source) {
             try {
-                return facts.read(source).map(plan::apply).orElse(List.of());
+                return facts.read(source).map(plan).orElse(List.of());
             } catch (RuntimeException | StackOverflowError e) {
                 return List.of();
             }
@@ -284,7 +284,7 @@ public sealed interface Probe<T> {
         }
 
         public Optional<Map<String, String>> variables(Source source) {
-            return facts.read(source).toOptional().flatMap(plan::apply);
+            return facts.read(source).toOptional().flatMap(plan);
         }
     }
 
