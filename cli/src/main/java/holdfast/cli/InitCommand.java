@@ -44,6 +44,7 @@ import picocli.CommandLine.Parameters;
 /** Creates an inventory, a policy, settings and an approved baseline run, starting from one cluster member. */
 @Command(
         name = "init",
+        sortOptions = false,
         description = "Set up a fleet: discover a cluster, write an inventory and a policy, and record a baseline.",
         exitCodeList = {
             "0:inventory, policy and baseline created (regardless of findings)",

@@ -19,6 +19,7 @@ import picocli.CommandLine.Parameters;
 /** Lists the templates of the files written to nodes, or shows one. */
 @Command(
         name = "templates",
+        sortOptions = false,
         description = "List the templates that fixes use, with their variables, or show one template.",
         footer = {
             "",

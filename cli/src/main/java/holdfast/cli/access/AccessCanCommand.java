@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
 /** Checks whether a user or token has a privilege on a path, and explains why. */
 @Command(
         name = "can",
+        sortOptions = false,
         description = {
             "Check whether a user or token has a privilege on a path.",
             "Computes the permission from user.cfg as Proxmox VE does, and shows the relevant ACL entries."

@@ -30,6 +30,7 @@ import picocli.CommandLine.Option;
 /** Compares clusters with their access lists. */
 @Command(
         name = "diff",
+        sortOptions = false,
         description = {
             "Compare each cluster with the policy's access list.",
             "Shows extra, missing and changed users, groups, memberships, tokens, roles and ACL entries."

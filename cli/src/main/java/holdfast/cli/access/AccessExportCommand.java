@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
 /** Exports the current state as an access list. */
 @Command(
         name = "export",
+        sortOptions = false,
         description = {
             "Export the current users and permissions as a policy file.",
             "Includes the users, groups, tokens, roles and ACL entries of each cluster, but no secrets, passwords or second factors."

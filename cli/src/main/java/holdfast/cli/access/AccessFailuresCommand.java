@@ -34,6 +34,7 @@ import picocli.CommandLine.Option;
 /** Lists failed logins by source address and user. */
 @Command(
         name = "failures",
+        sortOptions = false,
         description = {
             "List failed logins by source address and user.",
             "Counts the SSH, web interface, API and API token failures in each node's journal."

@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
 /** Shows the logs of all members as one timeline. */
 @Command(
         name = "log",
+        sortOptions = false,
         description = {
             "Show which account changed what, when and from where.",
             "Merges the access logs and task indexes of all members and the cluster log, corrected for the members' clocks."

@@ -23,6 +23,7 @@ import picocli.CommandLine.Option;
 /** Shows the permission matrix. */
 @Command(
         name = "matrix",
+        sortOptions = false,
         description = {
             "Show which users and tokens have which roles on which paths.",
             "Lists each role with the ACL entry that grants it. Group permissions are shown for each member."

@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
 /** Verifies a configuration backup and summarizes its contents. */
 @Command(
         name = "check",
+        sortOptions = false,
         description = {
             "Verify that a configuration backup is readable and complete.",
             "The backup is read and verified locally. File contents are never shown."

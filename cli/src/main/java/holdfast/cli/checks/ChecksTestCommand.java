@@ -40,6 +40,7 @@ import picocli.CommandLine.Parameters;
 /** Validates check files, runs their test cases, and shows what they read on a node. */
 @Command(
         name = "test",
+        sortOptions = false,
         description = "Validate check files and run their test cases, and optionally run them on a node.",
         exitCodeList = {
             "0:the files are valid and everything passed",

@@ -46,7 +46,6 @@ public final class Commands {
     /** Applies what all commands have in common, also to the subcommands. */
     public static CommandLine configured(CommandLine line) {
         CommandSpec spec = line.getCommandSpec().mixinStandardHelpOptions(true).versionProvider(new Version());
-        spec.usageMessage().sortOptions(false);
         if (!spec.usageMessage().exitCodeList().isEmpty()) {
             spec.usageMessage().exitCodeListHeading("%nExit codes:%n");
         }

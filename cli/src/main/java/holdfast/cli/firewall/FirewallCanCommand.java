@@ -27,6 +27,7 @@ import picocli.CommandLine.Parameters;
 /** Shows whether an address can connect to a port, and which rule decides. */
 @Command(
         name = "can",
+        sortOptions = false,
         description = {
             "Check whether an address can connect to a port.",
             "Evaluates the rules loaded in each node's kernel, regardless of their origin, and shows the deciding rule."

@@ -48,6 +48,7 @@ import picocli.CommandLine.Spec;
 /** Fixes failed checks, with protection against lockout. */
 @Command(
         name = "fix",
+        sortOptions = false,
         description = "Fix failed checks: show the plan, confirm once, and verify each change with a new login.",
         exitCodeList = {
             "0:all nodes now comply with the policy",

@@ -43,6 +43,7 @@ import picocli.CommandLine.Spec;
 /** Undoes the changes of a run, with the same safeguards as a fix. */
 @Command(
         name = "undo",
+        sortOptions = false,
         description =
                 "Undo the changes of a run, with a rollback timer and verification. Anything modified since is left alone.",
         exitCodeList = {

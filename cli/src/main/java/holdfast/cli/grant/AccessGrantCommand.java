@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
 /** Gives a user a role for a limited time. */
 @Command(
         name = "grant",
+        sortOptions = false,
         description = {
             "Give a user a role for a limited time (changes the cluster).",
             "A timer on every member ends the grant, even if this machine is off or a member is lost."

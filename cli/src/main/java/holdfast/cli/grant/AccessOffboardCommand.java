@@ -29,6 +29,7 @@ import picocli.CommandLine.Spec;
 /** Removes a person's access from all clusters. */
 @Command(
         name = "offboard",
+        sortOptions = false,
         description = {
             "Remove a user's access from all selected clusters (changes them).",
             "Disables the user, revokes its tokens, and removes its group memberships and ACL entries. Expires the Linux account of a pam user.",

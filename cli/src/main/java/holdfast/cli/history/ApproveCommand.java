@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
 /** Marks the state that a run found as the desired state. */
 @Command(
         name = "approve",
+        sortOptions = false,
         description = "Approve a stored run as the baseline for later scans.",
         footer = {
             "",

@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
 /** Lists the runs so far with their trend, or shows one. */
 @Command(
         name = "history",
+        sortOptions = false,
         description = "List past runs, newest last, or show one run's findings, changes and undo command.",
         subcommands = {HistoryExportCommand.class, HistoryVerifyCommand.class, HistoryPruneCommand.class},
         footer = {

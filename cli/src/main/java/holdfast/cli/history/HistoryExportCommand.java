@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
 /** Exports the stored runs for other programs. */
 @Command(
         name = "export",
+        sortOptions = false,
         description = "Export the stored runs as JSON Lines, one run per line, oldest first.",
         footer = {
             "",

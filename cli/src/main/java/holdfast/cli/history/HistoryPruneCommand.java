@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
 /** Removes old runs from the history database. */
 @Command(
         name = "prune",
+        sortOptions = false,
         description = {
             "Remove old runs and their data from the history.",
             "Approved runs, the latest run of each series, and the journals needed for undo are always retained."

@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
 /** Verifies that the history has not been modified. */
 @Command(
         name = "verify",
+        sortOptions = false,
         description = "Verify the hash chains of the history and local journals, and list modified or missing records.",
         exitCodeList = {
             "0:intact",

@@ -45,6 +45,7 @@ import picocli.CommandLine.Parameters;
 /** Queries one member and writes an inventory of its cluster, with the host keys that could be verified. */
 @Command(
         name = "discover",
+        sortOptions = false,
         description = "Generate an inventory of a cluster from one of its members.",
         exitCodeList = {
             "0:all host keys verified",

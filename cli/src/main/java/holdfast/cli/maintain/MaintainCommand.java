@@ -64,6 +64,7 @@ import picocli.CommandLine.Spec;
 /** Drains, upgrades and reboots nodes, one member of a cluster at a time. */
 @Command(
         name = "maintain",
+        sortOptions = false,
         description = {
             "Upgrade and reboot nodes, one cluster member at a time.",
             "For each node, holdfast checks the cluster, moves the guests away, sets noout, does the work, waits until the cluster is complete again, and moves the guests back. The first failure stops that cluster. An upgrade cannot be undone."

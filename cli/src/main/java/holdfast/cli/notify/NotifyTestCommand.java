@@ -17,6 +17,7 @@ import picocli.CommandLine.Mixin;
 /** Sends a test notification to each channel. */
 @Command(
         name = "test",
+        sortOptions = false,
         description = "Send a test notification to each channel from --notify or the settings.",
         exitCodeList = {
             "0:all channels accepted the notification",

@@ -36,6 +36,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "quorum",
+        sortOptions = false,
         description = {
             "Check whether a cluster is safe for maintenance (read-only).",
             "GO means that the cluster is quorate, all members agree, and there are enough spare votes. With --without, the cluster must stay quorate without those members, and Ceph must report that their daemons can be stopped. The data comes directly from corosync, so a hung /etc/pve does not delay the result. A login times out after 5 seconds, or half of --timeout."

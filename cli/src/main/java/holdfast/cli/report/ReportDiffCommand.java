@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
 /** Shows the differences between two runs. */
 @Command(
         name = "diff",
+        sortOptions = false,
         description = "Compare two stored runs and show what is newly failing, changed, fixed, new or removed.",
         exitCodeList = {"0:success", "1:drift found (with --fail-on-drift)", "2:run not found"},
         footer = {

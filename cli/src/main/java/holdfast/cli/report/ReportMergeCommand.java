@@ -37,6 +37,7 @@ import picocli.CommandLine.Parameters;
 /** Merges the reports of a run's shards. */
 @Command(
         name = "merge",
+        sortOptions = false,
         description = "Merge the JSON reports of a sharded scan into one report.",
         exitCodeList = {
             "0:success",

@@ -35,6 +35,7 @@ import picocli.CommandLine.Parameters;
 /** Shows a stored run or converts it to another format. */
 @Command(
         name = "show",
+        sortOptions = false,
         aliases = "convert",
         description = "Show a stored run, or convert it to another format.",
         exitCodeList = {"0:success", "1:the report could not be written", "2:usage error, or run not found"},

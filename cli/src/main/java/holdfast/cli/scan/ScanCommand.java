@@ -58,6 +58,7 @@ import picocli.CommandLine.Spec;
 /** Checks the selected nodes without changing anything. */
 @Command(
         name = "scan",
+        sortOptions = false,
         description = "Check the selected nodes against the policy (read-only).",
         exitCodeList = {
             "0:passed",

@@ -44,6 +44,7 @@ import picocli.CommandLine.Parameters;
 /** Adds a waiver to the policy file. */
 @Command(
         name = "waive",
+        sortOptions = false,
         description = "Accept a failed check until a given date by adding a waiver to the policy file.",
         exitCodeList = {
             "0:the policy contains the waiver",

@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
 /** Writes the units, enables the timer, and verifies that it is active. */
 @Command(
         name = "install",
+        sortOptions = false,
         description = "Install a systemd timer that runs a scan.",
         exitCodeList = {
             "0:the timer is installed and active",

@@ -15,6 +15,7 @@ import picocli.CommandLine.Option;
 /** Prints the systemd units, crontab entry or Kubernetes manifest for a schedule. */
 @Command(
         name = "print",
+        sortOptions = false,
         description = "Print the systemd units, crontab entry or Kubernetes CronJob for a scheduled scan.",
         footer = {
             "",

@@ -18,6 +18,7 @@ import picocli.CommandLine.Parameters;
 /** Removes a schedule and lists what is retained. */
 @Command(
         name = "remove",
+        sortOptions = false,
         description = "Stop a timer and remove its units.",
         exitCodeList = {"0:the schedule was removed", "2:the schedule could not be removed"},
         footer = {

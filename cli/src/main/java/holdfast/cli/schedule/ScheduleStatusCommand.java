@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
 /** Shows whether the timers are active and the results of their last runs. */
 @Command(
         name = "status",
+        sortOptions = false,
         description = "Show the installed timers with their next run and last result.",
         exitCodeList = {
             "0:all timers are active and their last runs succeeded (with or without findings)",

@@ -37,6 +37,7 @@ import picocli.CommandLine.Parameters;
 /** Creates a token and verifies it before delivering its secret. */
 @Command(
         name = "create",
+        sortOptions = false,
         description = {
             "Create an API token with privilege separation and an expiry date.",
             "Assigns the roles, verifies with real API requests that the token authenticates and that a request beyond its permissions is denied, and delivers the secret once. If any step fails, the token is removed."

@@ -36,6 +36,7 @@ import picocli.CommandLine.Parameters;
 /** Diagnoses why a token does not work. */
 @Command(
         name = "diagnose",
+        sortOptions = false,
         description = {
             "Diagnose why a token does not work.",
             "Checks the API, services, token, authentication, authorization, path, privilege separation, clock and certificate, in that order. Shows the result, evidence and next action for each step. Changes nothing."

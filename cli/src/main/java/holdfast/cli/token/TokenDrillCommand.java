@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
 /** Runs a revocation drill. */
 @Command(
         name = "drill",
+        sortOptions = false,
         description = {
             "Run a revocation drill and measure how long it takes.",
             "Creates a temporary token that has no permissions and expires in ten minutes, verifies that every member accepts it, revokes it, and polls until every member rejects it."

@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
 /** Finds token secrets in local files. */
 @Command(
         name = "leaks",
+        sortOptions = false,
         description = {
             "Find token secrets in files, and show which of them still work.",
             "Searches a checkout or CI logs. The nodes compare digests of the candidates with their secrets. No secret is transferred or printed. Changes nothing."

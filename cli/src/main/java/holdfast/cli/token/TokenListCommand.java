@@ -19,6 +19,7 @@ import picocli.CommandLine.Mixin;
 /** Lists all API tokens with their details. */
 @Command(
         name = "list",
+        sortOptions = false,
         description = {
             "List all API tokens.",
             "Shows each token's owner, purpose, permissions, expiry date, secret age, last use and source addresses."

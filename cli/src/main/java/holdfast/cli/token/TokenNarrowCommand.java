@@ -26,6 +26,7 @@ import picocli.CommandLine.Parameters;
 /** Proposes the permissions that a token's calls need. */
 @Command(
         name = "narrow",
+        sortOptions = false,
         description = {
             "Propose narrower permissions for a token, from the calls that it made (read-only).",
             "The API's permission schema on a node determines what each call needs. Where it does not, the current privileges are kept."

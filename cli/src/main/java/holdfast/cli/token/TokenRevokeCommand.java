@@ -43,6 +43,7 @@ import picocli.CommandLine.Parameters;
 /** Revokes a token immediately, then watches for clients that still use it. */
 @Command(
         name = "revoke",
+        sortOptions = false,
         description = {
             "Revoke a token immediately by deleting its record and secret.",
             "Verifies on every member that the secret is denied, then watches the access log for rejected requests and shows their source addresses."

@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
 /** Rotates a token with an overlap. */
 @Command(
         name = "rotate",
+        sortOptions = false,
         description = {
             "Rotate a token without downtime (run this command twice).",
             "The first run creates a second token with the same permissions and delivers its secret once; both tokens then work. The second run revokes the old token if the access log shows that only the new one is in use, or if --finish is given."

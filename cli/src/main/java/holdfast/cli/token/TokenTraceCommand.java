@@ -17,6 +17,7 @@ import picocli.CommandLine.Parameters;
 /** Shows a token's recent activity. */
 @Command(
         name = "trace",
+        sortOptions = false,
         description = {
             "Show the recent activity of a token, or of a user and its tokens, on all nodes.",
             "Lists API requests and tasks, source addresses and denied requests, for incident response."

@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
 /** Verifies a secret with real API requests. */
 @Command(
         name = "verify",
+        sortOptions = false,
         description = {
             "Verify a token's secret.",
             "Makes two real API requests on every member: one that must succeed, and one that must be denied because the token lacks the privilege. Changes nothing."
