@@ -39,7 +39,7 @@ record CephRecovery(List<String> faults, Set<String> noout) {
     /** A destroyed OSD has no UUID after its state (Ceph, OSDMap.cc). */
     static final String OSD_COLUMNS = "awk '/^osd\\./ { print $1, $2, $3, ($NF ~ /exists/ ? $NF : $(NF - 1)) }'";
 
-    /** The JsonMapper.shared() form of the OSD map is too large for big clusters. */
+    /** The JSON form of the OSD map is too large for big clusters. */
     static final Probe<CephRecovery> PROBE = Probe.both(
             Probe.command(
                     "maintenance.ceph",
@@ -58,7 +58,7 @@ record CephRecovery(List<String> faults, Set<String> noout) {
         try {
             status = JsonMapper.shared().readTree(statusJson);
         } catch (JacksonException e) {
-            throw new IllegalArgumentException("ceph status is not valid JsonMapper.shared()", e);
+            throw new IllegalArgumentException("ceph status is not valid JSON", e);
         }
         List<String> faults = new ArrayList<>();
         String health = status.path("health").path("status").asString("no health status");

@@ -32,8 +32,7 @@ record NodeShell(Sessions sessions, ClusterReader clusters, String origin) {
     JsonNode list(String node, String path, String options) throws NodeException {
         JsonNode list = json(node, call(node, "list %s %s".formatted(Shell.quote(path), options)));
         if (!list.isArray()) {
-            throw new NodeException(
-                    Phase.PROBE, "on %s: the result of %s is not a JsonMapper.shared() array", node, path);
+            throw new NodeException(Phase.PROBE, "on %s: the result of %s is not a JSON array", node, path);
         }
         return list;
     }
@@ -42,8 +41,7 @@ record NodeShell(Sessions sessions, ClusterReader clusters, String origin) {
         try {
             return JsonMapper.shared().readTree(text);
         } catch (JacksonException e) {
-            throw new NodeException(
-                    e, Phase.PROBE, "on %s: the output of pvesh is not valid JsonMapper.shared()", node);
+            throw new NodeException(e, Phase.PROBE, "on %s: the output of pvesh is not valid JSON", node);
         }
     }
 
