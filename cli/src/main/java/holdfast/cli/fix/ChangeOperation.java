@@ -79,8 +79,8 @@ public final class ChangeOperation {
      * @param unreachable the nodes that could not be queried, so that a later run can be limited to failed nodes
      */
     public Result execute(Plan plan, JournaledRun.Scope scope, List<String> unreachable) throws InterruptedException {
-        run.begin(scope, confirmation.isDryRun());
         try {
+            run.begin(scope, confirmation.isDryRun());
             if (confirmation.isDryRun()) {
                 rollout.record(plan);
                 return new Result(plan, List.of(), false);

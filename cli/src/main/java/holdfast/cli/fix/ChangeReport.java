@@ -59,12 +59,12 @@ final class ChangeReport {
      * @param console prints the outcome, unless a report takes standard output
      */
     int finish(Run run, int code, Archive archive, List<RunOptions.ReportFile> files, Runnable console) {
-        journaled.end(code);
+        journaled.end(code).ifPresent(journaled.fleet().notices());
         archive.save(run, Optional.of(run.id()));
         Function<ReportFormat, ReportModel> report = format -> options.heading.on(
                 ReportData.of(registry, archive, run, Optional.empty(), format).withCheckOptions(typed.checkOptions()));
         options.printed().ifPresentOrElse(format -> RunOptions.print(screen, format, report.apply(format)), console);
-        if (!journaled.isInterrupted()) {
+        if (!journaled.release()) {
             RunOptions.write(files, report);
         }
         return journaled.exitCode(code, archive);

@@ -94,7 +94,7 @@ record AccessOperation(
                     : plan;
             int code = Math.max(verified, code(left, done, accept.isPresent()));
             view.remaining(left, accept);
-            run.end(code);
+            run.end(code).ifPresent(fleet.notices());
             run.store(
                     archive,
                     new RunOptions()

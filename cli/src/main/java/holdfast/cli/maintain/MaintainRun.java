@@ -45,19 +45,19 @@ final class MaintainRun implements Maintenance.Listener, Pacing {
     List<NodeOutcome> execute(JournaledRun.Scope scope, MaintenanceState state, Operations operations, int forks) {
         origin = state.origin();
         aborting = state.wasAborted();
-        run.begin(scope, /* isDryRun= */ false);
-        // Printed first, because a killed process prints nothing.
-        notices.progress()
-                .interrupt("if this run is interrupted: "
-                        + MaintainView.command(aborting ? "--abort" : "--resume", origin));
-        run.onInterrupt(
-                () -> {
-                    interrupted.countDown();
-                    return "waiting for the current query to end. Upgrades, migrations and reboots that have begun continue on the nodes";
-                },
-                Duration.ofSeconds(60),
-                "to continue: " + MaintainView.command("--resume", origin));
         try {
+            run.begin(scope, /* isDryRun= */ false);
+            // Printed first, because a killed process prints nothing.
+            notices.progress()
+                    .interrupt("if this run is interrupted: "
+                            + MaintainView.command(aborting ? "--abort" : "--resume", origin));
+            run.onInterrupt(
+                    () -> {
+                        interrupted.countDown();
+                        return "waiting for the current query to end. Upgrades, migrations and reboots that have begun continue on the nodes";
+                    },
+                    Duration.ofSeconds(60),
+                    "to continue: " + MaintainView.command("--resume", origin));
             return new Maintenance(state, operations, run::add, this, this, forks).run();
         } catch (JournalException e) {
             throw JournaledRun.unrecorded(e);
@@ -79,7 +79,7 @@ final class MaintainRun implements Maintenance.Listener, Pacing {
             notifier.completed(series, origin, outcomes);
         }
         code = notifier.hasFailed() ? Math.max(code, 3) : code;
-        run.end(code);
+        run.end(code).ifPresent(notices::error);
         return code;
     }
 

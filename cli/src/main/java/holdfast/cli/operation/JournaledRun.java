@@ -1,5 +1,6 @@
 package holdfast.cli.operation;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
@@ -82,31 +83,26 @@ public final class JournaledRun implements AutoCloseable {
     }
 
     /** Creates the journal. Nothing may be changed before this. */
-    public void begin(Scope scope, boolean isDryRun) {
-        try {
-            journal = fleet.environment().runs().create(id);
-            add(new Entry.Started(
-                    started,
-                    id,
-                    command,
-                    isDryRun,
-                    Operator.name(),
-                    Operator.machine(),
-                    Version.number(),
-                    fleet.spec().root().commandLine().getParseResult().originalArgs(),
-                    RunOptions.absolute(fleet.inventory().sources),
-                    fleet.limit(),
-                    scope.checks(),
-                    scope.nodes(),
-                    scope.undoes(),
-                    Optional.of(
-                            Stream.of(fleet.ssh().arguments(), fleet.inventory().arguments(), scope.options())
-                                    .flatMap(List::stream)
-                                    .toList()),
-                    Optional.of(scope.directory().toString())));
-        } catch (JournalException e) {
-            throw unrecorded(e);
-        }
+    public void begin(Scope scope, boolean isDryRun) throws JournalException {
+        journal = fleet.environment().runs().create(id);
+        add(new Entry.Started(
+                started,
+                id,
+                command,
+                isDryRun,
+                Operator.name(),
+                Operator.machine(),
+                Version.number(),
+                fleet.spec().root().commandLine().getParseResult().originalArgs(),
+                RunOptions.absolute(fleet.inventory().sources),
+                fleet.limit(),
+                scope.checks(),
+                scope.nodes(),
+                scope.undoes(),
+                Optional.of(Stream.of(fleet.ssh().arguments(), fleet.inventory().arguments(), scope.options())
+                        .flatMap(List::stream)
+                        .toList()),
+                Optional.of(scope.directory().toString())));
     }
 
     public void add(Entry entry) throws JournalException {
@@ -134,14 +130,21 @@ public final class JournaledRun implements AutoCloseable {
         return hook != null && hook.interrupted();
     }
 
-    /** Ends the journal. A failure does not hide the outcome, because the changes have been made. */
-    public void end(int code) {
-        try {
-            add(new Entry.Ended(fleet.environment().now(), code));
+    /** Stops delaying a termination, and returns whether the process is already shutting down. */
+    public boolean release() {
+        return hook != null && hook.ended();
+    }
+
+    /** Ends the journal, and returns the error if that failed. The changes have been made by then. */
+    @CheckReturnValue
+    public Optional<String> end(int code) {
+        try (Journal open = Objects.requireNonNull(journal, "the run has begun and not ended")) {
+            journal = null;
+            open.add(new Entry.Ended(fleet.environment().now(), code));
+            return Optional.empty();
         } catch (JournalException e) {
-            fleet.notices().error(e.why());
+            return Optional.of(e.why());
         }
-        closeJournal();
     }
 
     /** Returns this run with its results, as it ends now. */
@@ -159,24 +162,17 @@ public final class JournaledRun implements AutoCloseable {
         return isInterrupted() ? 130 : archive.broken() ? Math.max(code, 3) : code;
     }
 
-    private void closeJournal() {
-        Journal open = journal;
-        journal = null;
-        try {
-            if (open != null) {
-                open.close();
-            }
-        } catch (JournalException e) {
-            fleet.notices().error(e.why());
-        }
-    }
-
     /** Releases a pending shutdown, however the run ended. */
     @Override
     public void close() {
-        closeJournal();
-        if (hook != null) {
-            hook.close();
+        try {
+            if (journal != null) {
+                journal.close();
+            }
+        } catch (JournalException e) {
+            fleet.notices().error(e.why());
+        } finally {
+            release();
         }
     }
 }

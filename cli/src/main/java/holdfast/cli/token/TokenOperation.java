@@ -5,6 +5,7 @@ import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.cli.access.ImpactView;
 import holdfast.cli.console.Operator;
+import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
 import holdfast.cli.history.Archive;
 import holdfast.cli.operation.Confirmation;
@@ -14,6 +15,7 @@ import holdfast.inventory.Inventory;
 import holdfast.model.access.AccessImpact;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.access.UserConfig;
+import holdfast.operation.journal.JournalException;
 import holdfast.operation.token.TokenException;
 import holdfast.operation.token.TokenOperator;
 import java.time.Duration;
@@ -96,7 +98,10 @@ final class TokenOperation {
             } catch (TokenException e) {
                 code = context.failed(e);
             }
-            run.end(code);
+            run.end(code).ifPresent(why -> {
+                throw new UsageError(why);
+            });
+            run.release();
             try (Archive archive = fleet.openArchive()) {
                 run.store(
                         archive,
@@ -110,6 +115,8 @@ final class TokenOperation {
                                 ""));
             }
             return code;
+        } catch (JournalException e) {
+            throw new UsageError(e.why());
         }
     }
 }

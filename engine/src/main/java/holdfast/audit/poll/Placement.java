@@ -9,12 +9,14 @@ import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Which cluster each queried node belongs to. A machine with two inventory names counts once.
@@ -81,9 +83,10 @@ record Placement<N extends Placement.Queried>(
                 .forEach(node -> node.membership()
                         .ifKnown(own ->
                                 groups.add(new Clusters.Group<>(own.nodeName(), node.authority(), List.of(node)))));
-        List<String> order = queried.stream().map(Queried::name).toList();
-        groups.sort(Comparator.comparingInt(
-                group -> order.indexOf(group.members().getFirst().name())));
+        Map<String, Integer> positions = new HashMap<>();
+        queried.forEach(node -> positions.put(node.name(), positions.size()));
+        Comparator<N> inventoryOrder = Comparator.comparingInt(node -> positions.getOrDefault(node.name(), 0));
+        groups.sort(Comparator.comparing(group -> group.members().getFirst(), inventoryOrder));
         List<N> unanswered =
                 queried.stream().filter(node -> !node.membership().isKnown()).toList();
         UnreachableMembers unreachable = UnreachableMembers.of(
@@ -95,12 +98,13 @@ record Placement<N extends Placement.Queried>(
                         .toList());
         List<Cluster<N>> clusters = new ArrayList<>();
         for (Clusters.Group<N> group : groups) {
-            Set<String> responding = group.members().stream().map(Queried::name).collect(Collectors.toSet());
             int index = clusters.size();
             clusters.add(new Cluster<>(
                     group,
-                    queried.stream()
-                            .filter(node -> responding.contains(node.name()) || unreachable.isIn(index, node.name()))
+                    Stream.concat(
+                                    group.members().stream(),
+                                    unanswered.stream().filter(node -> unreachable.isIn(index, node.name())))
+                            .sorted(inventoryOrder)
                             .toList()));
         }
         return new Placement<>(

@@ -30,7 +30,9 @@ my %shadow = by_account(account_entries("/etc/shadow"));
 my %hashes;
 push @{$hashes{$shadow{$_}[2]}}, $_ for grep { ($shadow{$_}[2] // "") =~ /^[^!*]../ } sort keys %shadow;
 my $today = int(time / 86400);
-my ($first_uid, $last_uid) = (login_number("UID_MIN", 1000), login_number("UID_MAX", 60_000));
+# useradd also uses its default for a limit that is not a number.
+my $first_uid = eval { login_number("UID_MIN", 1000) } // 1000;
+my $last_uid = eval { login_number("UID_MAX", 60_000) } // 60_000;
 my @lines;
 for my $user (sort keys %rows) {
     my (undef, $password, $uid, undef, undef, undef, $shell) = split /:/, $rows{$user}, -1;
