@@ -99,8 +99,14 @@ record Fail2banState(
             return Optional.empty();
         }
         String unit = text(sections, "unit");
+        UnitProperties properties = UnitProperties.of(unit);
+        for (String name : List.of("LoadState", "ActiveState", "UnitFileState")) {
+            if (!properties.values().containsKey(name)) {
+                throw new IllegalArgumentException("systemd did not report the %s of fail2ban.service".formatted(name));
+            }
+        }
         return Optional.of(new Fail2banState(
-                UnitProperties.of(unit).unit("fail2ban.service", unit.contains("Linked=yes")),
+                properties.unit("fail2ban.service", unit.contains("Linked=yes")),
                 words(text(sections, "started"))
                         .findFirst()
                         .map(seconds -> Instant.ofEpochSecond(Long.parseLong(seconds))),

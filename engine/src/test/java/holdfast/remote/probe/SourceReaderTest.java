@@ -1,0 +1,65 @@
+package holdfast.remote.probe;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The cases in which the former readers of one source disagreed with each other or with the program. */
+final class SourceReaderTest {
+
+    @TempDir
+    private Path directory;
+
+    private String read(SourceReader reader, String name, String content, String script)
+            throws IOException, InterruptedException {
+        Path file = directory.resolve(name);
+        Files.createDirectories(directory.resolve("etc/systemd"));
+        Files.writeString(file, content);
+        Process perl = new ProcessBuilder("sh", "-c", Perl.command(SourceReader.code(reader) + script, file.toString()))
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(perl.getInputStream().readAllBytes(), UTF_8);
+        assertThat(perl.waitFor()).as(output).isZero();
+        return output;
+    }
+
+    @Test
+    void lastLineOfDatacenterCfgCountsEvenIfIndented() throws IOException, InterruptedException {
+        String text = """
+                migration: secure,network=10.1.0.0/24
+                http_proxy: http://user:planted@proxy
+                  migration: type=insecure,network=10.2.0.0/24\r
+                #replication: secure,network=10.3.0.0/24
+                """;
+
+        assertThat(read(SourceReader.DATACENTER, "datacenter.cfg", text, """
+                        my $text = needed($ARGV[0]);
+                        print datacenter_lines($text, qr/^migration/), datacenter_networks($text);
+                        """))
+                .isEqualTo("migration: type=insecure,network=10.2.0.0/24\n10.2.0.0/24");
+    }
+
+    @Test
+    void systemdSettingContinuesOnTheNextLine() throws IOException, InterruptedException {
+        String text = "[Upload]\nURL=\\\n# a comment\n  https://logs\n[Other]\nURL=wrong\n";
+
+        assertThat(read(SourceReader.SYSTEMD_SETTINGS, "etc/systemd/journal-upload.conf", text, """
+                        print map { "$_->[0]=$_->[5];" } grep { defined $_->[0] } systemd_settings($ARGV[0], "Upload");
+                        """))
+                .isEqualTo("URL=https://logs;");
+    }
+
+    @Test
+    void firstEntryOfAnAccountCounts() throws IOException, InterruptedException {
+        assertThat(read(SourceReader.ACCOUNT_FILES, "shadow", "# a comment\n\nbob::1::::::\nbob:!:2::::::\n", """
+                        my %shadow = by_account(account_entries($ARGV[0]));
+                        print join("|", keys %shadow, @{ $shadow{bob} }[0, 2, 3]);
+                        """))
+                .isEqualTo("bob|3||1");
+    }
+}
