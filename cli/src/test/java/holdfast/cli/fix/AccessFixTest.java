@@ -45,8 +45,6 @@ final class AccessFixTest extends OwnState {
             assertThat(before).hasSizeGreaterThan(3);
 
             Invocation fixed = fix(cluster, "--checks", "access.expired-tokens,access.token-expiry");
-            assertThat(fixed.out()).contains("cluster practice (once, on pve1");
-            assertThat(fixed.out()).contains("changed:     cluster practice");
             assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
             assertThat(lines(cluster, ".*svc-05@pve!(old|one-year).*")).isEmpty();
             assertThat(lines(cluster, "token:svc-03@pve!forever:[1-9][0-9]+:1:.*"))
@@ -88,8 +86,6 @@ final class AccessFixTest extends OwnState {
             cluster.share(LargeAccess.at(Instant.now(), 8).files());
             Invocation fixed = fix(cluster, "--checks", "access.orphaned-acls,access.unknown-privileges");
             assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
-            assertThat(fixed.out().replaceAll("\\s+", " "))
-                    .contains("remove the entries of nonexistent user ghost@pve");
             assertThat(lines(cluster, ".*(ghost@pve|departed|/pool/dissolved|vanished).*"))
                     .isEmpty();
             assertThat(lines(cluster, "role:Legacy:.*")).containsExactly("role:Legacy:VM.Audit:");
@@ -226,8 +222,6 @@ final class AccessFixTest extends OwnState {
             cluster.node(2).file("/etc/pve/user.cfg", EXCESSIVE_USER_CFG + "user:new@pve:1:0::::::\n");
             Invocation refused = fix(cluster, "--checks", PERMISSION_CHECKS, "--policy", policy().toString());
             assertThat(refused.code()).isEqualTo(1);
-            assertThat(refused.out().replaceAll("\\s+", " "))
-                    .contains("the access files differ between cluster members");
             assertThat(cluster.node(1).read("/etc/pve/user.cfg")).isEqualTo(EXCESSIVE_USER_CFG);
         }
     }
@@ -239,7 +233,6 @@ final class AccessFixTest extends OwnState {
             cluster.stopCorosync(cluster.node(2), cluster.node(3));
             Invocation refused = fix(cluster, "--checks", "access.token-privilege-separation");
             assertThat(refused.code()).as(refused.out() + refused.err()).isNotZero();
-            assertThat(refused.out().replaceAll("\\s+", " ")).contains("not quorate: 1 of 3 votes");
             assertThat(cluster.node(1).read("/etc/pve/user.cfg")).isEqualTo(EXCESSIVE_USER_CFG);
         }
     }

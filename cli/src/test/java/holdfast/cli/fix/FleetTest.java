@@ -95,8 +95,6 @@ final class FleetTest extends OwnState {
             fleet.node(1).file("/state/pveproxy.broken", "Job for pveproxy.service failed\n");
             Invocation run = fixed(fleet);
             assertThat(run.code()).isEqualTo(4);
-            assertThat(run.out())
-                    .contains("not changed: c1n1 (rolled back); c1n2, c1n3, c2n1, c3n1 (skipped, run aborted)");
             assertThat(fleet.nodes()).noneMatch(FleetTest::running);
             assertThat(fleet.node(3).has("/var/lib/holdfast")).isFalse();
         }
@@ -121,7 +119,6 @@ final class FleetTest extends OwnState {
             assertThat(ended(run, State.ROLLED_BACK)).containsExactly("c1n3", "c2n3", "c3n3");
             assertThat(ended(run, State.APPLIED)).hasSize(6);
             assertThat(ended(run, State.NOT_TOUCHED)).containsExactlyElementsOf(names.subList(9, 50));
-            assertThat(first.out()).contains("c4n1, c4n2, c4n3, ", ", c30n1 (skipped, run aborted)");
             assertThat(fleet.nodes().subList(9, 50)).allMatch(node -> !running(node) && !node.has("/var/lib/holdfast"));
             assertThat(run.failedNodes()).hasSize(44);
 

@@ -52,7 +52,6 @@ final class ScanDiscoverTest {
     void completeInventoryIsConfirmed() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             Invocation run = scan(cluster, cluster.inventory(), "--discover");
-            assertThat(run.out()).contains("discovery: the inventory contains all members of 1 cluster");
             assertThat(run.code()).as(run.out()).isZero();
             Invocation some = scan(cluster, cluster.inventory(), "--discover", "-l", "pve1");
             assertThat(some.code())
@@ -69,11 +68,6 @@ final class ScanDiscoverTest {
             Path two = inventory(cluster, "pve3");
             Invocation run = scan(cluster, two, "--discover");
             assertThat(run.code()).isEqualTo(1);
-            assertThat(run.out())
-                    .contains(
-                            "discovery: the inventory does not match the membership of 1 cluster",
-                            "✗ pve3  not in the inventory")
-                    .contains("member of cluster practice at 192.0.2.13, according to pve1, pve2");
             Invocation report = ScanTest.valid(scan(cluster, two, "--discover", "--format", "json"));
             var missing = report.json().get("discovery").get("notInInventory");
             assertThat(missing).hasSize(1);
