@@ -70,9 +70,12 @@ public final class TokenExpiry implements AccessCheck {
                                 PveumAdvice.expireIn(limit, access.files().knownTokenPolicy()))))
                 .toList();
         if (tokens.isEmpty()) {
-            return pass(
-                    "%s within %s",
-                    count(access.liveTokens().size(), "token expires", "tokens expire"), Plural.count(limit, "day"));
+            return access.liveTokens().isEmpty()
+                    ? pass("there are no unexpired API tokens")
+                    : pass(
+                            "%s within %s",
+                            count(access.liveTokens().size(), "token expires", "tokens expire"),
+                            Plural.count(limit, "day"));
         }
         return AdvisedRemedy.of(remedy(access, late, limit))
                 .on(failFor(

@@ -66,12 +66,14 @@ public final class TokenOwnership implements AccessCheck {
             }
         }
         if (tokens.isEmpty()) {
-            return pass(
-                    "%s",
-                    count(
-                            access.liveTokens().size(),
-                            "token has an owner and a purpose",
-                            "tokens have an owner and a purpose"));
+            return access.liveTokens().isEmpty()
+                    ? pass("there are no unexpired API tokens")
+                    : pass(
+                            "%s",
+                            count(
+                                    access.liveTokens().size(),
+                                    "token has an owner and a purpose",
+                                    "tokens have an owner and a purpose"));
         }
         return failFor("API tokens without a recorded owner or purpose", tokens)
                 .expected("an owner and a purpose for each token, in the access list or the token's comment");

@@ -89,11 +89,13 @@ public final class TokenRotation implements AccessCheck {
                     .expected("a creation or rotation date for each token, in the access list or the token's comment")
                     .severity(Severity.LOW);
         }
-        return pass(
-                "%s at most %s old%s",
-                count(access.liveTokens().size(), "token has a secret", "tokens have secrets"),
-                Plural.count(limit, "day"),
-                own);
+        return access.liveTokens().isEmpty()
+                ? pass("there are no unexpired API tokens")
+                : pass(
+                        "%s at most %s old%s",
+                        count(access.liveTokens().size(), "token has a secret", "tokens have secrets"),
+                        Plural.count(limit, "day"),
+                        own);
     }
 
     private static Violation old(UserConfig config, Token token, LocalDate since, LocalDate today) {
