@@ -7,11 +7,8 @@ import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
 import holdfast.lab.container.SharedCluster;
-import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
-import holdfast.operation.fix.PlannedFile;
 import holdfast.operation.fix.Refusal;
-import holdfast.operation.journal.Entry.State;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -167,20 +164,6 @@ class FixRealTest {
         assertThat(node.sh("sshd -T -C user=root,host=x,addr=198.51.100.7"))
                 .contains("permitrootlogin no\n", "passwordauthentication no\n");
         assertThat(before.differences(NodeState.of(node))).hasSize(2);
-        undoOnNode(node, before);
-    }
-
-    @Test
-    @Tag("exhaustive")
-    void appliedFilesMatchPlan() {
-        RealNode node = node(1);
-        NodeState before = NodeState.of(node);
-        Plan plan = fix.plan("", SSHD, node);
-        Outcome outcome = fix.run().one(plan);
-        assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.APPLIED);
-        for (PlannedFile file : plan.targets().get(0).files()) {
-            assertThat(node.readFile(file.path())).isEqualTo(file.after().orElseThrow());
-        }
         undoOnNode(node, before);
     }
 

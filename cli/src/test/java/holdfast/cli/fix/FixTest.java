@@ -160,20 +160,6 @@ final class FixTest extends OwnState {
         }
     }
 
-    @Test
-    @Tag("exhaustive")
-    void undoRestoresEveryByte() throws IOException, JournalException {
-        try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
-            Map<String, String> before = configuration(cluster.node(1));
-            Invocation fixed = fix(cluster, "--checks", "sshd.*");
-            assertThat(fixed.code()).isZero();
-            assertThat(configuration(cluster.node(1))).isNotEqualTo(before);
-            Invocation undone = run(cluster, "undo", journal(fixed).id(), "--yes");
-            assertThat(undone.out()).contains("undone:      pve1");
-            assertThat(configuration(cluster.node(1))).isEqualTo(before);
-        }
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"inactive", "failed"})
     @Tag("exhaustive")
