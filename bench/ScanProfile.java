@@ -19,17 +19,17 @@ public final class ScanProfile {
 
     /** A sample belongs to the first part that matches one of its frames. */
     private static final List<Part> PARTS = List.of(
-            new Part("history", "holdfast\\.store\\."),
-            new Part("parsing output", "holdfast\\.probe\\.Probe\\$\\w+\\.read"),
-            new Part("compressing output", "holdfast\\.(session\\.PackedOutputs|run\\.Spool)"),
-            new Part("evaluation and findings", "holdfast\\.run\\.Assessor"),
-            new Part("reporting", "holdfast\\.report\\."),
+            new Part("history", "holdfast\\.output\\.store\\."),
+            new Part("parsing output", "holdfast\\.remote\\.probe\\.Probe\\$\\w+\\.read"),
+            new Part("compressing output", "holdfast\\.(remote\\.session\\.PackedOutputs|audit\\.scan\\.Spool)"),
+            new Part("evaluation and findings", "holdfast\\.audit\\.scan\\.Assessor"),
+            new Part("reporting", "holdfast\\.output\\.report\\."),
             new Part("SSH: key exchange and signatures", "org\\.bouncycastle\\.|.*\\.kex\\."),
             new Part("SSH: cipher", "org\\.apache\\.sshd\\.common\\.(cipher|mac)\\."),
             new Part(
                     "SSH: sockets and protocol",
-                    "org\\.apache\\.sshd\\.|holdfast\\.node\\.|sun\\.nio\\.ch\\.(EPoll|Async)"),
-            new Part("script, framing and collection", "holdfast\\.(session|run)\\."),
+                    "org\\.apache\\.sshd\\.|holdfast\\.remote\\.node\\.|sun\\.nio\\.ch\\.(EPoll|Async)"),
+            new Part("script, framing and collection", "holdfast\\.(remote\\.session|audit\\.scan)\\."),
             new Part("options, inventory, policy", "holdfast\\.|picocli\\."),
             new Part("thread switches and other", ""));
 
