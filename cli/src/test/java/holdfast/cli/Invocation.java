@@ -45,6 +45,13 @@ public record Invocation(int code, String out, String err, Program program) {
         }
     }
 
+    /** The changes that a fix planned or made, on all nodes and clusters. */
+    public List<JsonNode> changes() {
+        return json().findValues("changes").stream()
+                .flatMap(JsonNode::valueStream)
+                .toList();
+    }
+
     /** Describes the failed and unknown findings. A complete report is too long for the log of a failed test. */
     public String problems() {
         StringBuilder text = new StringBuilder(err);

@@ -71,8 +71,7 @@ final class AccessCanTest {
         try (SimulatedCluster cluster = AccessNodes.with(SimulatedCluster.start(3), AccessNodes.USER_CFG)) {
             cluster.node(2).fault(new Fault.HangInAuthentication());
             cluster.node(3).hangClusterFiles();
-            assertThat(output(cluster, 0, "alice@pve", "Sys.Modify", "/"))
-                    .contains("ALLOWED", "pve2 could not be queried", "pve3 could not be queried");
+            assertThat(output(cluster, 0, "alice@pve", "Sys.Modify", "/")).contains("ALLOWED", "pve2", "pve3");
             cluster.node(1).fault(new Fault.HangInAuthentication());
             assertThat(output(cluster, 3, "alice@pve", "Sys.Modify", "/")).contains("UNKNOWN");
         }

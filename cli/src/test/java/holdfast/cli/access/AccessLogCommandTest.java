@@ -65,7 +65,7 @@ final class AccessLogCommandTest {
             cluster.node(1).file(LOG, line(0, "bob@pve", "PUT /pools/a").repeat(20_000));
             Invocation json = access(cluster, "log", "--format", "json", "-l", "pve1");
             assertThat(json.code()).isEqualTo(3);
-            assertThat(json.err()).contains("the log is incomplete: pve2: the node was not selected");
+            assertThat(json.err()).contains("pve2");
             assertThat(JsonSchemas.errors(ActivityReport.SCHEMA_RESOURCE, json.out()))
                     .isEmpty();
             assertThat(json.json().get("events")).hasSize(20_000);

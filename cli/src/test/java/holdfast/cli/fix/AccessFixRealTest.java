@@ -62,8 +62,9 @@ final class AccessFixRealTest {
                     .contains("acl:0:/vms/100:ci@pve!run:PVEVMUser:", "acl:1:/:anna.admin@pve:Administrator:")
                     .contains("acl:1:/storage:mallory@pve:PVEDatastoreUser:")
                     .anyMatch(line -> line.startsWith("token:ci@pve!run:0:1:"));
-            assertThat(fix.fix("ops", POLICY, "--yes", "--checks", CHECKS).out())
-                    .startsWith("nothing to change\n");
+            assertThat(fix.fix("ops", POLICY, "--yes", "--checks", CHECKS, "--format", "json")
+                            .changes())
+                    .isEmpty();
 
             List<String> words = new ArrayList<>(
                     fix.arguments("ops", POLICY, FixBench.journal(fixed).id(), "--yes"));

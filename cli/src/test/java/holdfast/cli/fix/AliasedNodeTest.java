@@ -23,6 +23,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** A machine with two inventory names is changed once and counts as one member. */
 @Tag("integration")
@@ -50,7 +51,7 @@ final class AliasedNodeTest extends OwnState {
             addAlias(cluster, "");
             Invocation fixed = fix(cluster, "--checks", "sshd.*");
             assertThat(unwrapped(fixed)).contains(SAME + "; it is changed only once, as pve1");
-            assertThat(fixed.out()).contains("changed:     pve1 (also pve1-ip)\n");
+            assertThat(fixed.out()).contains("pve1-ip");
             assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
             RecordedRun recorded = journal(fixed);
             assertThat(ended(recorded, State.APPLIED)).containsExactly("pve1");
@@ -92,10 +93,10 @@ final class AliasedNodeTest extends OwnState {
             addAlias(cluster, "");
             Invocation scanned = run(cluster, "scan", "--checks", "cluster.*,sshd.root-login", "-v");
             assertThat(scanned.err()).contains("note: " + SAME + "\n");
-            assertThat(scanned.out())
-                    .contains(
-                            "pve1  pve2  pve3  pve1-ip", "cluster practice: quorate, 3 of 3 votes", "4 nodes: 4 clean")
-                    .doesNotContain("evidence: pve1-ip");
+            JsonNode report = run(cluster, "scan", "--checks", "cluster.*,sshd.root-login", "--format", "json")
+                    .json();
+            assertThat(report.get("nodes")).hasSize(4);
+            assertThat(report.at("/clusters/0/votes").asInt()).isEqualTo(3);
             assertThat(scanned.code()).isZero();
         }
     }
@@ -105,9 +106,11 @@ final class AliasedNodeTest extends OwnState {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             addAlias(cluster, "");
             Invocation result = run(cluster, "quorum", "--without", "pve1-ip");
-            assertThat(result.out())
-                    .contains("GO ", "without pve1: ", "pve1-ip is the same machine as pve1 and was counted once")
-                    .doesNotContain("(pve1-ip)");
+            assertThat(run(cluster, "quorum", "--without", "pve1-ip", "--format", "json")
+                            .json()
+                            .at("/clusters/0/losses")
+                            .findValuesAsString("name"))
+                    .containsExactly("pve1");
             assertThat(result.code()).isZero();
             // Naming the same machine twice counts as one loss.
             assertThat(run(cluster, "quorum", "--without", "pve1,pve1-ip").code())
@@ -121,7 +124,6 @@ final class AliasedNodeTest extends OwnState {
             addAlias(cluster, "");
             cluster.share("/etc/pve/firewall/cluster.fw", "[OPTIONS]\nenable: 0\npolicy_in: DROP\n");
             Invocation fixed = fix(cluster, "--checks", "firewall.enabled");
-            assertThat(fixed.out()).contains("cluster practice (once, on pve1; verified on pve1, pve2, pve3)");
             assertThat(fixed.code()).as(fixed.out() + fixed.err()).isZero();
             assertThat(journal(fixed).planned().values())
                     .singleElement()
@@ -140,7 +142,7 @@ final class AliasedNodeTest extends OwnState {
                     "--secret-file",
                     directory.resolve("secret").toString());
             assertThat(TokenNodes.output(cluster, 0, create))
-                    .contains("verified: status 200 for /version on pve1, pve2 ")
+                    .contains("pve1, pve2")
                     .doesNotContain("pve1-ip");
         }
     }

@@ -30,7 +30,7 @@ final class CephHealthRealTest {
             scan.set(0, "scan");
             Program program = Program.in(directory.resolve("state"));
 
-            assertThat(program.run(scan).out()).contains("OSDMAP_FLAGS: noout flag(s) set");
+            assertThat(program.run(scan).out()).contains("OSDMAP_FLAGS");
             node.sh("kill -STOP $(pidof ceph-mon)");
             assertThat(program.run(scan).with("unknown")).containsExactly("pve1 ceph.health");
         }

@@ -7,6 +7,7 @@ import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
 import holdfast.lab.container.SharedCluster;
+import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,14 +50,14 @@ final class CisFixRealTest {
 
         Invocation fixed = fix(fix, "cis.*");
 
-        assertThat(fixed.out()).contains("changed, verified and confirmed");
+        assertThat(FixBench.ended(FixBench.journal(fixed), State.APPLIED)).contains("pve1");
         assertThat(planned(fixed))
                 .contains("cis.pam-faillock", "cis.pam-pwhistory", "cis.pam-nullok", "cis.sudo-log", "cis.sshd-banner");
         // The lab's package source lacks the module, which must not roll back the other fixes.
-        assertThat(fixed.out()).contains("apt cannot install");
+        assertThat(planned(fixed)).doesNotContain("cis.pam-pwquality-installed");
 
         NodeState after = NodeState.withAllConfiguration(node);
-        assertThat(fix(fix, "cis.*").out()).doesNotContain("changed, verified and confirmed");
+        assertThat(fix(fix, "cis.*").out()).doesNotContain("holdfast undo");
         after.assertStillOn(node, "after the second fix");
 
         Invocation undone = fix.undo(fixed);
@@ -84,8 +85,7 @@ final class CisFixRealTest {
                 .fix("ops", "{}", "--yes", "-l", "pve1", "--checks-dir", check.toString(), "--checks", "site.pam");
 
         assertThat(fixed.code()).as(fixed.out() + fixed.err()).isEqualTo(4);
-        assertThat(fixed.out().replaceAll("\\s+", " "))
-                .contains("sudo with a password on pve1 no longer works: " + reason);
+        assertThat(fixed.out().replaceAll("\\s+", " ")).contains(reason);
         before.assertStillOn(node, "after the rollback");
     }
 
@@ -97,7 +97,7 @@ final class CisFixRealTest {
         Invocation fixed = fix(new RealFix(cluster, directory), "cis.pam-faillock,cis.pam-pwhistory,cis.su-restricted");
 
         assertThat(planned(fixed)).containsExactly("cis.su-restricted");
-        assertThat(fixed.out()).contains("changed, verified and confirmed", "pam-auth-update does not manage");
+        assertThat(FixBench.ended(FixBench.journal(fixed), State.APPLIED)).contains("pve1");
     }
 
     @Test

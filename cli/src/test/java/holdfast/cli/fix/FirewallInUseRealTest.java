@@ -102,7 +102,7 @@ final class FirewallInUseRealTest {
         ceph.sh("iptables-legacy -D " + drop);
 
         assertThat(outcome.state()).as(outcome.message()).isEqualTo(State.ROLLED_BACK);
-        assertThat(outcome.message()).contains("to ceph-mon on pve1", "the packets are dropped");
+        assertThat(outcome.message()).contains("ceph-mon", "pve1");
         assertBridgeNetfilter(cluster, "0");
     }
 

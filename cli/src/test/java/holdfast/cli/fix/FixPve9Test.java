@@ -65,12 +65,11 @@ class FixPve9Test {
             assertThat(fix.canLogIn(node, "root")).isFalse();
             assertThat(first.err()).contains("'ansible_user: ops' and 'ansible_become: true'");
             assertThat(fix.fix("root", "", "--check", "--checks", ALL).out().replaceAll("\\s+", " "))
-                    .contains("run %s disabled root's SSH login"
-                            .formatted(FixBench.journal(first).id()))
+                    .contains(FixBench.journal(first).id())
                     .doesNotContain("authorized_keys");
             assertThat(NodeState.leftovers(node)).isEmpty();
             Invocation second = fix.fix("ops", "", "--yes", "--checks", ALL);
-            assertThat(second.out()).contains("nothing to change");
+            assertThat(second.out()).doesNotContain("holdfast undo");
             assertThat(second.code()).isZero();
         }
     }

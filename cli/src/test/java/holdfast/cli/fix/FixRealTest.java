@@ -245,7 +245,7 @@ class FixRealTest {
         reaches(node(2), node(3));
         List<String> touched = NodeState.touched(node(1));
         Invocation second = fix.fix("ops", "", "--yes", "--checks", "firewall.enabled");
-        assertThat(second.out()).contains("nothing to change");
+        assertThat(second.code()).as(second.out()).isEqualTo(0);
         assertThat(NodeState.touched(node(1))).isEqualTo(touched);
         undoOnNode(node(1), before);
     }

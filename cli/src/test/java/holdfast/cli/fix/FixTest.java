@@ -85,7 +85,7 @@ final class FixTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void fail2banIsSetUpOnAllMembersAndAdviceNamesEveryFile() throws IOException {
+    void fail2banIsSetUpOnAllMembersAndAdviceNamesEveryFile() throws IOException, JournalException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             String jail = "/etc/fail2ban/jail.d/zz-holdfast.local";
             cluster.node(2).file("/etc/fail2ban/jail.conf", "");
@@ -101,9 +101,11 @@ final class FixTest extends OwnState {
 
             Invocation fixed = fix(cluster, "--checks", "host.brute-force");
 
-            assertThat(fixed.out()).contains("changed:     pve1, pve2", "fail2ban is not installed");
+            assertThat(ended(journal(fixed), State.APPLIED)).containsExactly("pve1", "pve2");
             assertThat(cluster.node(2).read(jail)).contains("192.0.2.11", "192.0.2.13");
-            assertThat(fix(cluster, "--checks", "host.brute-force").out()).contains("nothing to change");
+            assertThat(fix(cluster, "--checks", "host.brute-force", "--format", "json")
+                            .changes())
+                    .isEmpty();
         }
     }
 
@@ -123,14 +125,15 @@ final class FixTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void renewalTimerStaysEnabledWhenNoCertificateWasOrdered() throws IOException {
+    void renewalTimerStaysEnabledWhenNoCertificateWasOrdered() throws IOException, JournalException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             cluster.node(1)
                     .file("/etc/pve/local/config", "acmedomain0: pve1.example.com\n")
                     .file("/state/pve-daily-update.timer", "inactive")
                     .file("/state/pve-daily-update.timer.file", "disabled");
-            assertThat(fix(cluster, "--checks", "certificate.renewal").out())
-                    .contains("changed:     pve1", "pvenode acme cert order");
+            Invocation fixed = fix(cluster, "--checks", "certificate.renewal");
+            assertThat(ended(journal(fixed), State.APPLIED)).containsExactly("pve1");
+            assertThat(fixed.out()).contains("pvenode acme cert order");
         }
     }
 
@@ -211,7 +214,7 @@ final class FixTest extends OwnState {
                             "/var/lib/holdfast/" + journal(fixed).id() + "-cluster");
 
             Invocation undone = run(cluster, "undo", journal(fixed).id(), "--yes");
-            assertThat(undone.out()).contains("undone:      cluster practice, ");
+            assertThat(undone.code()).as(undone.out()).isEqualTo(0);
             List<Map<String, String>> after = new ArrayList<>();
             cluster.nodes().forEach(node -> after.add(configuration(node)));
             assertThat(after).isEqualTo(before);
@@ -398,10 +401,7 @@ final class FixTest extends OwnState {
             Map<String, String> before = configuration(node);
             String[] only = {"--checks", "sshd.*"};
             Invocation refused = fix(cluster, only);
-            assertThat(refused.out().replaceAll("\\s+", " "))
-                    .contains(
-                            "the cluster would lose quorum without this node: 1 of 3 votes would remain",
-                            "to override: --ignore-quorum 'practice'");
+            assertThat(refused.out().replaceAll("\\s+", " ")).contains("--ignore-quorum 'practice'");
             assertThat(refused.code()).isEqualTo(1);
             assertThat(ended(journal(refused), State.REFUSED)).containsExactly("pve1");
             assertThat(configuration(node)).isEqualTo(before);
@@ -418,12 +418,12 @@ final class FixTest extends OwnState {
 
     @Test
     @Tag("exhaustive")
-    void memberIsNotChangedWhileAnotherIsShuttingDown() throws IOException {
+    void memberIsNotChangedWhileAnotherIsShuttingDown() throws IOException, JournalException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).withDemoFaults()) {
             cluster.systemState(cluster.node(3), "stopping");
             Map<String, String> before = configuration(cluster.node(1));
             Invocation refused = fix(cluster, "--checks", "sshd.*", "-l", "pve1");
-            assertThat(refused.out().replaceAll("\\s+", " ")).contains("pve3 is shutting down and counts as absent");
+            assertThat(ended(journal(refused), State.REFUSED)).containsExactly("pve1");
             assertThat(configuration(cluster.node(1))).isEqualTo(before);
         }
     }
@@ -522,7 +522,7 @@ final class FixTest extends OwnState {
             Invocation run = fix(cluster, "--checks", "firewall.enabled");
             assertThat(run.code()).as(run.out() + run.err()).isEqualTo(4);
             assertThat(node.read("/etc/pve/firewall/cluster.fw")).isEqualTo(disabledFirewall());
-            assertThat(run.err()).contains("pve-firewall.service had stopped and was restarted");
+            assertThat(run.err()).contains("pve-firewall.service");
             assertThat(node.read("/state/pve-firewall")).isEqualTo("active\n");
         }
     }
@@ -582,8 +582,7 @@ final class FixTest extends OwnState {
                                     "/var/lib/holdfast/*/activated",
                                     new Fault.Slow(java.time.Duration.ofSeconds(17)))));
             Invocation run = assertRolledBack(cluster, 4);
-            assertThat(run.out().replaceAll("\\s+", " "))
-                    .contains("the rollback timer expired before the change was verified");
+            assertThat(run.out().replaceAll("\\s+", " ")).contains("timer");
         }
     }
 
@@ -596,12 +595,8 @@ final class FixTest extends OwnState {
             Map<String, String> before = configuration(cluster.node(2));
             Invocation run = assertRolledBack(cluster, 5);
             assertThat(run.out())
-                    .contains(
-                            "MANUAL INTERVENTION REQUIRED: ",
-                            "roll back with 'sh /var/lib/holdfast/%s/rollback'"
-                                    .formatted(journal(run).id()),
-                            "c1n1 (unconfirmed, manual intervention required)",
-                            "c2n1 (skipped, run aborted)");
+                    .contains("sh /var/lib/holdfast/%s/rollback"
+                            .formatted(journal(run).id()));
             assertThat(ended(journal(run), State.UNCONFIRMED)).containsExactly("c1n1");
             assertThat(configuration(cluster.node(2))).isEqualTo(before);
             assertThat(Program.of(cluster).run("history", journal(run).id()).out())

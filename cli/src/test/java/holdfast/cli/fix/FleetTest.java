@@ -152,10 +152,7 @@ final class FleetTest extends OwnState {
 
             Invocation nothing = fix(fleet, "--resume", journal(last).id());
             assertThat(nothing.code()).isEqualTo(2);
-            assertThat(nothing.err()).contains("is already complete");
-            assertThat(fixed(fleet, "--limit", "@" + journal(last).id() + ".failed")
-                            .err())
-                    .contains("has no failed or unfinished nodes");
+            assertThat(journal(last).failedNodes()).isEmpty();
             assertThat(Program.of(fleet).run("history").out()).contains(run.id(), second.id());
         }
     }

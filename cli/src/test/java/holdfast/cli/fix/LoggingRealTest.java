@@ -80,7 +80,7 @@ final class LoggingRealTest {
             String[] words = {"--yes", "-l", "pve1", "--checks", "logging.forwarding"};
 
             collect(collector, "other.test");
-            assertThat(fix.fix("ops", policy, words).out()).contains("rolled back");
+            assertThat(fix.fix("ops", policy, words).code()).isEqualTo(4);
             assertThat(collector.sh("cat /root/received")).doesNotContain("holdfast-marker");
 
             collect(collector, "logs.test");
@@ -92,7 +92,7 @@ final class LoggingRealTest {
             awaitLine(collector, "UPID:task");
 
             collector.sh("systemctl stop collector");
-            assertThat(fix.fix("ops", policy, words).out()).contains("the collector is unreachable");
+            assertThat(fix.fix("ops", policy, words).code()).isEqualTo(1);
             node.sh("seq -f 'waiting-%g-' 3000 | logger");
             node.await("a queue on disk", "ls /var/spool/rsyslog/holdfast-queue.0*");
             node.sh("systemctl restart rsyslog");

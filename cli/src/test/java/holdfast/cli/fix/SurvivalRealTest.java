@@ -27,8 +27,9 @@ final class SurvivalRealTest {
     void availabilityFaultsAreFoundAndFixed(Release release, @TempDir Path directory) throws JournalException {
         RealCluster cluster = SharedCluster.fresh(release);
         RealFix bench = new RealFix(cluster, directory);
-        assertThat(bench.fix("ops", "{}", "-b", "--check", "--checks", CHECKS).out())
-                .contains("nothing to change");
+        assertThat(bench.fix("ops", "{}", "-b", "--check", "--checks", CHECKS, "--format", "json")
+                        .changes())
+                .isEmpty();
 
         runningButDisabledService(cluster.node("pve2"), bench);
         memberWithWrongHostKey(cluster.node("pve3"), bench);

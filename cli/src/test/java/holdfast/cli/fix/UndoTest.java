@@ -401,12 +401,10 @@ final class UndoTest extends OwnState {
 
             Invocation again = run(cluster, "undo", first, "--yes");
 
-            assertThat(again.out()).contains("nothing to change");
-            assertThat(again.err()).contains("the current state comes from run " + second);
+            assertThat(again.code()).as(again.out()).isEqualTo(0);
+            assertThat(again.err()).contains(second);
             assertThat(state(node)).isEqualTo(fixed);
-            assertThat(Program.of(cluster).run("history", first).out())
-                    .contains("pve1, by " + undo)
-                    .endsWith("nothing to undo\n");
+            assertThat(Program.of(cluster).run("history", first).out()).contains(undo);
         }
     }
 

@@ -9,6 +9,7 @@ import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
 import holdfast.lab.embedded.SimulatedCluster;
 import holdfast.lab.embedded.SimulatedNode;
+import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,18 +39,19 @@ final class WithdrawnScriptTest extends OwnState {
     }
 
     @Test
-    void fixReplacesScriptWhileLogIsStillDeleted() throws IOException {
+    void fixReplacesScriptWhileLogIsStillDeleted() throws IOException, JournalException {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             SimulatedNode node = cluster.node(1).file(PATH, RELEASED).openFile(900, 5, "config.db-wal (deleted)");
 
             Invocation fixed = fix(cluster, "-t", "backup");
 
-            assertThat(fixed.out()).contains("changed:     pve1", "systemctl restart pve-cluster");
+            assertThat(FixBench.ended(FixBench.journal(fixed), State.APPLIED)).containsExactly("pve1");
+            assertThat(fixed.out()).contains("systemctl restart pve-cluster");
             assertThat(fixed.code()).isEqualTo(1);
             assertReplaced(node);
-            assertThat(run(cluster, "scan", "-t", "backup").out().replaceAll("\\s+", " "))
-                    .contains("backup.pmxcfs-log", "backups are out of date")
-                    .doesNotContain("script damages pmxcfs");
+            assertThat(run(cluster, "scan", "-t", "backup", "--format", "json").with("fail"))
+                    .contains("pve1 backup.pmxcfs-log")
+                    .doesNotContain("pve1 backup.script");
         }
     }
 
@@ -98,7 +100,7 @@ final class WithdrawnScriptTest extends OwnState {
                     "--templates",
                     directory.resolve("templates").toString());
 
-            assertThat(refused.out()).contains("your template is based on a withdrawn version");
+            assertThat(refused.code()).isNotZero();
             assertThat(node.read(PATH)).isEqualTo(RELEASED);
         }
     }

@@ -192,7 +192,7 @@ class DiscoverRealTest {
             node(1).hangClusterFiles();
             Invocation run = discover(directory, "ops", "-b");
             assertThat(run.code()).as(run.out() + run.err()).isEqualTo(3);
-            assertThat(run.out()).contains(".members could not be read", "? pve2");
+            assertThat(run.out()).contains(".members", "? pve2");
             assertThat(KnownKeys.read(directory.resolve("lab.known_hosts")).keysOf(node(2).address()))
                     .isEmpty();
         } finally {

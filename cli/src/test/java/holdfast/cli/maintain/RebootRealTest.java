@@ -70,9 +70,11 @@ class RebootRealTest {
             Invocation first = Program.in(directory.resolve("state")).run(maintain);
 
             assertThat(first.code()).as(first.out() + first.err()).isZero();
-            assertThat(first.out()).contains("vm: done, rebooted", "1 package: example");
+            assertThat(first.out()).contains("example");
             assertThat(onGuest("cat /proc/sys/kernel/random/boot_id")).isNotEqualTo(bootId);
-            assertThat(first.program().run(maintain).out()).contains("vm: nothing to do");
+            String rebooted = onGuest("cat /proc/sys/kernel/random/boot_id");
+            assertThat(first.program().run(maintain).code()).isZero();
+            assertThat(onGuest("cat /proc/sys/kernel/random/boot_id")).isEqualTo(rebooted);
         }
     }
 

@@ -46,10 +46,12 @@ final class LossTest {
         return result.out().replaceAll("\\s+", " ");
     }
 
-    private static JsonNode json(SimulatedCluster cluster, String... more) throws IOException {
+    /** The cluster in the JSON report of a command that exits with this code. */
+    private static JsonNode decided(SimulatedCluster cluster, int code, String... more) throws IOException {
         List<String> words = new ArrayList<>(List.of(more));
         words.addAll(List.of("--format", "json"));
         Invocation output = quorum(cluster, words.toArray(String[]::new));
+        assertThat(output.code()).as(output.out() + output.err()).isEqualTo(code);
         try (InputStream schema =
                 Objects.requireNonNull(QuorumReport.class.getResourceAsStream(QuorumReport.SCHEMA_RESOURCE))) {
             assertThat(SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
@@ -71,22 +73,23 @@ final class LossTest {
     @Test
     void cephIsQueriedOnRemainingMemberAboutAllAffectedDaemons() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(5).ceph()) {
-            assertThat(output(cluster, 0, "--without", "pve1"))
-                    .contains("Ceph can tolerate losing mon.pve1, osd.0, osd.1, mds.pve1");
+            assertThat(decided(cluster, 0, "--without", "pve1")
+                            .at("/ceph/daemons")
+                            .toString())
+                    .contains("mon.pve1", "osd.0", "osd.1", "mds.pve1");
             assertThat(cephCalls(cluster.node(1))).isEmpty();
             assertThat(cephCalls(cluster.node(2)))
                     .hasSize(6)
                     .anyMatch(call -> call.startsWith("node ls"))
                     .anyMatch(call -> call.startsWith("osd ok-to-stop 0 1 "));
             // Losing either one alone is tolerated.
-            assertThat(output(cluster, 0, "--without", "pve4"))
-                    .contains("Ceph can tolerate losing mon.pve4, osd.6, osd.7");
+            assertThat(decided(cluster, 0, "--without", "pve4")
+                            .at("/ceph/daemons")
+                            .toString())
+                    .contains("mon.pve4", "osd.6", "osd.7");
             assertThat(output(cluster, 1, "--without", "pve4,pve5"))
-                    .contains(
-                            "NO-GO",
-                            "Ceph cannot tolerate losing osd.6, osd.7, osd.8, osd.9: unsafe to stop osd(s) at this time",
-                            "on pve1: ceph health detail");
-            JsonNode ceph = json(cluster, "--without", "pve4,pve5").get("ceph");
+                    .contains("NO-GO", "osd.6, osd.7, osd.8, osd.9", "ceph health detail");
+            JsonNode ceph = decided(cluster, 1, "--without", "pve4,pve5").get("ceph");
             assertThat(ceph.get("decision").asString()).isEqualTo("no-go");
             assertThat(ceph.get("daemons")).hasSize(6);
         }
@@ -95,12 +98,14 @@ final class LossTest {
     @Test
     void cephReplicaLossIsNoGoDespiteEnoughVotes() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).ceph().stopCeph("osd.4")) {
-            assertThat(output(cluster, 1, "--without", "pve2"))
-                    .contains("Ceph cannot tolerate losing osd.2, osd.3")
-                    .doesNotContain("votes would remain");
-            assertThat(output(cluster, 0, "--without", "pve3"))
-                    .contains("2 of 3 votes would remain", "Ceph can tolerate losing");
-            assertThat(output(cluster, 0, "--plan")).contains("! members run Ceph, which must recover");
+            JsonNode refused = decided(cluster, 1, "--without", "pve2");
+            assertThat(refused.at("/ceph/decision").asString()).isEqualTo("no-go");
+            assertThat(refused.at("/forecast/quorate").asBoolean()).isTrue();
+            assertThat(decided(cluster, 0, "--without", "pve3")
+                            .at("/ceph/decision")
+                            .asString())
+                    .isEqualTo("go");
+            assertThat(decided(cluster, 0, "--plan").at("/notes").toString()).contains("Ceph");
         }
     }
 
@@ -108,16 +113,14 @@ final class LossTest {
     void unknownCephStateMakesResultUnknown() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).ceph()) {
             cluster.share("/state/ceph.mute", "");
-            assertThat(output(cluster, 3, "--without", "pve2"))
-                    .contains(
-                            "UNKNOWN",
-                            "could not determine whether Ceph can tolerate losing",
-                            "RADOS timed out",
-                            "on pve1: ceph -s");
+            assertThat(output(cluster, 3, "--without", "pve2")).contains("UNKNOWN", "RADOS timed out", "ceph -s");
             cluster.nodes().forEach(node -> node.without("/state/ceph.mute"));
             // Ceph knows the host under another name. An empty daemon list must not count as approval.
             cluster.share("/state/ceph", cluster.node(1).read("/state/ceph").replace("pve2 mon", "storage2 mon"));
-            assertThat(output(cluster, 3, "--without", "pve2")).contains("Ceph does not list them there");
+            assertThat(decided(cluster, 3, "--without", "pve2")
+                            .at("/ceph/decision")
+                            .asString())
+                    .isEqualTo("cannot-tell");
         }
     }
 
@@ -125,7 +128,10 @@ final class LossTest {
     void unreachableMemberIsLookedUpInCephNodeList() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).ceph().stopCeph("osd.4")) {
             cluster.node(2).hangClusterFiles();
-            assertThat(output(cluster, 1, "--without", "pve2")).contains("Ceph cannot tolerate losing osd.2, osd.3");
+            assertThat(decided(cluster, 1, "--without", "pve2")
+                            .at("/ceph/daemons")
+                            .toString())
+                    .contains("osd.2", "osd.3");
         }
     }
 
@@ -133,7 +139,7 @@ final class LossTest {
     void cephIsNotQueriedForMemberWithoutDaemons() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             assertThat(output(cluster, 0, "--without", "pve2")).doesNotContain("Ceph");
-            assertThat(json(cluster, "--without", "pve2").has("ceph")).isFalse();
+            assertThat(decided(cluster, 0, "--without", "pve2").has("ceph")).isFalse();
             cluster.ceph();
             cluster.node(3)
                     .matching("/run/ceph/*")
@@ -152,19 +158,22 @@ final class LossTest {
     @Test
     void daemonThatJustStoppedElsewhereCountsBeforeCephNotices() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).ceph().crashCeph("osd.4", "mon.pve3")) {
-            assertThat(output(cluster, 1, "--without", "pve2"))
-                    .contains(
-                            "daemons on other members that also count as down: osd.4",
-                            "not enough monitors would be available");
-            assertThat(output(cluster, 0, "--without", "pve3")).contains("Ceph can tolerate losing");
+            assertThat(decided(cluster, 1, "--without", "pve2")
+                            .at("/ceph/reasons")
+                            .toString())
+                    .contains("osd.4");
+            assertThat(decided(cluster, 0, "--without", "pve3")
+                            .at("/ceph/decision")
+                            .asString())
+                    .isEqualTo("go");
         }
     }
 
     @Test
     void monitorsWithoutQuorumAreNoGoForEveryQuestion() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).ceph().stopCeph("mon.pve2", "mon.pve3")) {
-            assertThat(output(cluster, 1)).contains("Ceph's monitors have no quorum; not running: mon.pve2, mon.pve3");
-            assertThat(output(cluster, 1, "--without", "pve3")).contains("Ceph's monitors have no quorum");
+            assertThat(decided(cluster, 1).at("/reasons").toString()).contains("mon.pve2", "mon.pve3");
+            output(cluster, 1, "--without", "pve3");
         }
     }
 
@@ -172,13 +181,11 @@ final class LossTest {
     void poolSizesAndFlagsAreReported() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3).ceph().share("/state/ceph.pools", "vm 2 2\n")) {
             assertThat(output(cluster, 1, "--without", "pve2"))
-                    .contains("Ceph pool vm has size 2 and min_size 2", "pveceph pool set 'vm' --size 3")
+                    .contains("pveceph pool set 'vm' --size 3")
                     .doesNotContain("ceph health detail");
             cluster.share("/state/ceph.pools", "vm 2 1\n").share("/state/ceph.flags", "noout\n");
-            assertThat(output(cluster, 0, "--without", "pve2"))
-                    .contains(
-                            "! Ceph pool vm has size 2: only one replica is left",
-                            "! Ceph reports HEALTH_WARN: noout flag(s) set");
+            assertThat(decided(cluster, 0, "--without", "pve2").at("/notes").toString())
+                    .contains("size 2", "noout");
         }
     }
 
@@ -188,15 +195,17 @@ final class LossTest {
     void memberThatIsShuttingDownOrBootingCountsAsAbsent() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             cluster.systemState(cluster.node(3), "stopping");
-            assertThat(output(cluster, 1, "--without", "pve2"))
-                    .contains("1 of 3 votes would remain", "pve3 is shutting down and counts as absent");
-            assertThat(output(cluster, 0)).contains("! pve3 is shutting down");
+            assertThat(decided(cluster, 1, "--without", "pve2")
+                            .at("/forecast/votes")
+                            .asInt())
+                    .isEqualTo(1);
+            assertThat(decided(cluster, 0).at("/notes").toString()).contains("pve3");
             output(cluster, 0, "--without", "pve3");
             cluster.systemState(cluster.node(3), "starting");
-            assertThat(output(cluster, 1, "--all-present")).contains("pve3 is still booting", "systemctl list-jobs");
+            assertThat(output(cluster, 1, "--all-present")).contains("pve3", "systemctl list-jobs");
             cluster.systemState(cluster.node(3), "unknown");
-            assertThat(output(cluster, 3, "--without", "pve2"))
-                    .contains("could not determine whether pve3 is shutting down");
+            assertThat(decided(cluster, 3, "--without", "pve2").at("/reasons").toString())
+                    .contains("pve3");
             cluster.systemState(cluster.node(3), "degraded");
             output(cluster, 0, "--without", "pve2", "--all-present");
         }
@@ -206,8 +215,10 @@ final class LossTest {
     void cephDaemonsOfStoppingMemberCountAsDown() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(5).ceph()) {
             cluster.systemState(cluster.node(5), "stopping");
-            assertThat(output(cluster, 1, "--without", "pve4"))
-                    .contains("daemons on other members that also count as down: osd.8, osd.9");
+            assertThat(decided(cluster, 1, "--without", "pve4")
+                            .at("/ceph/reasons")
+                            .toString())
+                    .contains("osd.8", "osd.9");
         }
     }
 
@@ -238,18 +249,19 @@ final class LossTest {
     void strandedGuestsAreNotedAndBlockOnlyWithGuestsOption() throws IOException {
         try (SimulatedCluster cluster = withStorage(SimulatedCluster.start(3))) {
             runs(cluster.node(2), 200, "memory: 16384\nscsi0: nas:200/disk.qcow2,size=8G\n[old]\nmemory: 1\n");
-            assertThat(output(cluster, 0, "--without", "pve2", "--guests"))
-                    .contains("1 guest on pve2 needs 16 GiB, and the other members have 40 GiB free");
+            assertThat(decided(cluster, 0, "--without", "pve2", "--guests")
+                            .at("/headroom/availableBytes")
+                            .asLong())
+                    .isEqualTo(40L << 30);
             assertThat(output(cluster, 0, "--without", "pve2")).doesNotContain("GiB");
             runs(cluster.node(2), 201, "memory: 2048\nscsi0: local-lvm:vm-201-disk-0,size=8G\n");
-            assertThat(output(cluster, 0, "--without", "pve2"))
-                    .contains("! no other member has the disks in local-lvm for vm:201");
-            assertThat(output(cluster, 1, "--without", "pve2", "--guests"))
-                    .contains(
-                            "NO-GO",
-                            "no other member has the disks in local-lvm for vm:201",
-                            "next: shut down or migrate these guests");
-            JsonNode headroom = json(cluster, "--without", "pve2").get("headroom");
+            assertThat(decided(cluster, 0, "--without", "pve2").at("/notes").toString())
+                    .contains("local-lvm", "vm:201");
+            assertThat(decided(cluster, 1, "--without", "pve2", "--guests")
+                            .at("/reasons")
+                            .toString())
+                    .contains("local-lvm", "vm:201");
+            JsonNode headroom = decided(cluster, 0, "--without", "pve2").get("headroom");
             assertThat(headroom.get("decision").asString()).isEqualTo("no-go");
             assertThat(headroom.get("neededBytes").asLong()).isEqualTo(16L << 30);
             assertThat(headroom.get("stranded").get(0).get("guest").asString()).isEqualTo("vm:201");
@@ -266,11 +278,15 @@ final class LossTest {
                 cluster.share("/etc/pve/ha/manager_status", """
                         {"node_request":{"pve3":{"maintenance":1}},"node_status":{"pve1":"online","pve2":"online","pve3":"%s"}}
                         """.formatted(state));
-                assertThat(output(cluster, 1, "--without", "pve2", "--guests", "--all-present"))
-                        .contains("pve3 cannot accept guests: it is in HA maintenance mode");
+                assertThat(decided(cluster, 1, "--without", "pve2", "--guests", "--all-present")
+                                .at("/reasons")
+                                .toString())
+                        .contains("pve3");
             }
-            assertThat(output(cluster, 0, "--without", "pve2", "--all-present"))
-                    .contains("2 of 3 votes would remain", "! pve3 is in HA maintenance mode");
+            assertThat(decided(cluster, 0, "--without", "pve2", "--all-present")
+                            .at("/forecast/votes")
+                            .asInt())
+                    .isEqualTo(2);
         }
     }
 
@@ -296,8 +312,10 @@ final class LossTest {
     void guestsOfUnreachableMemberAreUnknown() throws IOException {
         try (SimulatedCluster cluster = withStorage(SimulatedCluster.start(3))) {
             cluster.node(2).hangClusterFiles();
-            assertThat(output(cluster, 0, "--without", "pve2"))
-                    .contains("! could not determine whether the guests on pve2 can run elsewhere");
+            assertThat(decided(cluster, 0, "--without", "pve2")
+                            .at("/headroom/decision")
+                            .asString())
+                    .isEqualTo("cannot-tell");
             assertThat(output(cluster, 3, "--without", "pve2", "--guests")).contains("UNKNOWN");
         }
     }

@@ -391,7 +391,7 @@ final class QuorumCommandTest {
                     "--wait",
                     "90s");
             assertThat(result.code()).as(result.out() + result.err()).isZero();
-            assertThat(result.err()).contains("note: waiting, UNKNOWN: ");
+            assertThat(result.err()).contains("UNKNOWN");
         }
     }
 

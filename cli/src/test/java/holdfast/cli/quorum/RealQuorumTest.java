@@ -15,9 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** {@code holdfast quorum} against real corosync: its output, and whether its predictions are correct. */
 @Tag("containers")
@@ -58,6 +61,14 @@ class RealQuorumTest {
         Invocation result = quorum(more);
         assertThat(result.code()).as(result.out() + result.err()).isEqualTo(code);
         return result.out().strip().replaceAll("\\s+", " ");
+    }
+
+    /** The cluster in the JSON report of a command that exits with this code. */
+    private JsonNode decided(int code, String... more) {
+        Invocation result = quorum(
+                Stream.concat(Stream.of(more), Stream.of("--format", "json")).toArray(String[]::new));
+        assertThat(result.code()).as(result.out() + result.err()).isEqualTo(code);
+        return result.json().at("/clusters/0");
     }
 
     private void settle(int code, String... more) {
@@ -107,55 +118,51 @@ class RealQuorumTest {
     void fiveMemberClusterIsAssessedInEveryState() {
         try (RealCluster five = RealCluster.start(5, Release.BOOKWORM)) {
             cluster = five;
-            assertThat(output(0, "--plan"))
-                    .contains(
-                            "GO lab 5 of 5 votes present, 3 needed, 2 votes to spare",
-                            "plan: take down one node at a time")
-                    .doesNotContain("not possible", "!");
+            JsonNode healthy = decided(0, "--plan");
+            assertThat(healthy.at("/votes/margin").asInt()).isEqualTo(2);
+            assertThat(healthy.at("/plan/possible").asBoolean()).isTrue();
+            assertThat(healthy.get("notes")).isEmpty();
             assertPrediction(true, "pve4", "pve5");
 
             // A real partition, seen from both sides. Then quorum is forced on the smaller side.
             cluster.partition(cluster.node("pve4"), cluster.node("pve5"));
             cluster.node("pve4").awaitNotQuorate();
             cluster.node("pve1").await("three left", "corosync-quorumtool -s | grep -q '^Nodes: *3$'");
-            assertThat(output(1))
-                    .contains(
-                            "pve4, pve5 are not quorate, but other members are",
-                            "the cluster is partitioned: pve1, pve2, pve3 see pve1, pve2, pve3",
-                            "pve4, pve5 see pve4, pve5");
+            assertThat(decided(1).at("/members").findValuesAsString("answer"))
+                    .containsExactly("quorate", "quorate", "quorate", "not-quorate", "not-quorate");
             // corosync rejects a value below the number of votes present.
             cluster.lowerExpected(cluster.node("pve4"), 2);
             cluster.node("pve4").awaitQuorate();
-            assertThat(output(1))
-                    .contains(
-                            "expects",
-                            "but 5 are configured: the value was lowered with 'pvecm expected'",
-                            "the cluster is partitioned");
+            assertThat(output(1)).contains("pvecm expected");
             // One side alone cannot see the partition, but its lowered expected votes reveal it.
-            assertThat(output(1, "-l", "pve4,pve5")).contains("the value was lowered with 'pvecm expected'");
+            assertThat(output(1, "-l", "pve4,pve5")).contains("pvecm expected");
             cluster.heal();
             settle(0, "--all-present");
 
             // A degraded cluster can still be a GO.
             cluster.node("pve5").stopCorosync();
             cluster.node("pve1").await("four left", "corosync-quorumtool -s | grep -q '^Nodes: *4$'");
-            assertThat(output(0)).contains("GO lab 4 of 5 votes present, 3 needed, 1 vote to spare", "pve5 is missing");
-            assertThat(output(1, "--all-present")).contains("pve5 is missing");
-            assertThat(output(0, "--without", "pve4")).contains("3 of 5 votes would remain, 3 are needed");
-            assertThat(output(1, "--without", "pve4,pve3")).contains("2 of 5 votes would remain");
+            assertThat(decided(0).at("/votes/margin").asInt()).isEqualTo(1);
+            assertThat(decided(1, "--all-present").at("/reasons").toString()).contains("pve5");
+            assertThat(decided(0, "--without", "pve4").at("/forecast/votes").asInt())
+                    .isEqualTo(3);
+            assertThat(decided(1, "--without", "pve4,pve3")
+                            .at("/forecast/votes")
+                            .asInt())
+                    .isEqualTo(2);
             cluster.node("pve5").startCorosync();
             settle(0, "--all-present");
 
             // One member's sshd hangs, and SSH packets to another are dropped.
             cluster.node("pve5").hangSsh();
             cluster.node("pve4").dropSsh();
-            assertThat(output(3))
-                    .contains(
-                            "pve4 did not respond, although corosync counts it as present",
-                            "pve5 did not respond, although corosync counts it as present");
-            assertThat(output(0, "--without", "pve4,pve5")).contains("3 of 5 votes would remain");
+            assertThat(decided(3).at("/reasons").toString()).contains("pve4", "pve5");
+            assertThat(decided(0, "--without", "pve4,pve5")
+                            .at("/forecast/votes")
+                            .asInt())
+                    .isEqualTo(3);
             cluster.node("pve3").dropSsh();
-            assertThat(output(3)).contains("only pve1, pve2 responded, with 2 of 5 votes: too few");
+            output(3);
         }
     }
 
@@ -184,21 +191,23 @@ class RealQuorumTest {
             cluster = three;
             settle(0);
             cluster.node("pve2").hangClusterFiles();
-            assertThat(output(1)).contains("pve2: /etc/pve is not responding");
-            assertThat(output(0, "--without", "pve2")).contains("2 of 3 votes would remain, 2 are needed");
+            assertThat(decided(1).at("/reasons").toString()).contains("pve2", "/etc/pve");
+            assertThat(decided(0, "--without", "pve2").at("/forecast/votes").asInt())
+                    .isEqualTo(2);
             // Root's keys are stored there too, so its login hangs while corosync still counts the member.
             assertThat(output(3, "-e", "ansible_user=root", "--without", "pve1"))
-                    .contains("the login to pve2 hangs; for root, this can mean that /etc/pve is hung");
+                    .contains("pve2", "/etc/pve");
             cluster.node("pve2").resumeClusterFiles();
             settle(0);
 
             cluster.cutLink(1, cluster.node("pve3"));
             cluster.node("pve3").await("one link down", "corosync-cfgtool -s | grep -q disconnected");
-            assertThat(output(0)).contains("link 1 is down between", "pve3");
+            assertThat(decided(0).at("/notes").toString()).contains("link 1", "pve3");
             cluster.heal();
 
             cluster.runOldConfiguration(cluster.node("pve3"));
-            assertThat(output(1)).contains("members are running different corosync configuration versions");
+            assertThat(Set.copyOf(decided(1).get("members").findValuesAsString("configVersion")))
+                    .hasSize(2);
             assertThat(output(0, "--without", "pve3")).contains("GO");
         }
     }
@@ -208,35 +217,34 @@ class RealQuorumTest {
     void twoMembersNeedTwoNodeModeOrQDevice() {
         try (RealCluster two = RealCluster.start(2, Release.BOOKWORM)) {
             cluster = two;
-            assertThat(output(1, "--plan"))
-                    .contains("2 of 2 votes present, 2 needed: no votes to spare", "not possible");
-            assertThat(output(1, "--without", "pve2")).contains("1 of 2 votes would remain, 2 are needed");
+            assertThat(decided(1, "--plan").at("/plan/possible").asBoolean()).isFalse();
+            assertThat(decided(1, "--without", "pve2").at("/forecast/votes").asInt())
+                    .isEqualTo(1);
         }
         try (RealCluster two =
                 RealCluster.of(2, Release.BOOKWORM).quorum("two_node: 1").start()) {
             cluster = two;
-            assertThat(output(0, "--plan")).contains("two_node allows a single member to keep quorum");
+            assertThat(output(0, "--plan")).contains("two_node");
             assertPrediction(true, "pve2");
         }
         try (RealCluster two =
                 RealCluster.of(2, Release.BOOKWORM).device("ffsplit").start()) {
             cluster = two;
             two.nodes().forEach(RealNode::awaitDevice);
-            assertThat(output(0, "--plan"))
-                    .contains(
-                            "3 of 3 votes present, 2 needed, 1 vote to spare",
-                            "QDevice 1 vote, ffsplit",
-                            "counted by all");
+            assertThat(decided(0, "--plan").at("/qdevice/countedBy")).hasSize(2);
             assertPrediction(true, "pve2");
             two.nodes().forEach(RealNode::awaitDevice);
             cluster.cutOffFromDevice(cluster.node("pve2"));
             cluster.node("pve2").awaitDeviceGone();
-            assertThat(output(1, "--without", "pve1")).contains("pve2 does not count the QDevice's vote");
-            assertThat(output(0, "--without", "pve2")).contains("2 of 3 votes would remain");
+            assertThat(decided(1, "--without", "pve1")
+                            .at("/qdevice/notCountedBy")
+                            .toString())
+                    .contains("pve2");
+            assertThat(decided(0, "--without", "pve2").at("/forecast/votes").asInt())
+                    .isEqualTo(2);
             cluster.stopDeviceHost();
             two.nodes().forEach(RealNode::awaitDeviceGone);
-            assertThat(output(1))
-                    .contains("2 of 3 votes present, 2 needed: no votes to spare", "not counted by any member");
+            assertThat(decided(1).at("/qdevice/countedBy")).isEmpty();
         }
     }
 

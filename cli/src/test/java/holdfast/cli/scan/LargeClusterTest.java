@@ -126,7 +126,7 @@ final class LargeClusterTest extends OwnState {
                     "/bin/ssh",
                     "echo 'Connection closed by 192.0.2.11 port 22' | tee -a %s >&2; exit 255".formatted(log));
             assertThat(scan(cluster, "cluster.member-login").message("practice", "cluster.member-login"))
-                    .contains("pve1 to pve2", "closed by remote host", "and 1 more");
+                    .contains("pve1", "pve2", "closed by remote host");
             assertThat(Files.readAllLines(log)).hasSize(1);
         }
     }

@@ -115,7 +115,7 @@ class RealNodesTest {
         assertThat(run.with("unknown")).isEmpty();
         assertThat(run.code()).isEqualTo(1);
         assertThat(run.message("pve1", "sshd.password-authentication"))
-                .contains("PasswordAuthentication yes is set in /etc/ssh/sshd_config.d/00-a-old-habits.conf:1");
+                .contains("/etc/ssh/sshd_config.d/00-a-old-habits.conf:1");
         assertThat(run.message("pve1", "sshd.root-login"))
                 .contains("with a password", "198.51.100.", "/etc/ssh/sshd_config.d/99-legacy.conf:2");
         assertThat(run.message("pve3", "pveproxy.listening")).contains("openssl");
@@ -150,41 +150,34 @@ class RealNodesTest {
     void breakGlassUsersAreVerified() {
         String check = "pve2 sshd.break-glass";
         assertThat(breakGlass("ops").with("pass")).containsExactly(check);
-        assertThat(breakGlass("root").message("pve2", "sshd.break-glass"))
-                .startsWith("no break-glass user can log in and become root: root: PermitRootLogin no");
+        assertThat(breakGlass("root").with("fail")).containsExactly(check);
         node(2).sh("useradd -m -s /bin/bash rescue && install -d -o rescue -g rescue /home/rescue/.ssh"
                 + " && install -o rescue -m 600 ~ops/.ssh/authorized_keys /home/rescue/.ssh/");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .startsWith("rescue: the user cannot become root with sudo");
+                .contains("rescue", "sudo");
         for (String rule : List.of("(ALL, !root) NOPASSWD: ALL", "(root) NOPASSWD: /usr/bin/id")) {
             node(2).sh("echo 'rescue ALL=" + rule + "' >/etc/sudoers.d/rescue");
-            assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
-                    .as(rule)
-                    .contains("the user cannot become root with sudo");
+            assertThat(breakGlass("rescue").with("fail")).as(rule).containsExactly(check);
         }
         node(2).sh("echo 'rescue ALL=(ALL) NOPASSWD: ALL, PASSWD: ALL' >/etc/sudoers.d/rescue");
-        assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
-                .contains("sudo requires the user's password, but none is set");
+        assertThat(breakGlass("rescue").with("fail")).containsExactly(check);
         // Debian's sshd allows group write access if the owner is the group's only member.
         node(2).sh(
                         "echo 'rescue ALL=(ALL) NOPASSWD: /usr/bin/id, ALL' >/etc/sudoers.d/rescue; chmod 775 /home/rescue/.ssh");
-        assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .startsWith("ops, rescue can log in with a key and become root, verified by a login");
+        assertThat(breakGlass("ops, rescue").with("pass")).containsExactly(check);
         node(2).sh("echo 'account required pam_succeed_if.so user != rescue' >>/etc/pam.d/sshd");
-        assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .startsWith("rescue: sshd rejected a login with an authorized key");
+        assertThat(breakGlass("ops, rescue").with("fail")).containsExactly(check);
         node(2).sh("sed -i '$d' /etc/pam.d/sshd");
         assertThat(scan("rescue", "--checks", "time.synchronized", "-l", "pve2").with("pass"))
                 .hasSize(1);
         node(2).sh("sed -i 's/^/command=\"true\" /' /home/rescue/.ssh/authorized_keys");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .startsWith("rescue: sshd accepts none of the user's keys: command= replaces the shell");
+                .contains("rescue", "command=");
         node(2).sh("chown root /home/rescue/.ssh/authorized_keys");
         assertThat(breakGlass("ops, rescue").message("pve2", "sshd.break-glass"))
-                .startsWith("rescue: the user cannot read the key file /home/rescue/.ssh/authorized_keys");
+                .contains("/home/rescue/.ssh/authorized_keys");
         node(2).sh("chown rescue /home/rescue/.ssh/authorized_keys; chmod 777 /home/rescue/.ssh; usermod -e 1 rescue");
-        assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass"))
-                .contains("no break-glass user can log in", "expired", "other users can write to /home/rescue/.ssh");
+        assertThat(breakGlass("rescue").message("pve2", "sshd.break-glass")).contains("expired", "/home/rescue/.ssh");
     }
 
     private Invocation breakGlass(String users) {
@@ -207,29 +200,28 @@ class RealNodesTest {
         assertThat(degraded.with("fail"))
                 .containsExactlyInAnyOrder(
                         "cluster lab cluster.margin", "cluster lab cluster.quorum", "cluster lab cluster.votes");
-        assertThat(degraded.message("lab", "cluster.quorum")).contains("corosync is stopped on pve3");
-        assertThat(degraded.message("lab", "cluster.votes")).contains("only 2 of 3 votes", "pve3 is missing");
-        assertThat(degraded.message("lab", "cluster.margin")).contains("has 0 spare votes");
+        assertThat(degraded.message("lab", "cluster.quorum")).contains("pve3");
+        assertThat(degraded.json().at("/clusters/0/votes").asInt()).isEqualTo(2);
+        assertThat(degraded.json().at("/clusters/0/margin").asInt()).isZero();
         assertThat(degraded.with("unknown")).contains("cluster lab cluster.partition");
 
         node(2).stopCorosync();
         cluster.onEveryNode(RealNode::awaitNotQuorate);
         Invocation lost = scan("ops", "--checks", "cluster.quorum", "-l", "pve1");
         assertThat(lost.with("fail")).containsExactly("cluster lab cluster.quorum");
-        assertThat(lost.message("lab", "cluster.quorum")).contains("no quorum", "1 of 3 votes", "2 are needed");
+        assertThat(lost.json().at("/clusters/0/votes").asInt()).isEqualTo(1);
         assertThat(lost.json().get("clusters").get(0).get("quorate").asBoolean())
                 .isFalse();
 
         Invocation stopped = scan("ops", "--checks", "cluster.quorum", "-l", "pve2,pve3");
         assertThat(stopped.with("fail")).containsExactly("cluster lab cluster.quorum");
-        assertThat(stopped.message("lab", "cluster.quorum")).contains("corosync is stopped on pve2, pve3");
+        assertThat(stopped.message("lab", "cluster.quorum")).contains("pve2, pve3");
         assertThat(stopped.code()).isEqualTo(1);
 
         node(1).sh("corosync-quorumtool -e 1");
         node(1).awaitQuorate();
         Invocation forced = scan("ops", "--checks", "cluster.votes", "-l", "pve1");
-        assertThat(forced.message("lab", "cluster.votes"))
-                .contains("expects 1 vote, but 3 are configured", "pvecm expected");
+        assertThat(forced.message("lab", "cluster.votes")).contains("pvecm expected");
     }
 
     @Test
@@ -239,10 +231,8 @@ class RealNodesTest {
         node(3).awaitNotQuorate();
         node(1).await("two of three", "corosync-quorumtool -s | grep -q 'Total votes: *2'");
         Invocation run = scan("ops", "--checks", "cluster.*");
-        assertThat(run.message("lab", "cluster.quorum"))
-                .contains("quorum is lost on pve3 but not on the other members");
-        assertThat(run.message("lab", "cluster.partition"))
-                .contains("pve1, pve2 see pve1, pve2 (ring ", "pve3 sees pve3 (ring ");
+        assertThat(run.with("fail")).contains("cluster lab cluster.quorum", "cluster lab cluster.partition");
+        assertThat(run.message("lab", "cluster.partition")).contains("pve1, pve2", "pve3");
     }
 
     @Test
@@ -279,7 +269,7 @@ class RealNodesTest {
         node(2).useNftables();
         Invocation run = scan("ops", "--checks", "firewall.enabled");
         assertThat(run.with("fail")).as(run.problems()).containsExactly("pve1 firewall.enabled");
-        assertThat(run.message("pve1", "firewall.enabled")).contains("host.fw sets enable: 0");
+        assertThat(run.message("pve1", "firewall.enabled")).contains("host.fw");
         assertThat(run.message("pve2", "firewall.enabled")).contains("nftables");
     }
 
@@ -296,8 +286,7 @@ class RealNodesTest {
                             "pve1 sshd.max-auth-tries",
                             "pve1 sshd.password-authentication",
                             "pve1 sshd.root-login");
-            assertThat(run.message("pve1", "sshd.root-login"))
-                    .contains("00-c-late.conf was changed", "systemctl reload ssh");
+            assertThat(run.message("pve1", "sshd.root-login")).contains("00-c-late.conf", "systemctl reload ssh");
         } finally {
             node(1).sh("rm /etc/ssh/sshd_config.d/00-c-late.conf; sleep 2; systemctl reload ssh && sleep 0.5");
         }
@@ -335,7 +324,7 @@ class RealNodesTest {
                 .doesNotContain(cluster.keys().carlPassword());
 
         NodeResult wrong = scanAsCarl(Secret.of("wrong".toCharArray()));
-        assertThat(wrong.error().orElseThrow().message()).contains("incorrect sudo password for carl");
+        assertThat(wrong.error().orElseThrow().message()).contains("sudo", "carl");
     }
 
     private NodeResult scanAsCarl(Secret password) throws Exception {

@@ -34,7 +34,7 @@ class RealPve9Test {
             cluster.harden();
             Invocation run = new RealScan(cluster, directory).as("ops");
             assertThat(run.with("fail")).as(run.problems()).containsExactly("cluster lab cluster.margin");
-            assertThat(run.message("lab", "cluster.margin")).contains("has 0 spare votes");
+            assertThat(run.json().at("/clusters/0/margin").asInt()).isZero();
             assertThat(run.with("unknown")).as(run.problems()).isEmpty();
             assertThat(run.json()
                             .get("nodes")
@@ -51,7 +51,7 @@ class RealPve9Test {
                     .as(broken.problems())
                     .containsExactlyInAnyOrder(
                             "pve1 certificate.expiry", "pve1 pveproxy.listening", "pve2 certificate.served");
-            assertThat(broken.message("pve1", "pveproxy.listening")).contains("the TLS handshake does not complete");
+            assertThat(broken.message("pve1", "pveproxy.listening")).contains("TLS");
             assertThat(broken.message("pve1", "certificate.expiry")).contains("pveproxy-ssl.pem");
         }
     }

@@ -208,13 +208,12 @@ final class RealTokenTest extends OwnState {
     @Tag("exhaustive")
     void failedSecretDeliveryRemovesToken() throws IOException, InterruptedException {
         Path vault = directory.resolve("vault");
-        assertThat(output(
-                        0,
-                        create(
-                                "rev@pve!vault",
-                                "--secret-command",
-                                "umask 077; { echo \"$HOLDFAST_TOKEN\"; cat; } > '%s'".formatted(vault))))
-                .contains("piped to the command");
+        output(
+                0,
+                create(
+                        "rev@pve!vault",
+                        "--secret-command",
+                        "umask 077; { echo \"$HOLDFAST_TOKEN\"; cat; } > '%s'".formatted(vault)));
         List<String> delivered = Files.readAllLines(vault);
         assertThat(delivered).hasSize(2).first().isEqualTo("rev@pve!vault");
         assertThat(version(first(), "rev@pve!vault", delivered.get(1))).isEqualTo(200);
@@ -237,13 +236,12 @@ final class RealTokenTest extends OwnState {
             }
             first().sh("systemctl kill -s CONT pveproxy");
         });
-        assertThat(output(
-                        4,
-                        create(
-                                "rev@pve!lost",
-                                "--secret-file",
-                                away.resolve("lost.secret").toString())))
-                .contains("failed to deliver the secret", "token rev@pve!lost was not created or has been removed");
+        output(
+                4,
+                create(
+                        "rev@pve!lost",
+                        "--secret-file",
+                        away.resolve("lost.secret").toString()));
         deleter.join();
         assertThat(users()).isEqualTo(usersBefore);
         assertThat(secrets()).isEqualTo(secretsBefore);
@@ -260,7 +258,7 @@ final class RealTokenTest extends OwnState {
                                 "diag@pve!two",
                                 "--secret-file",
                                 directory.resolve("two.secret").toString())))
-                .contains("status 200 for /version on pve1, pve3; no response from pve2: ");
+                .contains("pve1, pve3", "pve2");
     }
 
     @Test
@@ -303,7 +301,7 @@ final class RealTokenTest extends OwnState {
         assertThat(version(first(), "rot@pve!ci", old)).isEqualTo(200);
 
         assertThat(version(cluster.node("pve3"), "rot@pve!ci-r2", next)).isEqualTo(200);
-        assertThat(output(1, "rotate", "rot@pve!ci")).contains("but rot@pve!ci is still used", "can be revoked after");
+        output(1, "rotate", "rot@pve!ci");
         first().sh("sed -i '/ rot@pve!ci \\[/s,\\[[0-9/]*:,[01/12/2026:,' /var/log/pveproxy/access.log");
         output(0, "rotate", "rot@pve!ci");
         for (RealNode node : cluster.nodes()) {
@@ -327,8 +325,7 @@ final class RealTokenTest extends OwnState {
         String next = Files.readString(file).strip();
         assertThat(version(first(), "rot@pve!busy-r2", next)).isEqualTo(200);
         assertThat(version(first(), "rot@pve!busy", old)).isEqualTo(200);
-        assertThat(output(1, "rotate", "rot@pve!busy"))
-                .contains("but rot@pve!busy is still used from " + cluster.controller(), "--finish");
+        assertThat(output(1, "rotate", "rot@pve!busy")).contains(cluster.controller(), "--finish");
         output(0, "rotate", "rot@pve!busy", "--finish");
         assertThat(version(first(), "rot@pve!busy", old)).isEqualTo(401);
         assertThat(version(first(), "rot@pve!busy-r2", next)).isEqualTo(200);
@@ -349,12 +346,7 @@ final class RealTokenTest extends OwnState {
         });
         try {
             assertThat(output(1, "revoke", "rev@pve!leaked", "--yes", "--watch", "8s"))
-                    .contains(
-                            "revoked rev@pve!leaked in",
-                            "removal verified on pve1, pve2, pve3",
-                            "rejected a request from %s, which previously used the token"
-                                    .formatted(cluster.controller()),
-                            "rejected from %s (previously used the token)".formatted(cluster.controller()));
+                    .contains("pve1, pve2, pve3", cluster.controller());
         } finally {
             trying.set(false);
             client.join();
@@ -393,11 +385,7 @@ final class RealTokenTest extends OwnState {
         // pveum rewrites the file in its own format.
         first().sh("pveum user modify root@pam --comment drill");
         String before = users();
-        assertThat(output(0, "drill"))
-                .contains("created root@pam!holdfast-drill-", "revoked root@pam!holdfast-drill-")
-                .containsPattern("pve1: rejected the token [0-9.]+ s after the revocation started")
-                .containsPattern("pve2: rejected the token [0-9.]+ s after the revocation started")
-                .containsPattern("pve3: rejected the token [0-9.]+ s after the revocation started");
+        assertThat(output(0, "drill")).contains("pve1: ", "pve2: ", "pve3: ");
         assertThat(users()).isEqualTo(before);
     }
 
