@@ -73,6 +73,7 @@ import holdfast.checks.ha.State;
 import holdfast.checks.host.AdminAccount;
 import holdfast.checks.host.Boots;
 import holdfast.checks.host.BruteForce;
+import holdfast.checks.host.FormerAdmins;
 import holdfast.checks.host.PackageIntegrity;
 import holdfast.checks.host.PlainSecrets;
 import holdfast.checks.host.PrivilegedUsers;
@@ -177,6 +178,7 @@ public final class Catalogue {
             new Boots(),
             new BruteForce(),
             CoreCheck.of("host.cpu-vulnerabilities", 2),
+            new FormerAdmins(),
             new PackageIntegrity(),
             new PlainSecrets(),
             new PrivilegedUsers(),

@@ -4,22 +4,29 @@ import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
+import holdfast.cli.console.UsageError;
 import holdfast.cli.options.AnsibleOptions;
 import holdfast.cli.options.FormatOption;
 import holdfast.cli.settings.CheckDirectories;
+import holdfast.cli.settings.PersonalFile;
 import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
+import holdfast.cli.settings.Trust;
 import holdfast.output.store.StoreAddress;
 import holdfast.output.store.StoreException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -27,12 +34,14 @@ import tools.jackson.databind.node.ObjectNode;
 /** Shows the settings that apply when no option overrides them, and their sources. */
 @Command(
         name = "config",
-        description = "Show the effective settings and where they come from.",
+        sortOptions = false,
+        description = "Show the effective settings and where they come from, or set up a clone of a project.",
         exitCodeList = {"0:success", "2:invalid settings file or environment variable"},
         footer = {
             "",
             "Examples:",
             "  holdfast config",
+            "  holdfast config --trust --user bob",
             "  holdfast config --format json | jq -r '.settings[].key'",
             "",
             "Settings are read from ~/.config/holdfast/config.yml, one per line:",
@@ -40,6 +49,15 @@ import tools.jackson.databind.node.ObjectNode;
             "  store: ~/fleet/history.db"
         })
 final class ConfigCommand implements Callable<Integer> {
+
+    @Option(names = "--trust", description = "Add this project to the trust setting in your config.yml")
+    private boolean trust;
+
+    @Option(
+            names = "--user",
+            paramLabel = "USER",
+            description = "Set your login name for this project, in holdfast.local.yml")
+    private @Nullable String user;
 
     @Mixin
     private FormatOption format = new FormatOption();
@@ -55,8 +73,16 @@ final class ConfigCommand implements Callable<Integer> {
     private record Row(String key, String value, String source) {}
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         Settings settings = Settings.ofProcess();
+        if (trust || user != null) {
+            setUp(
+                    settings.project()
+                            .orElseThrow(
+                                    () -> new UsageError(
+                                            "there is no holdfast.yml in this directory or its parents; change to the directory of the project")));
+            return 0;
+        }
         if (format.json()) {
             terminal.out().println(json(settings));
             return 0;
@@ -89,9 +115,25 @@ final class ConfigCommand implements Callable<Integer> {
                                 .map(Path::toString)
                                 .orElse("no holdfast.yml in this directory or its parents"));
         CheckDirectories.standard(settings).forEach(directory -> terminal.out().println("checks:   " + directory));
-        terminal.out().println("Precedence: command-line options, HOLDFAST_… variables, project file, user file.");
+        terminal.out()
+                .println(
+                        "Precedence: command-line options, HOLDFAST_… variables, holdfast.local.yml, project file, user file.");
         settings.ignored().forEach(new Notices(environment, false));
         return 0;
+    }
+
+    private void setUp(Path project) throws IOException {
+        if (user != null && !SettingKey.USER.accepts(user)) {
+            throw new UsageError("--user: '%s' is not a valid user name".formatted(user));
+        }
+        if (trust) {
+            terminal.out().println(Trust.covers(project) ? project + " is already trusted" : Trust.add(project));
+        }
+        if (user != null) {
+            PersonalFile personal = PersonalFile.of(project);
+            personal.set(Map.of(SettingKey.USER, user));
+            terminal.out().println("set user to %s in %s".formatted(user, personal.file()));
+        }
     }
 
     private static String source(Setting setting) {
@@ -116,13 +158,16 @@ final class ConfigCommand implements Callable<Integer> {
                 yield sources.isEmpty() ? "-" : "%s (from Ansible)".formatted(String.join(", ", sources));
             }
             case POLICY -> "baseline";
+            case SERIES -> "the path of the inventory";
+            case USER -> "the SSH configuration, or your local name";
             case PRIVATE_KEY -> "the SSH agent and the SSH configuration";
             case SSH_CONFIG -> "~/.ssh/config, /etc/ssh/ssh_config";
             case FORKS -> "automatic";
             case TIME_FACTOR -> "1";
             case STORE -> environment.state().resolve("history.db").toString();
             case NOTIFY_SMTP -> "local sendmail";
-            case TEMPLATES,
+            case KNOWN_HOSTS,
+                    TEMPLATES,
                     CHECKS_DIR,
                     NOTIFY,
                     NOTIFY_ON,

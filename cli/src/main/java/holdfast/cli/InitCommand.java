@@ -19,7 +19,9 @@ import holdfast.cli.options.ColourOption;
 import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.cli.options.StoreOptions;
+import holdfast.cli.settings.PersonalFile;
 import holdfast.cli.settings.SettingKey;
+import holdfast.cli.settings.Settings;
 import holdfast.cli.settings.Trust;
 import holdfast.remote.session.TimeFactor;
 import java.io.ByteArrayOutputStream;
@@ -53,7 +55,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "",
-            "init writes fleet.yml, policy.yml and holdfast.yml, so that later commands in that directory need no options. In a terminal, it suggests policy values based on the nodes and prompts for anything not set by an option. It changes nothing on the nodes. If it was interrupted, run it again: it keeps the existing files and continues.",
+            "init writes fleet.yml, fleet.known_hosts, policy.yml and holdfast.yml, so that later commands in that directory need no options. A team can share these files; your own settings go into holdfast.local.yml. In a terminal, it suggests policy values based on the nodes and prompts for anything not set by an option. It changes nothing on the nodes. If it was interrupted, run it again: it keeps the existing files and continues.",
             "",
             "Examples:",
             "  holdfast init root@pve1.example.com",
@@ -172,6 +174,11 @@ final class InitCommand implements Callable<Integer> {
         if (continues) {
             kept(project.inventory());
         }
+        // The inventory names root, and no other user.
+        ssh.user = DiscoverCommand.userOf(seedHost)
+                .or(() -> Optional.ofNullable(ssh.user))
+                .filter(user -> !user.equals("root"))
+                .orElse(null);
         return configureAndScan(project, prompts, baseline, approved, found);
     }
 
@@ -184,7 +191,7 @@ final class InitCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         // Settings that were already there may come from another person.
         boolean ownSettings = !project.hasForeignSettings() && (force || !Files.exists(project.settings()));
-        writeFiles(project, prompts);
+        writeFiles(project, prompts, baseline);
         if (!Trust.covers(project.settings())
                 && (trust != null ? trust : prompts.confirm(Trust.question(project.settings()), ownSettings))) {
             println(Trust.add(project.settings()));
@@ -207,7 +214,8 @@ final class InitCommand implements Callable<Integer> {
         return text;
     }
 
-    private void writeFiles(Project project, Prompts prompts) throws IOException, InterruptedException {
+    private void writeFiles(Project project, Prompts prompts, Baseline baseline)
+            throws IOException, InterruptedException {
         Optional<Path> configuration = ssh.configuration();
         // SSH reads only the files of host keys that its configuration names.
         if (knownHosts != null && !isSame(knownHosts, defaultKnownHosts())) {
@@ -217,27 +225,59 @@ final class InitCommand implements Callable<Integer> {
             }
             ssh.useConfiguration(project.sshConfig());
         }
+        Map<SettingKey, String> personal = new EnumMap<>(SettingKey.class);
         if (isMissing(project.policy())) {
             Survey survey = policy.needsSurvey(prompts)
                     ? Survey.of(project.inventory(), ssh, new Notices(environment, false))
                     : new Survey(List.of(), List.of());
-            write(project.policy(), policy.policy(survey, prompts));
+            PolicyOptions.Chosen chosen = policy.policy(survey, prompts);
+            write(project.policy(), chosen.text());
+            personal.putAll(chosen.administrator()
+                    .filter(name -> ssh.user == null)
+                    .map(name -> Map.of(SettingKey.USER, name))
+                    .orElse(Map.of()));
         }
         if (project.hasForeignSettings()) {
             println("left %s unchanged because init did not create it; set inventory and policy in that file"
                     .formatted(project.settings()));
         } else if (isMissing(project.settings())) {
-            Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
-            ssh.key().ifPresent(file -> settings.put(SettingKey.PRIVATE_KEY, absolute(file)));
-            ssh.configuration().ifPresent(file -> settings.put(SettingKey.SSH_CONFIG, absolute(file)));
-            store.arguments().stream()
-                    .skip(1)
-                    .forEach(value -> settings.put(
-                            SettingKey.STORE,
-                            store.none() || value.startsWith("jdbc:") ? value : absolute(Path.of(value))));
+            Map<SettingKey, String> settings = settings(project, baseline);
             settings.putAll(mail.settings(prompts));
+            // The paths are those of this user.
+            settings.forEach((key, value) -> {
+                if (key == SettingKey.USER || value.startsWith("/")) {
+                    personal.put(key, value);
+                }
+            });
+            settings.keySet().removeAll(personal.keySet());
             write(project.settings(), project.settingsText(settings));
         }
+        if (!personal.isEmpty()) {
+            PersonalFile file = PersonalFile.of(project.settings());
+            file.set(personal);
+            println("wrote " + file.file());
+        }
+        project.ignorePersonalFiles().ifPresent(file -> println("wrote " + file));
+    }
+
+    private Map<SettingKey, String> settings(Project project, Baseline baseline) {
+        Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
+        List<String> inventory = List.of(project.inventory().toString());
+        // An inventory that has been scanned keeps its series.
+        Settings.ofInventory(inventory, SettingKey.SERIES)
+                .or(() -> Optional.of(project.newSeries())
+                        .filter(name -> store.none() || baseline.last(inventory).isEmpty()))
+                .ifPresent(name -> settings.put(SettingKey.SERIES, name));
+        settings.put(SettingKey.KNOWN_HOSTS, String.valueOf(project.knownHosts().getFileName()));
+        Optional.ofNullable(ssh.user).ifPresent(user -> settings.put(SettingKey.USER, user));
+        ssh.key().ifPresent(file -> settings.put(SettingKey.PRIVATE_KEY, absolute(file)));
+        ssh.configuration().ifPresent(file -> settings.put(SettingKey.SSH_CONFIG, absolute(file)));
+        store.arguments().stream()
+                .skip(1)
+                .forEach(value -> settings.put(
+                        SettingKey.STORE,
+                        store.none() || value.startsWith("jdbc:") ? value : absolute(Path.of(value))));
+        return settings;
     }
 
     /** Whether a file is to be written. An existing one is kept, unless {@code --force} was given. */
@@ -259,7 +299,7 @@ final class InitCommand implements Callable<Integer> {
     }
 
     private int discover(String seedHost, Project project) throws IOException {
-        List<String> words = discovery(seedHost);
+        List<String> words = discovery(seedHost, project);
         words.addAll(List.of("-o", project.inventory().toString()));
         if (force) {
             words.add("--force");
@@ -278,7 +318,7 @@ final class InitCommand implements Callable<Integer> {
         ByteArrayOutputStream inventory = new ByteArrayOutputStream();
         int found = run(
                 environment.with(terminal.withOut(new PrintStream(inventory, true, StandardCharsets.UTF_8))),
-                discovery(seedHost));
+                discovery(seedHost, project));
         if (project.isOtherCluster(inventory.toString(StandardCharsets.UTF_8))) {
             throw new UsageError(
                     "%s already exists and describes another cluster; choose another directory with -d, or use --force to overwrite it"
@@ -287,10 +327,11 @@ final class InitCommand implements Callable<Integer> {
         return found;
     }
 
-    private List<String> discovery(String seedHost) {
-        List<String> words = new ArrayList<>(
-                List.of("inventory", "discover", seedHost, "--known-hosts", keys().toString(), "--step"));
-        words.addAll(ssh.arguments());
+    private List<String> discovery(String seedHost, Project project) {
+        List<String> words =
+                new ArrayList<>(List.of("inventory", "discover", seedHost, "--known-hosts", keys().toString()));
+        words.addAll(List.of("--project-keys", project.knownHosts().toString()));
+        words.addAll(connectionOptions());
         return words;
     }
 
@@ -319,6 +360,8 @@ final class InitCommand implements Callable<Integer> {
                 "--policy",
                 project.policy().toString()));
         scan.addAll(connectionOptions());
+        // The inventory has this option.
+        scan.remove("-b");
         scan.addAll(store.arguments());
         // Suppress the scan's next-step hint; init prints its own.
         scan.addAll(List.of("--called-as", ""));
@@ -381,14 +424,13 @@ final class InitCommand implements Callable<Integer> {
         return absolute(one).equals(absolute(other));
     }
 
-    /** Returns the SSH options without the user and {@code -b}, which are already in the inventory. */
+    /** Returns the SSH options without the user of the settings, which must not conflict with that of the member. */
     private List<String> connectionOptions() {
         List<String> words = new ArrayList<>(ssh.arguments());
         int user = words.indexOf("-u");
-        if (user >= 0) {
+        if (ssh.user == null && user >= 0) {
             words.subList(user, user + 2).clear();
         }
-        words.remove("-b");
         return words;
     }
 

@@ -2,11 +2,13 @@ package holdfast.checks.host;
 
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
+import holdfast.model.accounts.KeyAccess;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The fix that creates or completes the administrator account. A rollback also runs the undo of a command that failed,
@@ -53,7 +55,7 @@ final class AdminAccountFix {
      */
     private static final String CREATE_ACCOUNT = """
             if getent passwd "$user" | grep -q ':holdfast administrator:'; then exit 0; fi
-            if [ -e "/home/$user" ]; then echo "/home/$user already exists: move it, or choose another host.admin_user"; exit 1; fi
+            if [ -e "/home/$user" ]; then echo "/home/$user already exists: move it, or choose another name in the policy"; exit 1; fi
             useradd -m -U -d "/home/$user" -s /bin/bash -p '*' -K PASS_MAX_DAYS=99999 -f -1 -e '' -c 'holdfast administrator' "$user"
             """;
 
@@ -131,21 +133,72 @@ final class AdminAccountFix {
                         "create the account %s without a password".formatted(user),
                         LIMIT)
                 .manual("useradd -m -s /bin/bash -p '*' -K PASS_MAX_DAYS=99999 -f -1 -e '' " + user);
-        return steps(List.of(sudo(user), account, keys(user, keys), rule(user)))
+        return naming(steps(List.of(sudo(user), account, keys(user, keys), rule(user))), user, keys)
                 .noting("an undo ends the sessions of %s and removes the account", user);
     }
 
-    /** Adds what an existing account lacks. */
-    static Remedy complete(String user, List<PublicKeyLine> keys, boolean needsRule) {
+    /** Adds what an existing account lacks, and removes keys. */
+    static Remedy.Steps complete(
+            String user, List<PublicKeyLine> added, List<KeyAccess.Key> removed, boolean needsRule) {
         List<Change> changes = new ArrayList<>();
-        if (!keys.isEmpty()) {
-            changes.add(keys(user, keys));
+        // An undo requires an edited file to be unchanged, so the first edit also adds the keys.
+        List<String> fingerprints =
+                removed.stream().map(KeyAccess.Key::fingerprint).distinct().toList();
+        for (String file : removed.stream().map(KeyAccess.Key::file).distinct().toList()) {
+            changes.add(new Change.EditFile(
+                    file, new AdminKeysEdit(changes.isEmpty() ? added : List.of(), fingerprints), true));
+        }
+        if (!removed.isEmpty()) {
+            changes.add(Change.Precondition.ends(
+                    "logins as %s with the SSH keys".formatted(user),
+                    removed.stream().map(KeyAccess.Key::description).distinct().toList()));
+        } else if (!added.isEmpty()) {
+            changes.add(keys(user, added));
         }
         if (needsRule) {
             changes.add(sudo(user));
             changes.add(rule(user));
         }
-        return steps(changes);
+        return naming(steps(changes), user, added);
+    }
+
+    private static Remedy.Steps naming(Remedy.Steps steps, String user, List<PublicKeyLine> added) {
+        Remedy.Steps named = steps;
+        for (PublicKeyLine key : added) {
+            named = named.noting("%s gets the key %s", user, key.describe());
+        }
+        return named;
+    }
+
+    /** Returns one fix for several accounts. The check passes only if all are fixed, so a refusal applies to all. */
+    static Remedy combined(List<Remedy> remedies) {
+        List<Change> changes = new ArrayList<>();
+        List<String> notes = new ArrayList<>();
+        for (Remedy remedy : remedies) {
+            if (!(remedy instanceof Remedy.Steps steps)) {
+                return remedy;
+            }
+            changes.addAll(steps.changes());
+            notes.addAll(steps.notes());
+        }
+        if (changes.isEmpty()) {
+            return Remedy.refused(
+                    "holdfast never removes the key of this run",
+                    "run the fix with a key that host.admins lists: --private-key FILE");
+        }
+        // sudo is installed once, for the first account.
+        Optional<Change> install =
+                changes.stream().filter(AdminAccountFix::installsSudo).findFirst();
+        changes.removeIf(change -> installsSudo(change) && !install.equals(Optional.of(change)));
+        Remedy.Steps all = steps(changes);
+        for (String note : notes) {
+            all = all.noting("%s", note);
+        }
+        return all;
+    }
+
+    private static boolean installsSudo(Change change) {
+        return change instanceof Change.Run run && run.command().endsWith(INSTALL_SUDO);
     }
 
     private static Remedy.Steps steps(List<Change> changes) {
@@ -166,7 +219,7 @@ final class AdminAccountFix {
                         "keys=" + Shell.quote(lines) + "\n",
                         ADD_KEYS,
                         REMOVE_KEYS,
-                        "authorize host.admin_keys for " + user,
+                        "authorize the listed keys for " + user,
                         LIMIT)
                 .manual("printf '%%s\\n' %s | su %s -c 'umask 077; mkdir -p ~/.ssh; cat >>~/.ssh/authorized_keys'"
                         .formatted(words, user));

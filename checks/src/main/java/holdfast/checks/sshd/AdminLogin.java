@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads from sshd's configuration whether the policy's administrator account can log in from the controller. */
+/** Reads from sshd's configuration whether an administrator account can log in from the controller. */
 public final class AdminLogin {
 
     private static final Comparator<Sshd.Caller> CONTROLLER_FIRST =
@@ -26,8 +26,7 @@ public final class AdminLogin {
 
     private AdminLogin() {}
 
-    public static Probe<KeyAccess> probe(Policy policy) {
-        String user = policy.host().adminUser().orElse("");
+    public static Probe<KeyAccess> probe(Policy policy, String user) {
         return Probe.both(
                 Sshd.probe(policy),
                 Accounts.probe(policy),
@@ -45,12 +44,15 @@ public final class AdminLogin {
                 .map(caller -> new EmergencyLogin(account, caller, sshd.keys(), accounts));
         if (found.isEmpty()) {
             return new KeyAccess(
-                    Set.of(), Set.of(), Optional.empty(), List.of("sshd's settings for this user were not queried"));
+                    List.of(), Set.of(), Optional.empty(), List.of("sshd's settings for this user were not queried"));
         }
         EmergencyLogin login = found.get();
         List<KeyFile> files = sshd.keys().of(account.name());
         return new KeyAccess(
-                fingerprints(files.stream().flatMap(file -> file.keys().stream())),
+                files.stream()
+                        .flatMap(file -> file.keys().stream()
+                                .map(key -> new KeyAccess.Key(file.path(), key.fingerprint(), key.describe())))
+                        .toList(),
                 fingerprints(login.usableKeys()),
                 Stream.concat(login.accountFaults().stream(), login.sshdFault().stream())
                         .filter(fault -> !FIXED.contains(fault.id().key()))
@@ -74,7 +76,7 @@ public final class AdminLogin {
                                 .stream())
                 .findFirst()
                 .flatMap(caller -> obstacle(user, caller));
-        return new KeyAccess(Set.of(), Set.of(), obstacle, List.of());
+        return new KeyAccess(List.of(), Set.of(), obstacle, List.of());
     }
 
     private static Optional<String> obstacle(String user, Sshd.Caller caller) {

@@ -138,7 +138,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                                     membership,
                                     own,
                                     listed,
-                                    policy.host().adminKeys(),
+                                    policy.host().allAdminKeys(),
                                     facts.sshd().login()));
                     file.keys().forEach(key -> known.add(key.describe()));
                 }

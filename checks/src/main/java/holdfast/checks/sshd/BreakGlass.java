@@ -14,6 +14,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.model.accounts.Account;
 import holdfast.model.accounts.Accounts;
+import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.LoginTest;
 import holdfast.remote.probe.LoginTest.Outcome;
@@ -194,11 +195,18 @@ public final class BreakGlass implements Check.OfNode<BreakGlass.Facts> {
                 .evidence("accounts with a usable key and root access", users, "sshd -T -C user=NAME; sudo -l -U NAME");
     }
 
-    /** The administrator account counts once it exists. Until then, host.admin-account reports it. */
+    /**
+     * The operator's own administrator account counts once it exists. Until then, and for the accounts of others, which
+     * this machine has no key for, host.admin-account reports the faults.
+     */
     private static List<String> users(Facts facts, Policy policy) {
-        return policy.loginUsers().stream()
-                .filter(user -> policy.sshd().breakGlass().contains(user)
-                        || !facts.configuration().accounts().named(user).equals(Reading.known(Optional.empty())))
+        Configuration configuration = facts.configuration();
+        Optional<String> own = policy.host()
+                .accountOf(configuration.sshd().login())
+                .map(Admin::name)
+                .filter(user -> !configuration.accounts().named(user).equals(Reading.known(Optional.empty())));
+        return Stream.concat(policy.sshd().breakGlass().stream(), own.stream())
+                .distinct()
                 .toList();
     }
 

@@ -255,7 +255,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                                 "a node that joins the cluster later cannot log in here as root, which breaks migration, replication and shells: run this fix on all members after every join");
                     }
                     if (policy.sshd().rootLogin() == holdfast.model.policy.RootLogin.NO
-                            && policy.host().adminUser().isEmpty()) {
+                            && policy.host().accountOf(facts.login()).isEmpty()) {
                         steps = steps.noting(
                                 "an inventory that logs in as root will stop working: update it to use 'ansible_user: %s' and 'ansible_become: true'",
                                 facts.login().user().equals("root")
@@ -270,7 +270,7 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                 });
         if (fix instanceof Remedy.Steps steps
                 && closesOwnLogin(facts, policy)
-                && policy.host().adminUser().isPresent()) {
+                && policy.host().accountOf(facts.login()).isPresent()) {
             return steps.needing(Remedy.Need.ADMIN_LOGIN);
         }
         return fix instanceof Remedy.Steps steps

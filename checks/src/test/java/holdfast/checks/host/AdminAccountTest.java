@@ -22,7 +22,7 @@ final class AdminAccountTest {
     private static final String ALL = "rescue\troot\t-\tshell\tALL";
 
     private static CheckBench node(int isSystem, String rules) {
-        KeyAccess access = new KeyAccess(ACCEPTED, ACCEPTED, Optional.empty(), List.of());
+        KeyAccess access = new KeyAccess(List.of(), ACCEPTED, Optional.empty(), List.of());
         String account = "rescue\t1000\t/bin/bash\tnone\t0\t0\t%d\t\t\trescue\t-1".formatted(isSystem);
         FakeSource source = new FakeSource()
                 .outputs(
@@ -36,7 +36,7 @@ final class AdminAccountTest {
                         "accounts.sudo",
                         section("answered", "rescue") + section("rules", rules) + section("finished", ""));
         return bench(
-                        new AdminAccount(policy ->
+                        new AdminAccount((policy, user) ->
                                 Probe.both(Accounts.probe(policy), new Probe.Login(), (accounts, login) -> access)),
                         source)
                 .under("host: { admin_user: rescue, admin_keys: ['%s'] }".formatted(KEY));

@@ -182,7 +182,7 @@ public final class FixCommand implements Callable<Integer> {
                         in.templates())
                 .remembering(archive.past(/* deep= */ true).approvedIn(options.series(inventory, selection.words())))
                 .forFix();
-        InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load);
+        InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load, ssh.personalUser());
         Scan.Result before = fleet.withProgress(size, () -> scan.run(in.nodes()));
         Planner planner = new Planner(fleet.sessions(), in.checks(), in.templates(), options.forks.changes());
         Plan plan = fleet.withProgress(size, () -> planner.plan(before, editor));

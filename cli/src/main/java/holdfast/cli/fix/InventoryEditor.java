@@ -28,13 +28,15 @@ final class InventoryEditor implements InventoryLogins {
 
     private final Inventory loaded;
     private final Supplier<Inventory> reload;
+    private final Optional<String> personalUser;
 
     /**
      * Creates an editor.
      *
      * @param reload loads the inventory again, with the same options
      */
-    InventoryEditor(Inventory loaded, Supplier<Inventory> reload) {
+    InventoryEditor(Inventory loaded, Supplier<Inventory> reload, Optional<String> personalUser) {
+        this.personalUser = personalUser;
         this.loaded = loaded;
         this.reload = reload;
     }
@@ -44,7 +46,16 @@ final class InventoryEditor implements InventoryLogins {
     @Override
     public HostEntry read(String host) throws EditException {
         Located located = locate(loaded, host);
-        return new HostEntry(located.file().toString(), located.variables());
+        Variables own = located.variables();
+        boolean isInherited = own.user().isEmpty()
+                && loaded.host(host).flatMap(one -> one.access().user()).isPresent();
+        Optional<String> personal = personalUser.filter(user -> !isInherited);
+        return new HostEntry(
+                located.file().toString(),
+                personal.filter(user -> own.user().isEmpty())
+                        .map(user -> Variables.personal(user, own.become()))
+                        .orElse(own),
+                personal);
     }
 
     @Override
@@ -52,7 +63,7 @@ final class InventoryEditor implements InventoryLogins {
         try {
             Located located = locate(reload.get(), host);
             located.entry().set(BECOME, variables.become());
-            located.entry().set(USER, variables.user());
+            located.entry().set(USER, variables.written());
             String text = located.entry().text();
             if (isYaml(located.text()) && !isYaml(text)) {
                 throw unsupported(located.file(), host);
@@ -88,7 +99,8 @@ final class InventoryEditor implements InventoryLogins {
                     .filter(host ->
                             host.errors().isEmpty() && host.connectionErrors().isEmpty())
                     .map(Host::access)
-                    .filter(access -> access.user().orElse("root").equals(variables.login()))
+                    .filter(access ->
+                            access.user().or(() -> personalUser).orElse("root").equals(variables.login()))
                     .filter(access ->
                             variables.login().equals("root") || access.become().orElse(false))
                     .isPresent();

@@ -156,7 +156,7 @@ public final class UndoCommand implements Callable<Integer> {
         FleetContext fleet = run.fleet();
         String undone = in.recorded().id();
         Set<String> selected = new LinkedHashSet<>(fleet.hostNames());
-        InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load);
+        InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load, ssh.personalUser());
         Plan plan = fleet.withProgress(
                 selected.size(),
                 () -> new Undoer(fleet.sessions(), editor)

@@ -22,9 +22,7 @@ public record Baseline(StoreOptions store, Notices notices) {
             return false;
         }
         try (Archive archive = Archive.existing(store, notices)) {
-            return archive.store()
-                    .approved(String.join(" ", RunOptions.absolute(sources)))
-                    .isPresent();
+            return archive.store().approved(RunOptions.seriesOf(sources)).isPresent();
         } catch (StoreException e) {
             throw new UsageError(e.why());
         }
@@ -36,9 +34,7 @@ public record Baseline(StoreOptions store, Notices notices) {
             return Optional.empty();
         }
         try (Archive archive = Archive.existing(store, notices)) {
-            return archive.runs()
-                    .lastOf(String.join(" ", RunOptions.absolute(sources)))
-                    .map(RunLookup.ReferenceRun::run);
+            return archive.runs().lastOf(RunOptions.seriesOf(sources)).map(RunLookup.ReferenceRun::run);
         }
     }
 

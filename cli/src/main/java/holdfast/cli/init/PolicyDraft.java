@@ -36,7 +36,8 @@ record PolicyDraft(
                         "host",
                         list("root_users", rootUsers),
                         adminUser
-                                .map(user -> entry("admin_user", user) + list("admin_keys", adminKeys))
+                                .map(user -> "  admins:\n    - name: %s\n      keys: %s\n"
+                                        .formatted(YamlWriter.line(user), YamlWriter.line(adminKeys)))
                                 .orElse(""))
                 + section("firewall", list("admin_networks", networks))
                 + section(

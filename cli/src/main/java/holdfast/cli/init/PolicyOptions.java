@@ -86,8 +86,11 @@ public final class PolicyOptions {
         return prompts.enabled() || Boolean.TRUE.equals(approveAccess) || adminUser != null;
     }
 
-    /** Prompts for the values that no option sets, and returns the policy file. */
-    public String policy(Survey found, Prompts prompts) {
+    /** The text of the policy file, and the operator's account in it. */
+    public record Chosen(String text, Optional<String> administrator) {}
+
+    /** Prompts for the values that no option sets, and returns the policy. */
+    public Chosen policy(Survey found, Prompts prompts) {
         // In a terminal, the networks have their own prompt and are not part of the approval.
         List<String> proposed = networks.isEmpty() && !prompts.enabled() ? found.clients() : networks;
         boolean any = !found.keys().isEmpty() || !found.users().isEmpty();
@@ -109,16 +112,18 @@ public final class PolicyOptions {
                         "Destination of the configuration backups (DIRECTORY on the nodes or USER@HOST:DIRECTORY)",
                         found.backupTarget(),
                         answer -> target("", answer));
-        return new PolicyDraft(
-                        profile,
-                        admin,
-                        breakGlass,
-                        approved ? found.keys() : List.of(),
-                        approved ? found.users() : List.of(),
-                        administrator,
-                        found.publicKeys(),
-                        backup)
-                .text();
+        return new Chosen(
+                new PolicyDraft(
+                                profile,
+                                admin,
+                                breakGlass,
+                                approved ? found.keys() : List.of(),
+                                approved ? found.users() : List.of(),
+                                administrator,
+                                found.publicKeys(),
+                                backup)
+                        .text(),
+                administrator);
     }
 
     private static List<String> promptForNetworks(Survey found, Prompts prompts) {
@@ -147,7 +152,7 @@ public final class PolicyOptions {
                 "warning: only your key is added to the account. These keys lose access when root login is disabled:");
         others.forEach(key ->
                 out.println("  " + Clean.line(key.fingerprint() + " " + Clean.line(key.comment(), 60), 200)));
-        out.println("To keep them, add their public key lines to host.admin_keys in policy.yml before you run fix.");
+        out.println("To keep them, add their owners to host.admins in policy.yml before you run fix.");
     }
 
     private static void show(Survey found, List<String> networks, PrintStream out) {

@@ -1,6 +1,7 @@
 package holdfast.cli.init;
 
 import holdfast.base.yaml.YamlWriter;
+import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
@@ -11,11 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The directory that {@code init} sets up. Each file is written atomically, so an existing one is complete. */
 public record Project(Path directory) {
@@ -41,6 +45,26 @@ public record Project(Path directory) {
 
     public Path sshConfig() {
         return directory.resolve("fleet.ssh_config").normalize();
+    }
+
+    public Path knownHosts() {
+        return directory.resolve("fleet.known_hosts").normalize();
+    }
+
+    /** Adds the patterns of personal files and secrets that .gitignore lacks, and returns the file if it changed. */
+    public Optional<Path> ignorePersonalFiles() throws IOException {
+        Path file = directory.resolve(".gitignore").normalize();
+        String text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+        String missing = Stream.of(Settings.PERSONAL, "fleet.ssh_config", "*.db", "*.db-*", "*.secret", "*.password")
+                .filter(pattern -> text.lines().noneMatch(pattern::equals))
+                .map(pattern -> pattern + "\n")
+                .collect(Collectors.joining());
+        if (missing.isEmpty()) {
+            return Optional.empty();
+        }
+        String added = text + (text.isEmpty() || text.endsWith("\n") ? "" : "\n") + missing;
+        new OutputFile("--directory", file).write(added.getBytes(StandardCharsets.ISO_8859_1), true);
+        return Optional.of(file);
     }
 
     /** Creates the directory if it is missing. */
@@ -101,6 +125,13 @@ public record Project(Path directory) {
     public boolean hasForeignSettings() throws IOException {
         return Files.isRegularFile(settings())
                 && !Files.readString(settings(), StandardCharsets.ISO_8859_1).startsWith(SETTINGS_HEADER);
+    }
+
+    /** Returns a name for the series that is the same in every clone, and that no other fleet has. */
+    public String newSeries() {
+        String name = String.valueOf(directory.toAbsolutePath().normalize().getFileName());
+        return "%s-%08x"
+                .formatted(name.matches("[A-Za-z0-9][\\w.-]{0,39}") ? name : "fleet", new SecureRandom().nextInt());
     }
 
     /** Returns the text of holdfast.yml. */

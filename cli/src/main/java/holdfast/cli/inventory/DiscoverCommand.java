@@ -102,8 +102,11 @@ public final class DiscoverCommand implements Callable<Integer> {
     @Mixin
     private ScreenOptions view = new ScreenOptions();
 
-    @Option(names = "--step", hidden = true, description = "Omit the next-step hint when run by another command")
-    private boolean step;
+    @Option(
+            names = "--project-keys",
+            hidden = true,
+            description = "For init: write a shared inventory, and the host keys to this file too")
+    private @Nullable Path projectKeys;
 
     private final Environment environment;
     private final Terminal terminal;
@@ -114,7 +117,7 @@ public final class DiscoverCommand implements Callable<Integer> {
     }
 
     /** The destination of the host keys. */
-    private record KeyFile(OutputFile file, boolean adds) {}
+    private record KeyFile(OutputFile file, boolean adds, boolean replaces) {}
 
     @Override
     public Integer call() throws InterruptedException {
@@ -141,8 +144,13 @@ public final class DiscoverCommand implements Callable<Integer> {
     private int write(Terminal screen, Discovered found, Optional<OutputFile> inventory, Optional<KeyFile> keys) {
         Instant now = environment.now();
         boolean become = (ssh.become || ssh.askBecomePassword) && !found.user().equals("root");
-        String text = found.inventory(
-                now, Version.number(), become, keys.map(key -> key.file().file().toString()));
+        String text = projectKeys != null
+                ? found.sharedInventory(now, Version.number(), become, String.valueOf(projectKeys.getFileName()))
+                : found.inventory(
+                        now,
+                        Version.number(),
+                        become,
+                        keys.map(key -> key.file().file().toString()));
         // When the inventory goes to standard output, everything else goes to standard error.
         PrintStream messages = inventory.isPresent() ? screen.out() : screen.err();
         if (inventory.isEmpty()) {
@@ -155,6 +163,10 @@ public final class DiscoverCommand implements Callable<Integer> {
         }
         List<String> conflicts = new ArrayList<>();
         String wrote = keys.map(key -> writeKeys(found, key, now, conflicts)).orElse("");
+        if (projectKeys != null) {
+            OutputFile shared = new OutputFile("--directory", projectKeys);
+            wrote += "\n" + writeKeys(found, new KeyFile(shared, shared.exists() && !force, force), now, conflicts);
+        }
         inventory.ifPresent(file -> file.write(text, force));
         conflicts.forEach(conflict -> screen.err().println("holdfast: " + Clean.line(conflict, 1000)));
         if (!quietly) {
@@ -169,7 +181,7 @@ public final class DiscoverCommand implements Callable<Integer> {
     }
 
     private void next(PrintStream messages, Discovered found, Optional<KeyFile> keys) {
-        if (step || found.count(KeyCheck.State.VERIFIED) == 0) {
+        if (projectKeys != null || found.count(KeyCheck.State.VERIFIED) == 0) {
             return;
         }
         if (keys.isEmpty()) {
@@ -218,6 +230,11 @@ public final class DiscoverCommand implements Callable<Integer> {
         return parse(member).host();
     }
 
+    /** Returns the user of {@code [USER@]HOST[:PORT]}. */
+    public static Optional<String> userOf(String member) {
+        return Optional.ofNullable(parse(member).user());
+    }
+
     private record Address(
             String host, OptionalInt port, @Nullable String user) {}
 
@@ -260,7 +277,7 @@ public final class DiscoverCommand implements Callable<Integer> {
                 address.host(),
                 address.host(),
                 address.port(),
-                Optional.ofNullable(user).or(() -> Optional.ofNullable(ssh.user)),
+                Optional.ofNullable(user).or(() -> ssh.login().user()),
                 ssh.key(),
                 ssh.login().become(),
                 false);
@@ -283,11 +300,11 @@ public final class DiscoverCommand implements Callable<Integer> {
                         "--output and --known-hosts must be different files, but both are %s".formatted(output));
             }
             OutputFile file = new OutputFile("--known-hosts", knownHosts).check(true);
-            return Optional.of(new KeyFile(file, file.exists()));
+            return Optional.of(new KeyFile(file, file.exists(), false));
         }
         return Optional.ofNullable(output)
                 .map(file -> new OutputFile("--output", knownHostsFileFor(file)).check(force))
-                .map(file -> new KeyFile(file, false));
+                .map(file -> new KeyFile(file, false, force));
     }
 
     private static Path knownHostsFileFor(Path inventory) {
@@ -298,7 +315,7 @@ public final class DiscoverCommand implements Callable<Integer> {
     private String writeKeys(Discovered found, KeyFile key, Instant now, List<String> conflicts) {
         Path file = key.file().file();
         if (!key.adds()) {
-            key.file().write(found.knownHosts(now, Version.number()), knownHosts == null && force);
+            key.file().write(found.knownHosts(now, Version.number()), key.replaces());
             return "wrote %s: %s".formatted(file, Plural.count(found.keyLines().size(), "key"));
         }
         try {

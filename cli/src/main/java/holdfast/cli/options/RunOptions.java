@@ -13,6 +13,8 @@ import holdfast.cli.console.Terminal;
 import holdfast.cli.console.TypedCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.console.Version;
+import holdfast.cli.settings.SettingKey;
+import holdfast.cli.settings.Settings;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.model.policy.PolicySummary;
@@ -92,7 +94,7 @@ public final class RunOptions {
             names = "--series",
             paramLabel = "NAME",
             description =
-                    "Name of the series of runs to compare with (default: the inventory path); useful if the path varies")
+                    "Name of the series of runs to compare with (default: the series setting, or the inventory path)")
     @Nullable
     String series;
 
@@ -108,7 +110,7 @@ public final class RunOptions {
 
     /** Validates the options before any node is contacted. */
     public void validate() {
-        if (series != null && !series.matches("[A-Za-z0-9][A-Za-z0-9._/-]{0,99}")) {
+        if (series != null && !SettingKey.SERIES.accepts(series)) {
             throw new UsageError("--series must contain only letters, digits, dots, hyphens and slashes, not '%s'"
                     .formatted(series));
         }
@@ -218,11 +220,16 @@ public final class RunOptions {
     /** Identifies the inventory, hosts and checks. Only runs that share them form a trend. */
     public String series(InventoryOptions inventory, String selection) {
         return Stream.of(
-                        series == null ? String.join(" ", absolute(inventory.sources)) : series,
+                        series == null ? seriesOf(inventory.sources) : series,
                         inventory.limit == null ? "" : "-l " + inventory.limit,
                         selection)
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining(" "));
+    }
+
+    /** Returns the series of complete scans of an inventory. */
+    public static String seriesOf(List<String> sources) {
+        return Settings.ofInventory(sources, SettingKey.SERIES).orElseGet(() -> String.join(" ", absolute(sources)));
     }
 
     /** Returns the series that covers all hosts and checks of the same inventory and frameworks. */

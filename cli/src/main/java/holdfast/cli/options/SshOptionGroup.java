@@ -7,6 +7,7 @@ import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.settings.Setting;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.inventory.Assignment;
@@ -84,8 +85,20 @@ public final class SshOptionGroup {
             description = "SSH configuration file to use instead of ~/.ssh/config")
     private @Nullable Path sshConfig;
 
+    /** Passes the setting on to a timer and to an undo. */
+    @Option(
+            names = "--project-known-hosts",
+            hidden = true,
+            description = "Host keys for hosts that you have no key for")
+    private @Nullable Path projectKnownHosts;
+
+    /** The user setting of the project that the inventory belongs to, once the hosts are known. */
+    private Optional<String> inventoryUser = Optional.empty();
+
     /** Whether recorded options were applied. They take precedence over the current settings. */
     private boolean recorded;
+
+    private boolean isUserInherited;
 
     @Option(
             names = "--host-keys",
@@ -115,9 +128,19 @@ public final class SshOptionGroup {
         this.environment = environment;
     }
 
+    /** Returns the login name from the settings. */
+    public Optional<String> personalUser() {
+        return inventoryUser.or(() -> Settings.ofProcess().get(SettingKey.USER).map(Setting::value));
+    }
+
+    private Optional<Path> projectKnownHosts() {
+        return Optional.ofNullable(projectKnownHosts)
+                .or(() -> Settings.ofProcess().get(SettingKey.KNOWN_HOSTS).map(setting -> Path.of(setting.value())));
+    }
+
     public Login login() {
         return new Login(
-                Optional.ofNullable(user),
+                Optional.ofNullable(user).or(this::personalUser),
                 port == null ? OptionalInt.empty() : OptionalInt.of(port),
                 key(),
                 become || askBecomePassword);
@@ -130,13 +153,15 @@ public final class SshOptionGroup {
      * @param facts receives the connection parameters taken from Ansible's configuration
      */
     public List<Assignment> assignments(List<Host> hosts, Consumer<String> notices, Consumer<String> facts) {
+        inventoryUser = Settings.ofInventory(
+                hosts.stream().limit(1).map(host -> host.where().file()).toList(), SettingKey.USER);
         Login login = login();
         List<Assignment> assignments =
                 hosts.stream().map(host -> host.assignment(login)).toList();
         reportOverridden(
-                "-u " + login.user().orElse(""),
+                "-u " + user,
                 "ansible_user",
-                login.user(),
+                Optional.ofNullable(user).filter(given -> !isUserInherited),
                 hosts,
                 host -> host.access().user(),
                 notices);
@@ -236,7 +261,9 @@ public final class SshOptionGroup {
 
     /** Copies the options that the command line does not set. */
     public void unlessGiven(SshOptionGroup other) {
+        isUserInherited = user == null;
         user = user == null ? other.user : user;
+        projectKnownHosts = projectKnownHosts == null ? other.projectKnownHosts : projectKnownHosts;
         port = port == null ? other.port : port;
         privateKey = privateKey == null ? other.privateKey : privateKey;
         sshConfig = sshConfig == null ? other.sshConfig : sshConfig;
@@ -282,7 +309,7 @@ public final class SshOptionGroup {
         }
         requireReadable("--private-key", key().orElse(null));
         requireReadable("--ssh-config", configuration().orElse(null));
-        if (user != null && !user.matches("[A-Za-z0-9_][A-Za-z0-9_.@\\\\-]{0,63}")) {
+        if (user != null && !SettingKey.USER.accepts(user)) {
             throw new UsageError("--user: '" + user + "' is not a valid user name");
         }
     }
@@ -317,9 +344,8 @@ public final class SshOptionGroup {
     /** Returns the options as arguments with absolute paths. */
     public List<String> arguments() {
         List<String> arguments = new ArrayList<>();
-        if (user != null) {
-            arguments.addAll(List.of("-u", user));
-        }
+        login().user().ifPresent(name -> arguments.addAll(List.of("-u", name)));
+        projectKnownHosts().ifPresent(file -> arguments.addAll(List.of("--project-known-hosts", absolute(file))));
         if (port != null) {
             arguments.addAll(List.of("-p", Integer.toString(port)));
         }
@@ -433,6 +459,7 @@ public final class SshOptionGroup {
                 .withTimeouts(timeouts)
                 .withAskPassword(askPassword)
                 .withHostKeys(hostKeys)
+                .withProjectKnownHosts(projectKnownHosts())
                 .withPrompter(prompter);
         Optional<Path> configuration = configuration();
         if (configuration.isPresent()) {

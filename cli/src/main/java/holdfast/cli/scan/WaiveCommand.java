@@ -220,8 +220,7 @@ public final class WaiveCommand implements Callable<Integer> {
                             forks.reads(),
                             notices.progress(),
                             new Templates(TemplatesIndex.class.getClassLoader()))
-                    .remembering(archive.past(/* deep= */ true)
-                            .approvedIn(String.join(" ", RunOptions.absolute(inventory.sources))))
+                    .remembering(archive.past(/* deep= */ true).approvedIn(RunOptions.seriesOf(inventory.sources)))
                     .run(ssh.assignments(hosts, notices, notices.once(false)));
             result.nodes()
                     .forEach(node -> node.error()

@@ -165,6 +165,13 @@ record ScanArguments(List<ScanArguments.Argument> words) {
                 all.add(file(FileUse.INVENTORY, "", source));
             });
         }
+        List<String> sources = named.map(Setting::values).orElse(inventory.sources);
+        for (SettingKey key : List.of(SettingKey.SERIES, SettingKey.USER)) {
+            Argument option = new Argument.Text(name(parsed.commandSpec().findOption(key.option())));
+            Settings.ofInventory(sources, key)
+                    .filter(value -> !all.contains(option))
+                    .ifPresent(value -> all.addAll(List.of(option, new Argument.Text(value))));
+        }
         if (ansible.config == null && !ansible.noConfig) {
             ansible.ownFile().ifPresent(found -> {
                 all.add(new Argument.Text("--ansible-config"));
@@ -182,8 +189,13 @@ record ScanArguments(List<ScanArguments.Argument> words) {
 
     /** Returns the settings that every scheduled scan takes, besides the inventory. */
     static List<SettingKey> copiedSettings(boolean notifies) {
-        List<SettingKey> keys = new ArrayList<>(
-                List.of(SettingKey.POLICY, SettingKey.SSH_CONFIG, SettingKey.FORKS, SettingKey.TIME_FACTOR));
+        List<SettingKey> keys = new ArrayList<>(List.of(
+                SettingKey.POLICY,
+                SettingKey.USER,
+                SettingKey.KNOWN_HOSTS,
+                SettingKey.SSH_CONFIG,
+                SettingKey.FORKS,
+                SettingKey.TIME_FACTOR));
         if (notifies) {
             keys.addAll(List.of(
                     SettingKey.NOTIFY,
@@ -269,7 +281,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
     private static Argument word(String option, String value) {
         return switch (option) {
             case "--inventory" -> value.contains(",") ? new Argument.Text(value) : file(FileUse.INVENTORY, "", value);
-            case "--policy", "--ssh-config", "--notify-ca", "--ansible-config" ->
+            case "--policy", "--project-known-hosts", "--ssh-config", "--notify-ca", "--ansible-config" ->
                 file(FileUse.CONFIGURATION, "", value);
             case "--private-key", "--notify-secret", "--notify-password", "--vault-password-file" ->
                 file(FileUse.SECRET, "", value);

@@ -46,6 +46,7 @@ public record Setting(SettingKey key, List<String> values, Level level, String s
         return switch (key) {
             case INVENTORY,
                     POLICY,
+                    KNOWN_HOSTS,
                     SSH_CONFIG,
                     PRIVATE_KEY,
                     TEMPLATES,
@@ -57,7 +58,7 @@ public record Setting(SettingKey key, List<String> values, Level level, String s
                 values.stream()
                         .filter(value -> !value.contains(",") && !Files.exists(Path.of(value)))
                         .toList();
-            case FORKS, TIME_FACTOR, STORE, NOTIFY, NOTIFY_ON, NOTIFY_SMTP, NOTIFY_FROM -> List.of();
+            case SERIES, USER, FORKS, TIME_FACTOR, STORE, NOTIFY, NOTIFY_ON, NOTIFY_SMTP, NOTIFY_FROM -> List.of();
         };
     }
 

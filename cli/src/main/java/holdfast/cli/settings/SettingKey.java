@@ -13,6 +13,10 @@ import java.util.Optional;
 public enum SettingKey {
     INVENTORY("--inventory", Form.SOURCES, true),
     POLICY("--policy", Form.FILES, true),
+    /** Belongs to the inventory that is set with it; see {@link Settings#ofInventory}. */
+    SERIES("--series", Form.SERIES, true),
+    USER("--user", Form.USER, true),
+    KNOWN_HOSTS("--project-known-hosts", Form.FILE, false),
     SSH_CONFIG("--ssh-config", Form.FILE, false),
     PRIVATE_KEY("--private-key", Form.FILE, true),
     TEMPLATES("--templates", Form.FILE, false),
@@ -39,6 +43,8 @@ public enum SettingKey {
         FACTOR("1 to " + TimeFactor.MAX, false),
         STORE("a file, jdbc:postgresql://… or none", false),
         CHANNELS("a channel such as mail=ops@example.com, or a list of channels", true),
+        SERIES("a name with letters, digits, dots, hyphens and slashes", false),
+        USER("a user name", false),
         TEXT("a string", false),
         TEXTS("a string or a list of strings", true);
 
@@ -103,11 +109,13 @@ public enum SettingKey {
         return harmless;
     }
 
-    /** Whether the text is in range, if the setting is a number. */
-    boolean accepts(String text) {
+    /** Whether the text is valid, if the setting is a number or a name. */
+    public boolean accepts(String text) {
         return switch (form) {
             case FORKS -> isForks(text);
             case FACTOR -> text.matches("[1-9]\\d?") && Integer.parseInt(text) <= TimeFactor.MAX;
+            case SERIES -> text.matches("[A-Za-z0-9][A-Za-z0-9._/-]{0,99}");
+            case USER -> text.matches("[A-Za-z0-9_][A-Za-z0-9_.@\\\\-]{0,63}");
             default -> true;
         };
     }

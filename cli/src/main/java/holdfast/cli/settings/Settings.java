@@ -1,6 +1,7 @@
 package holdfast.cli.settings;
 
 import holdfast.base.problem.Problems;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The settings that apply when no option overrides them. */
 public final class Settings {
@@ -18,6 +20,9 @@ public final class Settings {
 
     /** The name of a project's settings file. */
     public static final String PROJECT = "holdfast.yml";
+
+    /** The name of the file next to it that has one user's settings for the project, and is not shared. */
+    public static final String PERSONAL = "holdfast.local.yml";
 
     /** No settings. */
     public static final Settings NONE =
@@ -63,6 +68,44 @@ public final class Settings {
         return System.getProperty(PROPERTY, "").equals("none")
                 ? NONE
                 : new SettingsReader(SettingsLocations.ofProcess()).read();
+    }
+
+    /**
+     * Returns a value from the settings that name exactly these inventory files: those of this process, or else those of
+     * the project that contains the files. An inventory thus has the same series and user from any directory.
+     */
+    public static Optional<String> ofInventory(List<String> sources, SettingKey key) {
+        if (sources.isEmpty()
+                || sources.getFirst().contains(",")
+                || System.getProperty(PROPERTY, "").equals("none")) {
+            return Optional.empty();
+        }
+        SettingsLocations here = SettingsLocations.ofProcess();
+        return Stream.of(
+                        here,
+                        here.in(Path.of(sources.getFirst())
+                                .toAbsolutePath()
+                                .resolveSibling(".")
+                                .normalize()))
+                .map(locations -> new SettingsReader(locations).read().effective)
+                .filter(settings -> settings.get(SettingKey.INVENTORY) instanceof Setting inventory
+                        && real(inventory.values()).equals(real(sources)))
+                .flatMap(settings -> Stream.ofNullable(settings.get(key)))
+                .map(Setting::value)
+                .findFirst();
+    }
+
+    private static List<String> real(List<String> sources) {
+        try {
+            List<String> paths = new ArrayList<>();
+            for (String source : sources) {
+                paths.add(Path.of(source).toRealPath().toString());
+            }
+            return paths;
+        } catch (IOException e) {
+            // A host list is no file.
+            return sources;
+        }
     }
 
     /**

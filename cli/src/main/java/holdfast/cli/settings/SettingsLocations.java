@@ -39,4 +39,8 @@ record SettingsLocations(
             return Optional.empty();
         }
     }
+
+    SettingsLocations in(Path directory) {
+        return new SettingsLocations(directory, home, userFile, environment);
+    }
 }

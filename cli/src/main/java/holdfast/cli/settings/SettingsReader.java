@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads settings from the user's file, the environment and the nearest project file, and reports all errors. */
@@ -53,7 +54,10 @@ final class SettingsReader {
         problems.throwIfAny();
         Optional<Path> project = project();
         boolean trusted = project.isPresent() && isTrusted(project.get(), userSettings.get(SettingKey.TRUST));
-        project.ifPresent(file -> project(file, trusted).forEach(effective::putIfAbsent));
+        project.stream()
+                .flatMap(file -> Stream.of(file.resolveSibling(Settings.PERSONAL), file))
+                .filter(Files::isRegularFile)
+                .forEach(file -> project(file, trusted).forEach(effective::putIfAbsent));
         userSettings.forEach(effective::putIfAbsent);
         return new Settings(effective, locations.userFile(), project, ignored, problems, trusted);
     }
@@ -74,7 +78,8 @@ final class SettingsReader {
         for (SettingKey key : SettingKey.values()) {
             String text = locations.environment().getOrDefault(key.variable(), "");
             // Trust can be granted only in a file: a variable may come from the directory itself (direnv).
-            if (text.isBlank() || key == SettingKey.TRUST) {
+            // A series belongs to the inventory in its file.
+            if (text.isBlank() || key == SettingKey.TRUST || key == SettingKey.SERIES) {
                 continue;
             }
             if (!key.accepts(text)) {
@@ -125,7 +130,7 @@ final class SettingsReader {
     }
 
     private Map<SettingKey, Setting> project(Path file, boolean trusted) {
-        String remedy = "to trust it, add \"trust: %s\" to %s"
+        String remedy = "to trust it, run 'holdfast config --trust', or add \"trust: %s\" to %s"
                 .formatted(
                         file.getParent(),
                         locations.userFile().map(Path::toString).orElse("~/.config/holdfast/config.yml"));
@@ -267,7 +272,7 @@ final class SettingsReader {
                         case SOURCES -> text.contains(",") ? text : path(text, file);
                         case STORE -> text.startsWith("jdbc:") || text.equals("none") ? text : path(text, file);
                         case CHANNELS -> channel(text, file);
-                        case FORKS, FACTOR, TEXT, TEXTS -> text;
+                        case FORKS, FACTOR, SERIES, USER, TEXT, TEXTS -> text;
                     });
         } catch (InvalidPathException e) {
             problems.add(scalar.where(), "\"%s\" is not a valid path".formatted(Clean.line(text, 80)));

@@ -54,7 +54,8 @@ final class PolicyOptionsTest {
         Terminal terminal = new Terminal(out, out, false, false, false, true, 100)
                 .withInput(prompt -> Optional.of(remaining.next()));
         String text = CommandLine.populateCommand(new PolicyOptions(), options)
-                .policy(survey, Prompts.of(terminal, answers.isEmpty()));
+                .policy(survey, Prompts.of(terminal, answers.isEmpty()))
+                .text();
         assertThat(remaining).isExhausted();
         Problems problems = new Problems();
         Policies.read(List.of(Files.writeString(directory.resolve("policy.yml"), text)), problems);

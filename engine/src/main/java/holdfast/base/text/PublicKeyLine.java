@@ -5,11 +5,14 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** An OpenSSH public key as in a {@code .pub} file: type, key and optional comment, without options. */
 public final class PublicKeyLine {
@@ -49,16 +52,34 @@ public final class PublicKeyLine {
             List<String> fields = fields(ByteBuffer.wrap(key));
             return fields.size() == FIELDS.getOrDefault(line.group(1), -1)
                             && fields.getFirst().equals(line.group(1))
-                    ? Optional.of(new PublicKeyLine(
-                            text,
-                            "SHA256:"
-                                    + Base64.getEncoder()
-                                            .withoutPadding()
-                                            .encodeToString(Digests.newSha256().digest(key))))
+                    ? Optional.of(new PublicKeyLine(text, digest(key)))
                     : Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    /** Returns the text of an authorized_keys file without the lines that have a key with one of these fingerprints. */
+    public static String without(String text, Collection<String> fingerprints) {
+        return Stream.of(text.split("(?<=\n)"))
+                .filter(line -> line.strip().startsWith("#")
+                        || Stream.of(line.split("\\s+")).noneMatch(word -> isOneOf(word, fingerprints)))
+                .collect(Collectors.joining());
+    }
+
+    private static boolean isOneOf(String word, Collection<String> fingerprints) {
+        try {
+            return fingerprints.contains(digest(Base64.getDecoder().decode(word)));
+        } catch (IllegalArgumentException notBase64) {
+            return false;
+        }
+    }
+
+    private static String digest(byte[] key) {
+        return "SHA256:"
+                + Base64.getEncoder()
+                        .withoutPadding()
+                        .encodeToString(Digests.newSha256().digest(key));
     }
 
     /** Returns the length-prefixed fields; none if the last one is incomplete. */
@@ -83,6 +104,12 @@ public final class PublicKeyLine {
     /** The fingerprint as {@code ssh-keygen -l} prints it. */
     public String fingerprint() {
         return fingerprint;
+    }
+
+    /** The fingerprint and the comment. */
+    public String describe() {
+        String[] words = text.strip().split(" ", 3);
+        return fingerprint + (words.length < 3 ? "" : " (%s)".formatted(Clean.line(words[2], 60)));
     }
 
     @Override

@@ -136,6 +136,19 @@ public record Discovered(Roster roster, String address, String user, List<Member
      * @param keysIn the file with the verified keys; empty if they are not saved
      */
     public String inventory(Instant now, String version, boolean become, Optional<String> keysIn) {
+        return inventory(now, version, become, keysIn, /* isShared= */ false);
+    }
+
+    /**
+     * Returns an inventory for several users, which names no user but root. Root is set on each host, because a fix
+     * replaces that login host by host.
+     */
+    public String sharedInventory(Instant now, String version, boolean become, String keysIn) {
+        return inventory(now, version, become, Optional.of(keysIn), /* isShared= */ true);
+    }
+
+    private String inventory(Instant now, String version, boolean become, Optional<String> keysIn, boolean isShared) {
+        boolean hasRoot = isShared && user.equals("root");
         StringBuilder text = new StringBuilder();
         comment(
                 text,
@@ -145,8 +158,12 @@ public record Discovered(Roster roster, String address, String user, List<Member
         comment(
                 text,
                 "",
-                "Written by holdfast %s on %s, read from %s as %s."
-                        .formatted(version, time(now), Clean.line(address, 100), Clean.line(user, 64)));
+                "Written by holdfast %s on %s, read from %s%s."
+                        .formatted(
+                                version,
+                                time(now),
+                                Clean.line(address, 100),
+                                isShared ? "" : " as " + Clean.line(user, 64)));
         roster.authority().ifPresent(id -> comment(text, "", "SHA-256 fingerprint of the CA certificate: " + id));
         comment(
                 text,
@@ -162,20 +179,16 @@ public record Discovered(Roster roster, String address, String user, List<Member
         if (roster.cluster().isEmpty()) {
             // Variables of the "all" group would also apply to other files of the same inventory.
             text.append("  hosts:\n");
-            members.forEach(member -> host(text, member, "    ", 22, true, become));
+            members.forEach(member -> host(text, member, "    ", 22, !isShared || hasRoot, become));
             return text.toString();
         }
         int port = commonPort();
-        text.append("  children:\n    ").append(scalar(group())).append(":\n      vars:\n");
-        text.append("        ansible_user: ").append(scalar(user)).append('\n');
-        if (port != 22) {
-            text.append("        ansible_port: ").append(port).append('\n');
-        }
-        if (become) {
-            text.append("        ansible_become: true\n");
-        }
-        text.append("      hosts:\n");
-        members.forEach(member -> host(text, member, "        ", port, false, become));
+        String variables = (isShared ? "" : "        ansible_user: %s\n".formatted(scalar(user)))
+                + (port == 22 ? "" : "        ansible_port: %d\n".formatted(port))
+                + (become ? "        ansible_become: true\n" : "");
+        text.append("  children:\n    ").append(scalar(group())).append(":\n");
+        text.append(variables.isEmpty() ? "" : "      vars:\n" + variables).append("      hosts:\n");
+        members.forEach(member -> host(text, member, "        ", port, hasRoot, false));
         return text.toString();
     }
 
@@ -225,9 +238,9 @@ public record Discovered(Roster roster, String address, String user, List<Member
         }
         if (login) {
             text.append(deeper).append("ansible_user: ").append(scalar(user)).append('\n');
-            if (become) {
-                text.append(deeper).append("ansible_become: true\n");
-            }
+        }
+        if (become) {
+            text.append(deeper).append("ansible_become: true\n");
         }
         for (int ring = 0; ring < member.entry().rings().size(); ring++) {
             String address = member.entry().rings().get(ring);

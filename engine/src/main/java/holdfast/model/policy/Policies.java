@@ -18,12 +18,14 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -37,7 +39,7 @@ public final class Policies {
             PolicyKeys.PROFILES.stream().collect(Collectors.toUnmodifiableMap(name -> name, Policies::profile));
 
     private static final Pattern LATER_KEYS = Pattern.compile(
-            "host\\.(?:admin_|root_password)|access\\.re(?:view|quire)_|vars:|frameworks:|checks_version:|updates\\.|guests\\.|logging\\.(?!max_failed_logins)");
+            "host\\.(?:admin|root_password)|access\\.re(?:view|quire)_|vars:|frameworks:|checks_version:|updates\\.|guests\\.|logging\\.(?!max_failed_logins)");
 
     private final Map<String, Setting> file;
     private final List<String> notices = new ArrayList<>();
@@ -133,7 +135,28 @@ public final class Policies {
                     admin.where(),
                     "host.admin_user needs at least one key in host.admin_keys: add the line from your .pub file");
         }
+        Setting admins = merged.get("host.admins");
+        if (admins != null) {
+            checkAdmins(policy.host(), admins.where(), problems);
+        }
         return policy;
+    }
+
+    private static void checkAdmins(Policy.Host host, SourceLocation where, Problems problems) {
+        Set<String> names = new HashSet<>(host.adminUser().stream().toList());
+        for (Admin admin : host.admins()) {
+            if (admin.name().equals("root")) {
+                problems.add(where, "host.admins cannot list root: choose a personal name");
+            } else if (!names.add(admin.name())) {
+                problems.add(
+                        where, "host.admins: %s is listed twice, or is also host.admin_user".formatted(admin.name()));
+            } else if (admin.keys().isEmpty()) {
+                problems.add(
+                        where,
+                        "host.admins: %s needs at least one key: add the line from the .pub file"
+                                .formatted(admin.name()));
+            }
+        }
     }
 
     private Policy applyToProfile(Map<String, Setting> settings) {

@@ -6,6 +6,7 @@ import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Recipient;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.Tenant;
+import holdfast.remote.probe.LoginUsed;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
@@ -41,9 +42,10 @@ public record Policy(
         frameworks = List.copyOf(frameworks);
     }
 
-    /** Returns the users whose logins are examined: the break-glass users and the administrator account. */
+    /** Returns the users whose logins are examined: the break-glass users and the administrators. */
     public List<String> loginUsers() {
-        return Stream.concat(sshd.breakGlass().stream(), host.adminUser().stream())
+        return Stream.concat(
+                        sshd.breakGlass().stream(), host.accounts().stream().map(Admin::name))
                 .distinct()
                 .toList();
     }
@@ -185,6 +187,7 @@ public record Policy(
      * @param acceptedSudoCommands sudo commands that do not count as root access
      * @param adminUser the administrator account that a fix creates; empty if the policy sets none
      * @param adminKeys its SSH keys
+     * @param admins the personal administrator accounts, whose keys a fix keeps current
      * @param rootPasswordDays the maximum age of root's password; 0 for no limit
      */
     public record Host(
@@ -192,11 +195,38 @@ public record Policy(
             List<String> acceptedSudoCommands,
             Optional<String> adminUser,
             List<PublicKeyLine> adminKeys,
+            List<Admin> admins,
             int rootPasswordDays) {
         public Host {
             adminKeys = List.copyOf(adminKeys);
             acceptedSudoCommands = List.copyOf(acceptedSudoCommands);
             rootUsers = List.copyOf(rootUsers);
+            admins = List.copyOf(admins);
+        }
+
+        /** Returns the accounts of {@code admin_user} and {@code admins}. */
+        public List<Admin> accounts() {
+            return Stream.concat(adminUser.map(user -> new Admin(user, adminKeys)).stream(), admins.stream())
+                    .toList();
+        }
+
+        /** Returns the keys of all administrator accounts, which count as approved. */
+        public List<PublicKeyLine> allAdminKeys() {
+            return Stream.concat(adminKeys.stream(), admins.stream().flatMap(admin -> admin.keys().stream()))
+                    .toList();
+        }
+
+        /** Returns the operator's own account: by the name of this login, by its key, or else {@code admin_user}. */
+        public Optional<Admin> accountOf(LoginUsed login) {
+            return Stream.of(
+                            accounts().stream().filter(admin -> admin.name().equals(login.user())),
+                            admins.stream()
+                                    .filter(admin -> login.key()
+                                            .filter(admin.fingerprints()::contains)
+                                            .isPresent()),
+                            adminUser.map(user -> new Admin(user, adminKeys)).stream())
+                    .flatMap(found -> found)
+                    .findFirst();
         }
     }
 

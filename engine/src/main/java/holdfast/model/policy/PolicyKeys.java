@@ -274,7 +274,7 @@ public final class PolicyKeys {
     /** The built-in profiles. */
     public static final List<String> PROFILES = List.of("baseline", "enhanced");
 
-    private static final List<String> CHECKS_VERSIONS = List.of("latest", "1", "2");
+    private static final List<String> CHECKS_VERSIONS = List.of("latest", "1", "2", "3");
 
     static final List<String> WAIVER_KEYS = List.of("check", "nodes", "reason", "owner", "expires");
 
@@ -299,6 +299,16 @@ public final class PolicyKeys {
     private static Field flag(String name, String doc) {
         return new Field(name, FLAG, false, doc);
     }
+
+    private static final Type ADMINS = new Type.Maps(
+            "an administrator",
+            List.of(
+                    required("name", Item.USER, "the name of the Linux account"),
+                    new Field(
+                            "keys",
+                            new Type.ListOf(Item.PUBLIC_KEY),
+                            true,
+                            "its SSH public keys, each as the line from its .pub file")));
 
     private static final Type TENANTS = new Type.Maps(
             "a tenant",
@@ -529,6 +539,11 @@ public final class PolicyKeys {
                     new Type.ListOf(Item.PUBLIC_KEY),
                     p -> p.host().adminKeys().stream().map(PublicKeyLine::text).toList(),
                     "The SSH public keys of host.admin_user, each given as the line from its .pub file. They count as approved keys."),
+            new Key(
+                    "host.admins",
+                    ADMINS,
+                    p -> p.host().admins().stream().map(PolicyKeys::plain).toList(),
+                    "One account for each administrator, with sudo and without a password. A fix creates the accounts, adds these keys and removes other keys. The keys count as approved keys."),
             new Key(
                     "host.root_password_days",
                     DAYS,
@@ -858,5 +873,13 @@ public final class PolicyKeys {
             entry.put("from", token.from().stream().map(Cidr::toString).toList());
         }
         return entry;
+    }
+
+    private static Map<String, Object> plain(Admin admin) {
+        return new TreeMap<>(Map.of(
+                "name",
+                admin.name(),
+                "keys",
+                admin.keys().stream().map(PublicKeyLine::text).toList()));
     }
 }

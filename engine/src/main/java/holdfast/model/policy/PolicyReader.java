@@ -397,9 +397,10 @@ final class PolicyReader {
                         texts(s, "host.root_users"),
                         texts(s, "host.accepted_sudo_commands"),
                         optional(s, "host.admin_user"),
-                        texts(s, "host.admin_keys").stream()
-                                .map(PublicKeyLine::parse)
-                                .flatMap(Optional::stream)
+                        keys(texts(s, "host.admin_keys")),
+                        list(s, "host.admins").stream()
+                                .map(Fields::of)
+                                .map(admin -> new Admin(admin.text("name"), keys(admin.texts("keys"))))
                                 .toList(),
                         number(s, "host.root_password_days")),
                 new Policy.Logging(
@@ -469,6 +470,13 @@ final class PolicyReader {
                         .toList(),
                 // Only the command line can allow this, for a single run.
                 /* revokeInUse= */ false);
+    }
+
+    private static List<PublicKeyLine> keys(List<String> lines) {
+        return lines.stream()
+                .map(PublicKeyLine::parse)
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     private static Tenant tenant(Fields tenant) {

@@ -10,13 +10,20 @@ final class AccountSteps {
     private static final List<Step> STEPS = List.of(
             new Step("install sudo if it is missing", "remove sudo only if the fix installed it"),
             new Step("create the account %s without a password", "remove the account %s"),
+            new Step("authorize the listed keys for %s", "remove the keys that the fix authorized for %s"),
+            // The wording in older journals.
             new Step("authorize host.admin_keys for %s", "remove the keys that the fix authorized for %s"),
             new Step("allow %s to use sudo without a password", "remove the sudo rule for %s"));
 
     private AccountSteps() {}
 
+    static boolean createsAccount(String purpose) {
+        return purpose.startsWith("create the account ");
+    }
+
     /** Returns the purpose of the opposite step. Both directions are needed, because an undo can be undone. */
-    static String reverse(String purpose, String user) {
+    static String reverse(String purpose) {
+        String user = purpose.replaceFirst("^.*?\\b(?:account|for|allow) (\\S+).*", "$1");
         for (Step step : STEPS) {
             if (purpose.equals(step.forward().formatted(user))) {
                 return step.backward().formatted(user);

@@ -5,6 +5,7 @@ import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
 import holdfast.inventory.Assignment;
 import holdfast.model.accounts.Accounts;
+import holdfast.model.policy.Admin;
 import holdfast.operation.fix.InventoryLogins.Variables;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.probe.Reading;
@@ -23,14 +24,14 @@ import java.util.stream.Stream;
 /**
  * What a fix can rely on for a node's administrator account.
  *
- * @param isReady whether the account was verified, or is verified before any other change
+ * @param ready the operator's account, if it was verified or is verified before any other change
  * @param inventory the switch of the inventory to the account
  * @param obstacle why the inventory is not switched; empty if it is, or if the run does not log in as root
  */
-record AdminHandover(boolean isReady, Optional<TargetPlan> inventory, Optional<RefusalReason> obstacle) {
+record AdminHandover(Optional<String> ready, Optional<TargetPlan> inventory, Optional<RefusalReason> obstacle) {
 
     static final String CHECK = "host.admin-account";
-    static final AdminHandover NONE = new AdminHandover(false, Optional.empty(), Optional.empty());
+    static final AdminHandover NONE = new AdminHandover(Optional.empty(), Optional.empty(), Optional.empty());
 
     /**
      * Decides for every node.
@@ -83,7 +84,11 @@ record AdminHandover(boolean isReady, Optional<TargetPlan> inventory, Optional<R
             InventoryLogins editor)
             throws InterruptedException {
         Assignment node = seen.assignment();
-        String admin = node.policy().host().adminUser().orElse("");
+        String admin = node.policy()
+                .host()
+                .accountOf(Preconditions.login(seen))
+                .map(Admin::name)
+                .orElse("");
         if (admin.isEmpty()
                 || node.target().local()
                 || !(seen.source() instanceof Reading.Known<Source>(var source))
@@ -95,23 +100,25 @@ record AdminHandover(boolean isReady, Optional<TargetPlan> inventory, Optional<R
             if (finding.filter(one -> one.status() != Finding.Status.PASS).isPresent()
                     || isMissing(admin, node, source)) {
                 return blocked(
-                        false, "the account %s is not ready".formatted(admin), "fix the check " + CHECK + " first");
+                        Optional.empty(),
+                        "the account %s is not ready".formatted(admin),
+                        "fix the check " + CHECK + " first");
             }
             Optional<String> problem =
                     logins.breakGlass(node.target(), admin, source.login().user(), System.nanoTime());
             if (problem.isPresent()) {
                 return blocked(
-                        false,
+                        Optional.empty(),
                         "%s cannot log in and become root: %s".formatted(admin, Clean.line(problem.get(), 400)),
-                        "add one of this machine's SSH keys to host.admin_keys, then try again");
+                        "add one of this machine's SSH keys to host.admins or host.admin_keys, then try again");
             }
         }
         if (!source.login().user().equals("root")) {
-            return new AdminHandover(true, Optional.empty(), Optional.empty());
+            return new AdminHandover(Optional.of(admin), Optional.empty(), Optional.empty());
         }
         if (finding.isEmpty()) {
             return blocked(
-                    true,
+                    Optional.of(admin),
                     "switching the inventory to %s requires the check %s in the same run".formatted(admin, CHECK),
                     "select the check " + CHECK + " too");
         }
@@ -120,11 +127,15 @@ record AdminHandover(boolean isReady, Optional<TargetPlan> inventory, Optional<R
             if (hasAlias) {
                 throw new EditException("it lists this node under several names");
             }
-            TargetPlan plan = LoginSwitch.plan(node, editor.read(name), new Variables(admin, "true"), false);
-            return new AdminHandover(true, Optional.of(plan), Optional.empty());
+            InventoryLogins.HostEntry entry = editor.read(name);
+            boolean isPersonal = !node.policy().host().admins().isEmpty()
+                    && entry.personalUser().equals(Optional.of(admin));
+            TargetPlan plan = LoginSwitch.plan(
+                    node, entry, isPersonal ? Variables.personal(admin, "true") : new Variables(admin, "true"), false);
+            return new AdminHandover(Optional.of(admin), Optional.of(plan), Optional.empty());
         } catch (EditException e) {
             return blocked(
-                    true,
+                    Optional.of(admin),
                     "the inventory cannot be switched to %s: %s".formatted(admin, e.why()),
                     "after this run, set 'ansible_user: %1$s' and 'ansible_become: true' for %2$s in the inventory, or use the options: -e ansible_user=%1$s -b"
                             .formatted(admin, name),
@@ -139,22 +150,30 @@ record AdminHandover(boolean isReady, Optional<TargetPlan> inventory, Optional<R
                 .equals(Reading.known(Optional.empty()));
     }
 
-    private static AdminHandover blocked(boolean isReady, String why, String... instead) {
+    private static AdminHandover blocked(Optional<String> ready, String why, String... instead) {
         return new AdminHandover(
-                isReady,
+                ready,
                 Optional.empty(),
                 Optional.of(new RefusalReason(
                         "root login remains enabled because holdfast uses it and " + why, List.of(instead))));
     }
 
+    boolean isReady() {
+        return ready.isPresent();
+    }
+
     /** Returns the node as the changes after the handover use it. */
     Assignment applyTo(Assignment node) {
-        return isReady ? verifyingAccount(inventory.map(TargetPlan::executor).orElse(node)) : node;
+        return ready.map(user ->
+                        verifying(user, inventory.map(TargetPlan::executor).orElse(node)))
+                .orElse(node);
     }
 
     /** Makes the account a break-glass user, whose login every guarded change verifies. */
-    static Assignment verifyingAccount(Assignment node) {
-        return new Assignment(
-                node.target(), node.policy().withBreakGlass(node.policy().loginUsers()));
+    static Assignment verifying(String user, Assignment node) {
+        List<String> users = Stream.concat(node.policy().sshd().breakGlass().stream(), Stream.of(user))
+                .distinct()
+                .toList();
+        return new Assignment(node.target(), node.policy().withBreakGlass(users));
     }
 }

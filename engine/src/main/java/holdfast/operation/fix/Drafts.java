@@ -6,6 +6,7 @@ import holdfast.audit.result.Finding;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
+import holdfast.model.policy.Admin;
 import holdfast.operation.fix.PlanException.RefusalReason;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -172,7 +173,8 @@ final class Drafts {
                 .assignment()
                 .policy()
                 .host()
-                .adminUser()
+                .accountOf(Preconditions.login(proposal.seen()))
+                .map(Admin::name)
                 .filter(admin -> proposal.finding().check().equals(AdminHandover.CHECK))
                 .filter(admin -> !Preconditions.login(proposal.seen()).user().equals(admin))
                 .map(admin -> Stage.account(admin, proposal.node()))

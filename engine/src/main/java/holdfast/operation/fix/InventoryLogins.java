@@ -1,6 +1,7 @@
 package holdfast.operation.fix;
 
 import holdfast.remote.remedy.EditException;
+import java.util.Optional;
 
 /** Reads and changes the login variables that an inventory sets directly on a host. */
 public interface InventoryLogins {
@@ -21,10 +22,21 @@ public interface InventoryLogins {
     /**
      * The values of a host's own login variables, as written in the file.
      *
-     * @param user {@code ansible_user}; empty if the host does not set it
+     * @param user {@code ansible_user}; empty if the host does not set it, or in parentheses if the user setting
+     *     supplies it instead
      * @param become {@code ansible_become}; likewise
      */
     record Variables(String user, String become) {
+
+        /** The variables of a host that each user logs in to under their own name. */
+        public static Variables personal(String user, String become) {
+            return new Variables("(%s)".formatted(user), become);
+        }
+
+        /** Returns the value of {@code ansible_user} in the file. */
+        public String written() {
+            return user.startsWith("(") ? "" : user;
+        }
 
         static Variables parse(String text) {
             String[] parts = text.split(" ?ansible_\\w+=", -1);
@@ -38,12 +50,16 @@ public interface InventoryLogins {
 
         /** Returns the login user. Only root's login is ever replaced, so an inherited user is root. */
         public String login() {
-            return user.isEmpty() ? "root" : user.replaceAll("[\"']", "");
+            return user.isEmpty() ? "root" : user.replaceAll("[\"'()]", "");
         }
     }
 
-    /** A host's entry in an inventory file. */
-    record HostEntry(String file, Variables variables) {}
+    /**
+     * A host's entry in an inventory file.
+     *
+     * @param personalUser the login name that applies if the entry sets none; empty if a group sets one
+     */
+    record HostEntry(String file, Variables variables, Optional<String> personalUser) {}
 
     /**
      * Returns the host's entry.

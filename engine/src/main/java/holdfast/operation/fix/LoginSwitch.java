@@ -22,7 +22,9 @@ final class LoginSwitch {
         Assignment switched = new Assignment(as(node.target(), user), node.policy());
         String purpose = user.equals("root")
                 ? "log in as root again"
-                : "set ansible_user: %s and ansible_become: true".formatted(user);
+                : wanted.written().isEmpty()
+                        ? "remove ansible_user, so that you log in as %s, and set ansible_become: true".formatted(user)
+                        : "set ansible_user: %s and ansible_become: true".formatted(user);
         return new TargetPlan(
                 Stage.inventory(node.target().name()),
                 Optional.empty(),

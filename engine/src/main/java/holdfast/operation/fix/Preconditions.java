@@ -2,7 +2,7 @@ package holdfast.operation.fix;
 
 import holdfast.audit.scan.Scan;
 import holdfast.base.text.Clean;
-import holdfast.base.text.PublicKeyLine;
+import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.operation.fix.Drafts.Draft;
@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Checks what a remedy needs before it may be planned: a break-glass login, every member, and its own commands. */
 final class Preconditions {
@@ -123,12 +122,14 @@ final class Preconditions {
 
     /** A run that logs in with the account needs no other key to verify it. */
     private Optional<RefusalReason> adminKey(Scan.Seen seen) {
-        Policy.Host host = seen.assignment().policy().host();
+        Optional<Admin> own = seen.assignment().policy().host().accountOf(login(seen));
+        if (own.isEmpty()) {
+            return Optional.empty();
+        }
         Target target = seen.assignment().target();
-        String user = host.adminUser().orElseThrow();
-        Set<String> keys =
-                host.adminKeys().stream().map(PublicKeyLine::fingerprint).collect(Collectors.toSet());
-        String why = "none of this machine's SSH keys is in host.admin_keys";
+        String user = own.get().name();
+        Set<String> keys = Set.copyOf(own.get().fingerprints());
+        String why = "none of this machine's SSH keys is listed for it in the policy";
         try {
             if (target.local()
                     || login(seen).user().equals(user)
@@ -140,9 +141,11 @@ final class Preconditions {
         } catch (NodeException e) {
             why = Clean.line(e.why(), 400);
         }
-        return Optional.of(new RefusalReason(
-                "a login as %s could not be verified: %s".formatted(user, why),
-                List.of("add the public key that this machine logs in with to host.admin_keys, then try again")));
+        return Optional.of(
+                new RefusalReason(
+                        "a login as %s could not be verified: %s".formatted(user, why),
+                        List.of(
+                                "add the public key that this machine logs in with to host.admins or host.admin_keys, then try again")));
     }
 
     /** Returns the users that must still be able to log in: those in the policy, or else this run's user. */
@@ -161,7 +164,8 @@ final class Preconditions {
         Policy policy = seen.assignment().policy();
         List<String> users = breakGlassUsers(policy, self);
         Optional<String> verified = policy.host()
-                .adminUser()
+                .accountOf(login(seen))
+                .map(Admin::name)
                 .filter(admin -> handover(seen).isReady()
                         || (admin.equals(self) && login(seen).byKey()));
         if (verified.isEmpty() && users.stream().allMatch("root"::equals)) {
@@ -169,7 +173,7 @@ final class Preconditions {
                     "no break-glass login was verified on %s: sshd.break_glass names no user except root, and root's authorized_keys is on /etc/pve, which is unavailable if pve-cluster stops or hangs"
                             .formatted(target.name()),
                     List.of(
-                            "if the node has no other administrator, create one with an SSH key under /home and sudo access without a password, or set host.admin_user and fix host.admin-account",
+                            "if the node has no other administrator, create one with an SSH key under /home and sudo access without a password, or list one in host.admins and fix host.admin-account",
                             "name that user in the policy (--policy FILE): sshd: { break_glass: [ops] }")));
         }
         for (String user : users) {

@@ -407,9 +407,7 @@ public final class Undoer {
             } else if (!command.undo().isBlank()) {
                 commands.add(new PlannedCommand(
                         /* command= */ command.undo(),
-                        Stage.user(entry.target())
-                                .map(user -> AccountSteps.reverse(command.purpose(), user))
-                                .orElse("undo: " + command.purpose()),
+                        AccountSteps.reverse(command.purpose()),
                         // A recreated token would have a new secret that no client knows.
                         /* undo= */ run.started().command().startsWith("token ") ? "" : command.command(),
                         List.of(),

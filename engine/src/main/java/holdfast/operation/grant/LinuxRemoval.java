@@ -1,6 +1,6 @@
 package holdfast.operation.grant;
 
-import holdfast.base.text.Digests;
+import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
 import holdfast.model.access.Principal;
 import holdfast.model.policy.Policy;
@@ -14,7 +14,6 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.session.Sessions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -74,10 +73,11 @@ public record LinuxRemoval(List<String> accounts, List<String> keys) {
      */
     void plan(Member member, Traces traces, NodeKeys found, Set<String> shared, Sessions sessions, AccessPlan plan) {
         plan.refusals().addAll(objections(member, traces, found));
-        if (member.node().policy().host().adminKeys().stream().anyMatch(key -> keys.contains(key.fingerprint()))) {
+        if (member.node().policy().host().allAdminKeys().stream().anyMatch(key -> keys.contains(key.fingerprint()))) {
             plan.followUps()
                     .add(FollowUp.step(
-                            "remove the key from host.admin_keys in the policy, or a fix will add it again", ""));
+                            "remove the key from host.admins or host.admin_keys in the policy, or a fix will add it again",
+                            ""));
         }
         List<PlannedCommand> steps = new ArrayList<>();
         for (Traces.Account account : named(traces)) {
@@ -112,7 +112,8 @@ public record LinuxRemoval(List<String> accounts, List<String> keys) {
             if (shared.contains(path)) {
                 continue;
             }
-            switch (DirectPlans.edit(sessions, member.node(), Set.of(path), this::withoutKeys)) {
+            switch (DirectPlans.edit(
+                    sessions, member.node(), Set.of(path), text -> PublicKeyLine.without(text, keys))) {
                 case Reading.Known<List<PlannedFile>>(var files) -> {
                     edits.addAll(files);
                     if (path.startsWith("/etc/pve/")) {
@@ -174,8 +175,9 @@ public record LinuxRemoval(List<String> accounts, List<String> keys) {
                     .map(NodeKeys.KeyLine::fingerprint)
                     .toList();
             if (accounts.contains(name)) {
-                against.add("%s is a break-glass user; replace it in sshd.break_glass or host.admin_user first"
-                        .formatted(name));
+                against.add(
+                        "%s is a break-glass user; remove it from sshd.break_glass, host.admins or host.admin_user first"
+                                .formatted(name));
             } else if (!held.isEmpty() && keys.containsAll(held)) {
                 against.add("the break-glass user %s would lose its last key; add another key first".formatted(name));
             }
@@ -221,23 +223,6 @@ public record LinuxRemoval(List<String> accounts, List<String> keys) {
                 .distinct()
                 .sorted()
                 .toList();
-    }
-
-    private String withoutKeys(String text) {
-        return Stream.of(text.split("(?<=\n)"))
-                .filter(line -> line.strip().startsWith("#")
-                        || Stream.of(line.split("\\s+")).noneMatch(this::isKey))
-                .collect(Collectors.joining());
-    }
-
-    private boolean isKey(String word) {
-        try {
-            byte[] digest = Digests.newSha256().digest(Base64.getDecoder().decode(word));
-            return keys.contains(
-                    "SHA256:" + Base64.getEncoder().withoutPadding().encodeToString(digest));
-        } catch (IllegalArgumentException notBase64) {
-            return false;
-        }
     }
 
     /** su applies PAM's account rules even for root, as sshd, the console and the API do. */

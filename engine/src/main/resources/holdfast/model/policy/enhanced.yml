@@ -30,6 +30,7 @@ host:
   accepted_sudo_commands: []
   admin_user: ""
   admin_keys: []
+  admins: []
   root_password_days: 365
 logging:
   max_failed_logins: 20

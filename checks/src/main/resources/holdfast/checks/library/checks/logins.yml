@@ -213,7 +213,7 @@
   why: sudo lets administrators use their own accounts, and logs their commands.
   require:
     - {package: sudo, installed: true}
-  advice: set host.admin_user in the policy, and holdfast fix installs sudo with that account
+  advice: list an administrator in host.admins, and holdfast fix installs sudo with that account
 
 - id: cis.sudo-terminal
   title: sudo runs commands in their own terminal

@@ -25,11 +25,13 @@ import org.apache.sshd.common.config.keys.OpenSshCertificate;
 final class HostKeyVerifier {
 
     private final HostKeys mode;
+    private final Optional<Path> project;
     private final Map<Path, KnownHosts> files = new ConcurrentHashMap<>();
     private final Map<Path, RevokedKeys> revoked = new ConcurrentHashMap<>();
     private final ReentrantLock adding = new ReentrantLock();
 
-    HostKeyVerifier(HostKeys mode) {
+    HostKeyVerifier(HostKeys mode, Optional<Path> project) {
+        this.project = project;
         this.mode = mode;
     }
 
@@ -256,7 +258,24 @@ final class HostKeyVerifier {
                 : entries(host, KnownHosts.nameOf(host.host(), 22));
     }
 
+    /** A project can add plain keys, but can neither replace a key or authority of the user nor add another type. */
     private List<KnownHosts.Entry> entries(HostSettings host, String name) throws UntrustedKeyException {
+        List<KnownHosts.Entry> entries = ownEntries(host, name);
+        if (project.isPresent() && !hasOwnKey(host)) {
+            file(project.get()).find(name).stream()
+                    .filter(entry -> entry.marker() == KnownHosts.Marker.PLAIN)
+                    .forEach(entries::add);
+        }
+        return entries;
+    }
+
+    private boolean hasOwnKey(HostSettings host) throws UntrustedKeyException {
+        List<KnownHosts.Entry> own = ownEntries(host, host.knownHostsName());
+        own.addAll(ownEntries(host, host.hostKeyAlias().orElse(KnownHosts.nameOf(host.host(), 22))));
+        return own.stream().anyMatch(entry -> entry.marker() != KnownHosts.Marker.REVOKED);
+    }
+
+    private List<KnownHosts.Entry> ownEntries(HostSettings host, String name) throws UntrustedKeyException {
         List<KnownHosts.Entry> entries = new ArrayList<>();
         for (List<Path> paths : List.of(host.userKnownHosts(), host.globalKnownHosts())) {
             for (Path path : paths) {

@@ -71,7 +71,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
         this.dialer = new Dialer(resolver, options.timeouts().resolve(), this::transport);
         this.configs = configs;
         this.notices = notices;
-        this.trust = new HostKeyVerifier(options.hostKeys());
+        this.trust = new HostKeyVerifier(options.hostKeys(), options.projectKnownHosts());
         this.prompter = new CachingPrompter(options.prompter());
         this.identities = new Identities(prompter, notices);
         this.jumps = new JumpHosts((host, via) -> connect(host, Optional.empty(), via, phase -> {}));

@@ -2,6 +2,7 @@ package holdfast.remote.node.ssh;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -9,6 +10,7 @@ import java.util.function.Consumer;
  *
  * @param configFiles the user's SSH configuration, then the system's; missing files are ignored
  * @param hostKeys how to treat unknown host keys
+ * @param projectKnownHosts the keys of hosts for which the user has none
  * @param timeouts the timeouts per phase
  * @param askPassword {@code -k}: prompt for a password and allow password and keyboard-interactive authentication
  * @param prompter prompts the user
@@ -18,6 +20,7 @@ import java.util.function.Consumer;
 public record SshOptions(
         List<Path> configFiles,
         HostKeys hostKeys,
+        Optional<Path> projectKnownHosts,
         Timeouts timeouts,
         boolean askPassword,
         Prompter prompter,
@@ -33,6 +36,7 @@ public record SshOptions(
         return new SshOptions(
                 defaultConfigFiles(environment),
                 HostKeys.STRICT,
+                Optional.empty(),
                 Timeouts.standard(),
                 false,
                 Prompter.none(),
@@ -46,22 +50,31 @@ public record SshOptions(
     }
 
     public SshOptions withConfigFiles(List<Path> files) {
-        return new SshOptions(files, hostKeys, timeouts, askPassword, prompter, environment, notices);
+        return new SshOptions(
+                files, hostKeys, projectKnownHosts, timeouts, askPassword, prompter, environment, notices);
     }
 
     public SshOptions withHostKeys(HostKeys mode) {
-        return new SshOptions(configFiles, mode, timeouts, askPassword, prompter, environment, notices);
+        return new SshOptions(
+                configFiles, mode, projectKnownHosts, timeouts, askPassword, prompter, environment, notices);
     }
 
     public SshOptions withTimeouts(Timeouts limits) {
-        return new SshOptions(configFiles, hostKeys, limits, askPassword, prompter, environment, notices);
+        return new SshOptions(
+                configFiles, hostKeys, projectKnownHosts, limits, askPassword, prompter, environment, notices);
     }
 
     public SshOptions withAskPassword(boolean enabled) {
-        return new SshOptions(configFiles, hostKeys, timeouts, enabled, prompter, environment, notices);
+        return new SshOptions(
+                configFiles, hostKeys, projectKnownHosts, timeouts, enabled, prompter, environment, notices);
     }
 
     public SshOptions withPrompter(Prompter other) {
-        return new SshOptions(configFiles, hostKeys, timeouts, askPassword, other, environment, notices);
+        return new SshOptions(
+                configFiles, hostKeys, projectKnownHosts, timeouts, askPassword, other, environment, notices);
+    }
+
+    public SshOptions withProjectKnownHosts(Optional<Path> file) {
+        return new SshOptions(configFiles, hostKeys, file, timeouts, askPassword, prompter, environment, notices);
     }
 }

@@ -49,7 +49,7 @@ final class DialerTest {
                 while (deadline.left().isPositive()) {
                     LockSupport.parkNanos(deadline.left().toNanos());
                 }
-                started[0] = Transport.start(new HostKeyVerifier(HostKeys.STRICT), notice -> {});
+                started[0] = Transport.start(new HostKeyVerifier(HostKeys.STRICT, Optional.empty()), notice -> {});
                 return started[0];
             });
 

@@ -1,0 +1,229 @@
+package holdfast.checks.host;
+
+import static holdfast.audit.check.Verdict.fail;
+import static holdfast.audit.check.Verdict.pass;
+import static holdfast.audit.check.Verdict.unknown;
+import static holdfast.remote.remedy.Remedy.refused;
+
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.base.text.PublicKeyLine;
+import holdfast.model.accounts.Account;
+import holdfast.model.accounts.KeyAccess;
+import holdfast.model.accounts.SudoRules.Rule;
+import holdfast.model.policy.Admin;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.LoginUsed;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Evaluates one administrator account. Only an account in {@code host.admins} loses the keys that are not listed. */
+record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
+
+    private String user() {
+        return admin.name();
+    }
+
+    private KeyAccess access() {
+        return Objects.requireNonNull(facts.access().get(user()));
+    }
+
+    private boolean isPersonal() {
+        return policy.host().admins().contains(admin);
+    }
+
+    /** The policy key that lists the account's keys. */
+    private String list() {
+        return isPersonal() ? "host.admins" : "host.admin_keys";
+    }
+
+    private String otherName() {
+        return "choose another name for %s in the policy".formatted(isPersonal() ? user() : "host.admin_user");
+    }
+
+    private String expected() {
+        return "an account that accepts the keys in %s and has passwordless sudo".formatted(list());
+    }
+
+    /**
+     * Returns the result.
+     *
+     * @param isAfterFix whether to ignore the key that a fix keeps because it logged in with it
+     */
+    Verdict verdict(boolean isAfterFix) {
+        if (!(facts.accounts().named(user()) instanceof Reading.Known<Optional<Account>>(var account))) {
+            return unknown("the lookup of user %s timed out", user());
+        }
+        if (account.isEmpty()) {
+            return fail("the administrator account %s does not exist", user())
+                    .comparedOn("no-account", user())
+                    .expected(expected())
+                    .actual("no such account")
+                    .remedy(blocked().orElseGet(() -> AdminAccountFix.create(user(), admin.keys())));
+        }
+        if (!access().uncertainties().isEmpty()) {
+            return unknown("the keys of %s are unknown: %s", user(), String.join("; ", access().uncertainties()));
+        }
+        if (!facts.accounts().sudo().isKnown(account.get())) {
+            return unknown("the sudo rules of %s are unknown", user());
+        }
+        List<KeyAccess.Key> unlisted = unlisted();
+        // The verification may already log in with the new key.
+        boolean keepsOne =
+                facts.login().user().equals(user()) && fingerprints(unlisted).size() == 1;
+        return existing(account.get(), !isAfterFix ? unlisted : keepsOne ? List.of() : removable(unlisted));
+    }
+
+    /** An account that holdfast did not create also keeps the keys that the policy approves. */
+    private List<KeyAccess.Key> unlisted() {
+        return access().keys().stream()
+                .filter(key -> isPersonal() && !admin.fingerprints().contains(key.fingerprint()))
+                .filter(key -> isCreated() || !policy.sshd().authorizedKeys().contains(key.fingerprint()))
+                .toList();
+    }
+
+    private boolean isCreated() {
+        return isPersonal() && facts.managed().created().contains(user());
+    }
+
+    private List<KeyAccess.Key> removable(List<KeyAccess.Key> keys) {
+        return keys.stream()
+                .filter(key -> !facts.login().key().equals(Optional.of(key.fingerprint())))
+                .toList();
+    }
+
+    private static List<String> fingerprints(List<KeyAccess.Key> keys) {
+        return keys.stream().map(KeyAccess.Key::fingerprint).distinct().toList();
+    }
+
+    private Verdict existing(Account account, List<KeyAccess.Key> unlisted) {
+        List<PublicKeyLine> missing = admin.keys().stream()
+                .filter(key -> !access().accepted().contains(key.fingerprint()))
+                .toList();
+        // sudo applies the last matching rule.
+        boolean hasSudo = facts.accounts().sudo().of(user()).stream()
+                .filter(rule -> rule.isRootShell() && rule.program().equals("ALL"))
+                .reduce((earlier, later) -> later)
+                .map(Rule::passwordOf)
+                .filter(Optional::isEmpty)
+                .isPresent();
+        List<String> faults = new ArrayList<>();
+        access().obstacle().ifPresent(obstacle -> faults.add("cannot log in (%s)".formatted(obstacle)));
+        if (!missing.isEmpty()) {
+            faults.add("does not accept %s of %s".formatted(Plural.count(missing.size(), "key"), list()));
+        }
+        if (!unlisted.isEmpty()) {
+            faults.add("has %s that host.admins does not list".formatted(Plural.count(unlisted.size(), "key")));
+        }
+        if (!hasSudo) {
+            faults.add("cannot become root with passwordless sudo");
+        }
+        if (faults.isEmpty()) {
+            return pass("%s accepts the keys in %s and can become root with sudo", user(), list())
+                    .evidence(user() + " accepts every key of " + list(), "~%s/.ssh/authorized_keys".formatted(user()))
+                    .evidence(user() + " may run any command as root without a password", "sudo -l -U " + user());
+        }
+        List<String> lacking = missing.stream().map(PublicKeyLine::fingerprint).toList();
+        return fail("the administrator account %s %s", user(), String.join(" and ", faults))
+                .expected(expected())
+                .actual(String.join("; ", faults))
+                .comparedOn("incomplete-account", user())
+                .comparedOn("missing-key", lacking)
+                .comparedOn("unlisted-key", fingerprints(unlisted))
+                .comparedOn("can-log-in", String.valueOf(access().obstacle().isEmpty()))
+                .comparedOn("has-sudo", String.valueOf(hasSudo))
+                .evidence(
+                        lacking.stream().map("key not accepted: %s"::formatted).toList())
+                .alsoEvidence(unlisted.stream()
+                        .map(key -> "key not listed: " + key.description())
+                        .toList())
+                .remedy(harm(account, lacking, hasSudo)
+                        .or(this::blocked)
+                        .or(() -> unsafeRemoval(removable(unlisted)))
+                        .orElseGet(() -> completion(missing, unlisted, hasSudo)));
+    }
+
+    private Remedy completion(List<PublicKeyLine> missing, List<KeyAccess.Key> unlisted, boolean hasSudo) {
+        Remedy.Steps steps = AdminAccountFix.complete(user(), missing, removable(unlisted), !hasSudo);
+        return unlisted.equals(removable(unlisted))
+                ? steps
+                : steps.noting(
+                        "%s keeps the key of this run, %s; to remove it, run the fix with a listed key",
+                        user(), facts.login().key().orElseThrow());
+    }
+
+    /** Returns why an existing account must not be given keys or root access. */
+    private Optional<Remedy> harm(Account account, List<String> missing, boolean hasSudo) {
+        if (account.isSystem()) {
+            return Optional.of(refused("%s is a system account".formatted(user()), otherName()));
+        }
+        if (account.password() == Account.Password.UNKNOWN) {
+            return Optional.of(refused("%s is not a local account".formatted(user()), otherName()));
+        }
+        if (account.isExpired()) {
+            return Optional.of(refused(
+                    "the account %s has expired, and holdfast never renews an account".formatted(user()),
+                    "remove it from the policy, or renew it on the node: chage -E -1 " + user()));
+        }
+        if (missing.stream().anyMatch(access().listed()::contains)) {
+            return Optional.of(refused(
+                    "a key from %s is listed for %s, but key options, file permissions or sshd's settings restrict it"
+                            .formatted(list(), user()),
+                    "remove the restriction, or remove the key from " + list()));
+        }
+        if (missing.size() == admin.keys().size() && !isCreated()) {
+            // Without a login shell, the account accepts no key; that is the cause to report.
+            return blocked()
+                    .or(() -> Optional.of(refused(
+                            "%s already exists and accepts no key from %s, so it may belong to another person"
+                                    .formatted(user(), list()),
+                            otherName(),
+                            "or, if it is the right account, add one of the keys to ~%s/.ssh/authorized_keys, then run the fix again"
+                                    .formatted(user()))));
+        }
+        // A key with restrictions counts too: it may give a shell from another address.
+        List<String> unapproved = access().listed().stream()
+                .filter(key -> !policy.sshd().authorizedKeys().contains(key)
+                        && !admin.fingerprints().contains(key))
+                .sorted()
+                .toList();
+        return hasSudo || isCreated() || unapproved.isEmpty()
+                ? Optional.empty()
+                : Optional.of(refused(
+                        "%s may be shared: passwordless sudo would give root access to keys that the policy does not approve (%s)"
+                                .formatted(user(), String.join(", ", unapproved)),
+                        otherName(),
+                        "or remove those keys from the account, or add them to " + list()));
+    }
+
+    private Optional<Remedy> unsafeRemoval(List<KeyAccess.Key> keys) {
+        LoginUsed login = facts.login();
+        if (!keys.isEmpty()
+                && login.user().equals(user())
+                && login.byKey()
+                && login.key().isEmpty()) {
+            return Optional.of(refused(
+                    "holdfast may have logged in with one of the unlisted keys of " + user(),
+                    "run the fix as another administrator"));
+        }
+        return keys.stream()
+                .map(KeyAccess.Key::file)
+                .filter(file -> file.startsWith("/etc/pve/")
+                        || !List.of(file.split("[/.]")).contains(user()))
+                .findFirst()
+                .map(file -> refused(
+                        "other accounts may use the key file %s of %s".formatted(file, user()),
+                        "remove the unlisted keys manually, or add them to host.admins"));
+    }
+
+    private Optional<Remedy> blocked() {
+        return access().obstacle()
+                .map(obstacle -> refused(
+                        "%s could not log in: %s".formatted(user(), obstacle),
+                        "allow %s to log in with a key, then run the fix again".formatted(user())));
+    }
+}

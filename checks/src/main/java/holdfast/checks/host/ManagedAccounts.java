@@ -1,0 +1,33 @@
+package holdfast.checks.host;
+
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Sections;
+import java.time.Duration;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The accounts that a fix has set up.
+ *
+ * @param created those with the comment that a fix gives a new account
+ * @param withRule those that have a sudo rule from a fix
+ */
+record ManagedAccounts(Set<String> created, Set<String> withRule) {
+
+    static final ManagedAccounts NONE = new ManagedAccounts(Set.of(), Set.of());
+
+    static final Probe<ManagedAccounts> PROBE = Probe.command(
+            "host.managed-accounts",
+            Perl.command("""
+                    section("created", join "\\n", needed("/etc/passwd") =~ /^([^:\\n]+):(?:[^:\\n]*:){3}holdfast administrator[:,]/mg);
+                    opendir(my $rules, "/etc/sudoers.d") or !-e "/etc/sudoers.d" or give_up("/etc/sudoers.d: $!");
+                    section("rules", join "\\n", map { /^holdfast-([^.]+)$/ } -d "/etc/sudoers.d" ? readdir $rules : ());
+                    """),
+            Duration.ofSeconds(5),
+            output -> new ManagedAccounts(names(output.stdout(), "created"), names(output.stdout(), "rules")));
+
+    private static Set<String> names(String output, String section) {
+        return Sections.parse(output).required(section).lines().collect(Collectors.toSet());
+    }
+}
