@@ -63,6 +63,7 @@ import holdfast.checks.cluster.Quorum;
 import holdfast.checks.cluster.Versions;
 import holdfast.checks.cluster.Votes;
 import holdfast.checks.config.Drift;
+import holdfast.checks.firewall.AdminNetworks;
 import holdfast.checks.firewall.Enabled;
 import holdfast.checks.firewall.Exposure;
 import holdfast.checks.guest.Firewall;
@@ -167,6 +168,7 @@ public final class Catalogue {
             new Versions(),
             new Votes(),
             new Drift(),
+            new AdminNetworks(),
             new Enabled(),
             new Exposure(),
             new Firewall(),

@@ -4,17 +4,19 @@ import holdfast.cli.access.AccessCanCommand;
 import holdfast.cli.access.AccessDiffCommand;
 import holdfast.cli.access.AccessExportCommand;
 import holdfast.cli.access.AccessFailuresCommand;
+import holdfast.cli.access.AccessGrantsCommand;
 import holdfast.cli.access.AccessLogCommand;
 import holdfast.cli.access.AccessMatrixCommand;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.grant.AccessGrantCommand;
 import holdfast.cli.grant.AccessOffboardCommand;
+import holdfast.cli.grant.AccessRevokeCommand;
 import picocli.CommandLine.Command;
 
 /** The parent of the {@code access} subcommands. */
 @Command(
         name = "access",
-        description = "Inspect users, groups, tokens, roles and ACLs. Only grant and offboard change anything.",
+        description = "Inspect users, groups, tokens, roles and ACLs. Only grant, revoke and offboard change anything.",
         subcommands = {
             AccessMatrixCommand.class,
             AccessCanCommand.class,
@@ -23,6 +25,8 @@ import picocli.CommandLine.Command;
             AccessLogCommand.class,
             AccessFailuresCommand.class,
             AccessGrantCommand.class,
+            AccessGrantsCommand.class,
+            AccessRevokeCommand.class,
             AccessOffboardCommand.class
         },
         footer = {
@@ -42,6 +46,6 @@ public final class AccessCommand implements Runnable {
     @Override
     public void run() {
         throw new UsageError(
-                "access requires a subcommand: matrix, can, export, diff, log, failures, grant or offboard");
+                "access requires a subcommand: matrix, can, export, diff, log, failures, grant, grants, revoke or offboard");
     }
 }

@@ -5,6 +5,7 @@ import holdfast.audit.check.Member;
 import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.access.Principal;
+import holdfast.model.access.TemporaryRole;
 import holdfast.model.access.UserConfig;
 import holdfast.model.policy.Policy;
 import java.util.List;
@@ -23,10 +24,12 @@ public final class NamedAdministrators implements AccessCheck {
     @Override
     public Verdict evaluate(List<Member<Access.Facts>> members, Policy policy) {
         return Access.evaluate(members, List.of(Observed.ADMINISTRATORS), access -> {
+            // A temporary grant does not make an administrator.
+            Access permanent = access.with(TemporaryRole.without(access.config()));
             List<String> named = access.config().users().values().stream()
                     .filter(user -> !user.id().equals(UserConfig.ROOT) && access.isPerson(user))
                     .map(UserConfig.User::id)
-                    .filter(id -> access.isAdministrative(Principal.user(id)))
+                    .filter(id -> permanent.isAdministrative(Principal.user(id)))
                     .toList();
             return named.isEmpty()
                     ? Verdict.fail(

@@ -14,6 +14,7 @@ import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.ConfigFiles;
+import holdfast.model.record.NodeRecord;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Source;
@@ -38,7 +39,11 @@ import org.jspecify.annotations.Nullable;
         references = {"Proxmox VE Administration Guide, Proxmox Cluster File System", "holdfast approve"})
 public final class Drift implements Check.OfCluster<Drift.Facts> {
 
-    record Facts(ConfigFiles files, List<ApiChange> calls, Optional<ConfigSnapshot.Approved> approved) {}
+    record Facts(
+            ConfigFiles files,
+            List<ApiChange> calls,
+            List<NodeRecord> runs,
+            Optional<ConfigSnapshot.Approved> approved) {}
 
     private static final int SHOWN_FILES = 4;
     private static final int SHOWN_CALLS = 3;
@@ -51,8 +56,9 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
 
     private static final Probe<Facts> PROBE = Probe.both(
             Probe.both(ConfigFiles.PROBE, ApiChange.PROBE, Map::entry),
-            new Probe.Several<>(List.of(), Source::approvedConfig),
-            (read, approved) -> new Facts(read.getKey(), read.getValue(), approved));
+            Probe.both(OwnRuns.PROBE, new Probe.Several<>(List.of(), Source::approvedConfig), Map::entry),
+            (read, more) ->
+                    new Facts(read.getKey(), read.getValue(), more.getKey().orElse(List.of()), more.getValue()));
 
     @Override
     public Probe<Facts> probe(Policy policy) {
@@ -94,6 +100,9 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                     changed,
                     approved,
                     now,
+                    new OwnRuns(read.stream()
+                            .collect(Collectors.toMap(
+                                    facts -> facts.files().node(), Facts::runs, (first, other) -> first))),
                     read.stream()
                             .flatMap(facts -> facts.calls().stream())
                             .filter(call -> !call.at().isBefore(approved.at().truncatedTo(ChronoUnit.SECONDS)))
@@ -113,7 +122,11 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
     }
 
     private static Verdict failure(
-            Set<String> changed, ConfigSnapshot.Approved approved, ConfigSnapshot now, List<ApiChange> calls) {
+            Set<String> changed,
+            ConfigSnapshot.Approved approved,
+            ConfigSnapshot now,
+            OwnRuns own,
+            List<ApiChange> calls) {
         List<String> messages = new ArrayList<>();
         List<String> evidence = new ArrayList<>();
         List<FaultId> ids = new ArrayList<>();
@@ -129,19 +142,22 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                             .filter(call -> paths.matcher(call.path()).matches())
                             .toList())
                     .orElse(List.of());
+            List<String> authors = new ArrayList<>(
+                    own.authorsOf(item, approved.at(), after != null).stream().toList());
+            if (!possible.isEmpty()) {
+                authors.add("API calls by "
+                        + Plural.list(
+                                possible.stream()
+                                        .map(ApiChange::user)
+                                        .distinct()
+                                        .toList(),
+                                SHOWN_CALLS));
+            }
             String message = "%s %s (%s)"
                     .formatted(
                             name(item),
                             before == null ? "added" : after == null ? "removed" : "changed",
-                            possible.isEmpty()
-                                    ? "author unknown"
-                                    : "API calls by "
-                                            + Plural.list(
-                                                    possible.stream()
-                                                            .map(ApiChange::user)
-                                                            .distinct()
-                                                            .toList(),
-                                                    SHOWN_CALLS));
+                            authors.isEmpty() ? "author unknown" : String.join("; ", authors));
             messages.add(message);
             evidence.add(message);
             possible.stream().limit(SHOWN_CALLS).map(ApiChange::describe).forEach(evidence::add);
@@ -162,7 +178,6 @@ public final class Drift implements Check.OfCluster<Drift.Facts> {
                 .evidence(evidence)
                 .advice(
                         "show the diff: holdfast scan --checks config.drift -v",
-                        "if the author is unknown, look for a change by holdfast itself: holdfast history",
                         "revert the changes, or repeat your usual scan and approve it: holdfast approve last --why 'changes reviewed'");
     }
 

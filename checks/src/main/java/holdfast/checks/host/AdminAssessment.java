@@ -182,7 +182,7 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
                             "%s already exists and accepts no key from %s, so it may belong to another person"
                                     .formatted(user(), list()),
                             otherName(),
-                            "or, if it is the right account, add one of the keys to ~%s/.ssh/authorized_keys, then run the fix again"
+                            "or, if it is the right account or an interrupted fix created it, add one of the keys to ~%s/.ssh/authorized_keys, then run the fix again"
                                     .formatted(user()))));
         }
         // A key with restrictions counts too: it may give a shell from another address.

@@ -7,6 +7,7 @@ import holdfast.audit.check.Member;
 import holdfast.audit.check.Verdict;
 import holdfast.model.policy.Policies;
 import holdfast.model.proxmox.ConfigFiles;
+import holdfast.model.record.NodeRecord;
 import holdfast.remote.cached.ConfigSnapshot;
 import holdfast.remote.cached.Review;
 import holdfast.remote.probe.Reading;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Test;
 
 final class DriftTest {
 
+    private List<NodeRecord> runs = List.of();
+
     private static final Map<String, String> APPROVED =
             Map.of("pve1:/", "", "pve2:/", "", "vm:100", "net0: bridge=vmbr0\n", "pve2:/etc/sudoers", "root ALL=ALL\n");
 
@@ -35,13 +38,13 @@ final class DriftTest {
                 node, true, Map.of(), own, guests.containsKey("vm:100") ? Set.of("100") : Set.of(), Set.of(all));
     }
 
-    private static Verdict evaluate(List<ApiChange> calls, ConfigFiles... members) {
+    private Verdict evaluate(List<ApiChange> calls, ConfigFiles... members) {
         var approved = Optional.of(new ConfigSnapshot.Approved("first", FakeSource.NOW, APPROVED));
         return new Drift()
                 .evaluate(
                         Stream.of(members)
                                 .map(files -> new Member<>(
-                                        files.node(), Reading.known(new Drift.Facts(files, calls, approved))))
+                                        files.node(), Reading.known(new Drift.Facts(files, calls, runs, approved))))
                                 .toList(),
                         Policies.builtIn().base());
     }
@@ -92,5 +95,36 @@ final class DriftTest {
         CheckBench.bench(new Drift(), node)
                 .passesThoughUnread("unchanged since run first")
                 .detectsMutations();
+    }
+
+    private static NodeRecord run(Instant ended, List<String> files, List<String> lastChanged) {
+        return new NodeRecord(
+                "20261122T045259Z-a1b2c3",
+                "",
+                ended,
+                ended,
+                NodeRecord.State.CONFIRMED,
+                "fix",
+                "alice",
+                "desk",
+                Optional.empty(),
+                false,
+                files,
+                lastChanged);
+    }
+
+    @Test
+    void ownRunIsNamedOnlyForWhatItChangedSinceTheApproval() {
+        ConfigFiles changed = member("pve2", Map.of("pve2:/etc/sudoers", "x\n"), "pve1", "pve2", "100");
+        List<String> file = List.of("/etc/sudoers");
+        Instant later = FakeSource.NOW.plusSeconds(5);
+        String named = "pve2:/etc/sudoers changed (holdfast run 20261122T045259Z-a1b2c3 by alice%s)";
+
+        runs = List.of(run(later, List.of(), file));
+        assertThat(evaluate(List.of(), changed).because()).isEqualTo(named.formatted(""));
+        runs = List.of(run(later, file, List.of()));
+        assertThat(evaluate(List.of(), changed).because()).isEqualTo(named.formatted(", and a later change"));
+        runs = List.of(run(FakeSource.NOW.minusSeconds(5), file, file), run(later, List.of("/etc/crontab"), List.of()));
+        assertThat(evaluate(List.of(), changed).because()).contains("author unknown");
     }
 }

@@ -1,10 +1,12 @@
 package holdfast.checks.sshd;
 
 import static holdfast.testkit.CheckBench.bench;
+import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Check;
 import holdfast.checks.host.AdminAccount;
+import holdfast.checks.host.FormerAdmins;
 import holdfast.checks.host.PrivilegedUsers;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -69,7 +71,7 @@ final class AdminLoginTest {
         bench(CHECK, ops("free", FINGERPRINT, "").source())
                 .under("host: { admin_user: ops, admin_keys: ['%s', '%s'] }".formatted(LINE, SECOND_LINE))
                 .fails("does not accept 1 key")
-                .fixedBy(steps -> assertThat(purposes(steps)).containsExactly("authorize host.admin_keys for ops"));
+                .fixedBy(steps -> assertThat(purposes(steps)).containsExactly("authorize the listed keys for ops"));
         under(CHECK, ops("asked", FINGERPRINT, ""))
                 .fails("cannot become root")
                 .fixedBy(steps -> assertThat(purposes(steps)).hasSize(2).allMatch(purpose -> purpose.contains("sudo")));
@@ -122,5 +124,52 @@ final class AdminLoginTest {
         under(CHECK, new SshdNode().lookupTimesOut("ops")).isUnknown("timed out");
         under(CHECK, ops("unknown", FINGERPRINT, "")).isUnknown("sudo rules");
         under(CHECK, ops("free", FINGERPRINT, "").keygenFails("broken")).isUnknown("keys of ops");
+    }
+
+    private static CheckBench team(Check<?> check, SshdNode node, String created, String name, String line) {
+        return bench(
+                        check,
+                        node.source()
+                                .outputs("host.managed-accounts", section("created", created) + section("rules", "")))
+                .under("host: { admins: [{name: %s, keys: ['%s']}] }".formatted(name, line));
+    }
+
+    @Test
+    void onlyAnAccountThatHoldfastCreatedLosesItsOnlyKey() {
+        SshdNode node = ops("free", FINGERPRINT, "");
+
+        team(CHECK, node, "ops", "ops", LINE).passes();
+        team(CHECK, node, "", "ops", SECOND_LINE).refusesToFix("may belong to another person");
+        // This run logged in as ops, with a key that is not known.
+        team(CHECK, node, "ops", "ops", SECOND_LINE).refusesToFix("may have logged in with one of the unlisted keys");
+        SshdNode other = new SshdNode()
+                .user("ann", 1, "none", "0\t0", "free")
+                .keys(
+                        "ann",
+                        "/home/ann/.ssh/authorized_keys",
+                        "read\t-",
+                        SshdNode.key("ED25519", 256, FINGERPRINT, "", ""));
+        team(CHECK, other, "ann", "ann", SECOND_LINE)
+                .fails("1 key that host.admins does not list")
+                .fixedBy(steps -> assertThat(steps.changes())
+                        .hasExactlyElementsOfTypes(Change.EditFile.class, Change.Precondition.class));
+    }
+
+    @Test
+    void expiredAccountIsNotRenewedAndIsNoFormerAdministrator() {
+        SshdNode expired = new SshdNode().user("ops", 1, "none", "1\t0", "free");
+
+        team(CHECK, expired, "ops", "ops", LINE).refusesToFix("never renews");
+        team(new FormerAdmins(), expired, "ops", "ann", LINE).passes();
+    }
+
+    @Test
+    void removedNamePointsToOffboarding() {
+        SshdNode node = ops("free", FINGERPRINT, "");
+
+        team(new FormerAdmins(), node, "ops", "ann", LINE)
+                .fails("no longer in host.admins: ops")
+                .advising("holdfast access offboard ops@pam --linux-user ops");
+        team(new FormerAdmins(), node, "ops", "ops", LINE).passes();
     }
 }

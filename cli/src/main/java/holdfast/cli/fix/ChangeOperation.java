@@ -14,6 +14,7 @@ import holdfast.operation.journal.JournalException;
 import holdfast.remote.session.TimeFactor;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** Confirms a plan and applies it under rollback timers, for fix, undo and the commands that change access. */
 public final class ChangeOperation {
@@ -106,12 +107,14 @@ public final class ChangeOperation {
                 this::stop,
                 ROLLBACK_GRACE_PERIOD,
                 "timed out waiting for the rollback; the nodes will roll back when their timers expire");
-        return new Result(plan, fleet.withProgress(plan.changing().size(), () -> apply(plan)), false);
+        return new Result(plan, fleet.withProgress(plan.changing().size(), () -> apply(plan, scope)), false);
     }
 
-    private List<Outcome> apply(Plan plan) {
+    private List<Outcome> apply(Plan plan, JournaledRun.Scope scope) {
         try {
-            return rollout.run(plan);
+            return rollout.run(
+                    plan,
+                    Map.of("command", run.command(), "undoes", scope.undoes().orElse("")));
         } catch (JournalException e) {
             throw JournaledRun.unrecorded(e);
         }

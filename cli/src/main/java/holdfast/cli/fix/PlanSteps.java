@@ -167,7 +167,7 @@ final class PlanSteps {
 
     /** Replaces the shell guard that skips a stopped service with plain words. */
     private static String plain(String command) {
-        String rest = command.replaceFirst("^! systemctl is-active -q \\S+ \\|\\| ", "");
+        String rest = command.replaceFirst("^! systemctl is-active -q [\\w@.-]+ \\|\\| ", "");
         return rest.equals(command) ? command : rest + ", if running";
     }
 

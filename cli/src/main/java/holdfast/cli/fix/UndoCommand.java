@@ -1,6 +1,7 @@
 package holdfast.cli.fix;
 
 import holdfast.audit.check.CheckRegistry;
+import holdfast.audit.poll.RecordsPoll;
 import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.cli.console.Environment;
@@ -18,14 +19,18 @@ import holdfast.cli.options.StoreOptions;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.model.record.NodeRecord;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Rollout;
+import holdfast.operation.fix.UndoFromNodes;
 import holdfast.operation.fix.Undoer;
+import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.remote.session.Sessions;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +42,7 @@ import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -61,13 +67,19 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  holdfast undo last --check --diff",
-            "  holdfast undo 20261122T045259Z-a1b2c3 -l pve2"
+            "  holdfast undo 20261122T045259Z-a1b2c3 -l pve2",
+            "  holdfast undo 20261122T045259Z-a1b2c3 --from-nodes"
         })
 public final class UndoCommand implements Callable<Integer> {
 
     @Parameters(index = "0", paramLabel = "RUN", description = "Run ID, a unique prefix of one, or 'last'")
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private String wanted;
+
+    @Option(
+            names = "--from-nodes",
+            description = "Undo a fix from the records on the nodes, without its journal; RUN must be a complete ID")
+    private boolean fromNodes;
 
     @Mixin
     private InventoryOptions inventory;
@@ -102,14 +114,16 @@ public final class UndoCommand implements Callable<Integer> {
         options.validate();
         fixing.validate(terminal);
         List<RunOptions.ReportFile> files = options.files();
-        RecordedRun recorded = recorded();
-        RecordedOptions recordedOptions = RecordedOptions.of(recorded.started());
-        recordedOptions.applyTo(ssh);
-        recordedOptions.applyTo(inventory);
-        ssh.validate();
-        if (inventory.sources.isEmpty()) {
-            inventory.sources = recorded.started().inventory();
+        if (fromNodes && !NodeRecord.isRunId(wanted)) {
+            throw new UsageError(
+                    "--from-nodes requires a complete run ID; to list them: holdfast history --from-nodes");
         }
+        // Nothing that comes from a node is hidden in the plan.
+        fixing.diff |= fromNodes;
+        Optional<RecordedRun> recorded = fromNodes ? Optional.empty() : Optional.of(recorded());
+        RecordedOptions recordedOptions =
+                recorded.map(run -> inherit(run.started())).orElse(RecordedOptions.NONE);
+        ssh.validate();
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded);
         List<String> quorumOverrides = fixing.overrides(screen);
@@ -118,7 +132,7 @@ public final class UndoCommand implements Callable<Integer> {
         // Always show which inventory and policy a changing command uses.
         inventory.chosen().forEach(notices);
         loaded.notices(hosts).forEach(facts);
-        Set<String> superseded = announce(recorded, notices);
+        Set<String> superseded = recorded.map(run -> announce(run, notices)).orElse(Set.of());
         try (Sessions sessions = ssh.sessions(notices);
                 JournaledRun run = new JournaledRun(
                         new FleetContext(spec, screen, notices, inventory, ssh, store, hosts, sessions), "undo")) {
@@ -142,9 +156,19 @@ public final class UndoCommand implements Callable<Integer> {
         }
     }
 
+    private RecordedOptions inherit(Entry.Started run) {
+        RecordedOptions recorded = RecordedOptions.of(run);
+        recorded.applyTo(ssh);
+        recorded.applyTo(inventory);
+        if (inventory.sources.isEmpty()) {
+            inventory.sources = run.inventory();
+        }
+        return recorded;
+    }
+
     /** What the options and the journal name, loaded and validated. */
     private record Inputs(
-            RecordedRun recorded,
+            Optional<RecordedRun> recorded,
             Set<String> superseded,
             Inventory inventory,
             List<Assignment> nodes,
@@ -154,22 +178,27 @@ public final class UndoCommand implements Callable<Integer> {
 
     private int undo(JournaledRun run, Archive archive, Inputs in) throws InterruptedException {
         FleetContext fleet = run.fleet();
-        String undone = in.recorded().id();
+        String undone = in.recorded().map(RecordedRun::id).orElse(wanted);
         Set<String> selected = new LinkedHashSet<>(fleet.hostNames());
         InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load, ssh.personalUser());
+        List<String> unread = new ArrayList<>();
         Plan plan = fleet.withProgress(
                 selected.size(),
-                () -> new Undoer(fleet.sessions(), editor)
-                        .plan(
-                                in.recorded(),
-                                in.superseded(),
-                                Undoer.byName(in.nodes()),
-                                inventory.limit == null ? Optional.empty() : Optional.of(selected)));
+                () -> in.recorded().isEmpty()
+                        ? planFromNodes(fleet, in.nodes(), unread)
+                        : new Undoer(fleet.sessions(), editor)
+                                .plan(
+                                        in.recorded().get(),
+                                        in.superseded(),
+                                        Undoer.byName(in.nodes()),
+                                        inventory.limit == null ? Optional.empty() : Optional.of(selected)));
         // The journal has everything that an undo needs, so no check file is read.
         CheckRegistry registry = environment.builtInChecks().get();
         ChangeReport report = new ChangeReport(run, options, fixing, registry);
         report.plan(plan, List.of(), 0);
-        boolean restartsNothing = in.recorded().started().command().startsWith("access ");
+        boolean restartsNothing = in.recorded()
+                .filter(earlier -> earlier.started().command().startsWith("access "))
+                .isPresent();
         Rollout.Settings settings = fixing.rollout(
                 run, options.forks.changes(), in.quorumOverrides(), /* clustersFirst= */ true, restartsNothing);
         ChangeOperation.Result done = new ChangeOperation(run, fixing.confirmation(), settings, editor)
@@ -183,9 +212,26 @@ public final class UndoCommand implements Callable<Integer> {
                 List.of(),
                 nodes(plan, done.outcomes()),
                 List.of());
-        int code = done.exitCode(
-                Math.max(result.exitCode(options.failOn), plan.refusals().isEmpty() ? 0 : 1));
+        int code = done.exitCode(Math.max(
+                result.exitCode(options.failOn),
+                !unread.isEmpty() ? 3 : plan.refusals().isEmpty() ? 0 : 1));
         return report.finish(result, code, archive, in.files(), () -> report.afterUndo(done, result, undone));
+    }
+
+    /** Adds the nodes whose records could not be read to {@code unread}. */
+    private Plan planFromNodes(FleetContext fleet, List<Assignment> all, List<String> unread)
+            throws InterruptedException {
+        Set<String> selected = Set.copyOf(fleet.hosts().stream()
+                .filter(host -> !host.access().foreign())
+                .map(Host::name)
+                .toList());
+        List<Assignment> nodes = all.stream()
+                .filter(node -> selected.contains(node.target().name()))
+                .toList();
+        RecordsPoll found = RecordsPoll.query(
+                fleet.sessions(), nodes, options.forks.reads(), fleet.notices().progress());
+        unread.addAll(found.unread().keySet());
+        return UndoFromNodes.plan(fleet.sessions(), wanted, nodes, found);
     }
 
     /** Says which run is undone, and returns the targets that are left out. */

@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "To end a grant early, run the undo command that it prints.",
+            "To end a grant early, use 'holdfast access revoke'.",
             "",
             "Examples:",
             "  holdfast access grant alice@pve PVEVMAdmin /vms/100 --for 2h --why INC-1234 -i fleet.yml -l prod",

@@ -41,6 +41,7 @@ import picocli.CommandLine.Parameters;
             "  holdfast history 20261122T045259Z-a1b2c3",
             "  holdfast history --command scan --last 90",
             "  holdfast history --format json | jq -r '.[] | select(.outcome == \"applied\") | .id'",
+            "  holdfast history --from-nodes",
             "  holdfast history verify"
         })
 public final class HistoryCommand implements Callable<Integer> {
@@ -73,6 +74,9 @@ public final class HistoryCommand implements Callable<Integer> {
     @Mixin
     private StoreOptions store;
 
+    @Mixin
+    private NodeHistory nodes;
+
     private final Environment environment;
     private final Terminal terminal;
 
@@ -82,9 +86,15 @@ public final class HistoryCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         if (last < 1) {
             throw new UsageError("--last must be at least 1, not %d".formatted(last));
+        }
+        if (nodes.isRequested()) {
+            if (series != null) {
+                throw new UsageError("--series cannot be combined with --from-nodes, because nodes record no series");
+            }
+            return nodes.list(Optional.ofNullable(run), Optional.ofNullable(command), last, format.json());
         }
         JournalDirectory runs = environment.runs();
         try (Opened opened = open()) {

@@ -314,7 +314,8 @@ public final class DiscoverCommand implements Callable<Integer> {
 
     private String writeKeys(Discovered found, KeyFile key, Instant now, List<String> conflicts) {
         Path file = key.file().file();
-        if (!key.adds()) {
+        // With --host-keys accept-new, the login may have created the file.
+        if (!key.adds() && !(file.equals(knownHosts) && key.file().exists())) {
             key.file().write(found.knownHosts(now, Version.number()), key.replaces());
             return "wrote %s: %s".formatted(file, Plural.count(found.keyLines().size(), "key"));
         }

@@ -14,6 +14,7 @@ import holdfast.cli.history.Archive;
 import holdfast.cli.history.RunLookup;
 import holdfast.cli.notify.NotifyOptions;
 import holdfast.cli.operation.ConfirmOptions;
+import holdfast.cli.operation.Confirmation;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
 import holdfast.cli.options.CheckSelection;
@@ -30,12 +31,14 @@ import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.model.proxmox.NodeFacts;
+import holdfast.model.record.NodeRecord;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.operation.maintenance.ClusterReader;
 import holdfast.operation.maintenance.Controller;
 import holdfast.operation.maintenance.Kernels;
+import holdfast.operation.maintenance.LockTakeover;
 import holdfast.operation.maintenance.MaintainedNode;
 import holdfast.operation.maintenance.Maintenance;
 import holdfast.operation.maintenance.MaintenanceRequest;
@@ -50,6 +53,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.session.Sessions;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -85,7 +89,8 @@ import picocli.CommandLine.Spec;
             "  holdfast maintain -i fleet.yml --reboot always",
             "  holdfast maintain -i fleet.yml --run './firmware.sh'",
             "  holdfast maintain -i fleet.yml -l pve2 --pause drained",
-            "  holdfast maintain --resume last"
+            "  holdfast maintain --resume last",
+            "  holdfast maintain --abort 20261122T045259Z-a1b2c3 --from-nodes"
         })
 public final class MaintainCommand implements Callable<Integer> {
 
@@ -118,6 +123,12 @@ public final class MaintainCommand implements Callable<Integer> {
             paramLabel = "RUN",
             description = "End a stopped or interrupted run: clear its flags, return its guests and release its lock")
     private @Nullable String abort;
+
+    @Option(
+            names = "--from-nodes",
+            description =
+                    "With --abort: use the progress in the cluster's lock instead of the run's journal; always prompts")
+    private boolean fromNodes;
 
     @Option(
             names = {"-v", "--verbose"},
@@ -164,8 +175,13 @@ public final class MaintainCommand implements Callable<Integer> {
             throw new UsageError("--resume and --abort cannot be combined");
         }
         String earlier = resume == null ? abort : resume;
-        if (earlier == null) {
-            MaintenanceRequest request = options.request(started.atZone(ZoneId.systemDefault()));
+        if (fromNodes && (abort == null || !NodeRecord.isRunId(abort))) {
+            throw new UsageError(
+                    "--from-nodes requires --abort with a complete run ID; a run cannot be resumed from the nodes");
+        }
+        if (earlier == null || fromNodes) {
+            ZonedDateTime now = started.atZone(ZoneId.systemDefault());
+            MaintenanceRequest request = fromNodes ? options.aborting(now) : options.request(now);
             try (RunGuard guard = RunGuard.of(environment, id)) {
                 return maintain(id, started, request, Optional.empty(), guard);
             }
@@ -213,7 +229,8 @@ public final class MaintainCommand implements Callable<Integer> {
             String id, Instant started, MaintenanceRequest request, Optional<MaintenanceState> earlier, RunGuard guard)
             throws InterruptedException {
         Terminal screen = view.on(environment.terminal());
-        confirm.confirmation().requireTerminal(screen, "start");
+        Confirmation confirmation = fromNodes ? confirm.confirmation().alwaysPrompting(screen) : confirm.confirmation();
+        confirmation.requireTerminal(screen, "start");
         ssh.validate();
         Notices notices = new Notices(environment, view.quiet);
         MaintainNotifier notifier = new MaintainNotifier(notify.channels(), notify.topics(), notices);
@@ -232,27 +249,30 @@ public final class MaintainCommand implements Callable<Integer> {
                         started,
                         id)) {
             ClusterReader clusters = new ClusterReader(sessions, all);
-            Operations operations = new SshOperations(
-                    sessions,
-                    clusters,
-                    new SshOperations.Settings(
-                            earlier.map(MaintenanceState::origin).orElse(id),
-                            Operator.name() + " on " + Operator.machine(),
-                            Controller.local(),
-                            new CheckSelection().checks(registry),
-                            KERNELS,
-                            new TemplatesOption().load(),
-                            recorded.directory()));
-            List<NodePlan> plans = earlier.isPresent() ? List.of() : plan(run.fleet(), clusters, request, operations);
-            MaintenanceState state =
-                    earlier.orElseGet(() -> MaintenanceState.of(id, request, Maintenance.possible(plans)));
+            SshOperations.Settings settings =
+                    settings(earlier.map(MaintenanceState::origin).orElse(id), registry);
+            Operations operations = new SshOperations(sessions, clusters, settings);
             MaintainView console = new MaintainView(screen, format.json(), verbose, request);
-            earlier.ifPresentOrElse(console::remaining, () -> console.plan(plans));
-            int code = plans.stream().anyMatch(plan -> !plan.refusals().isEmpty()) ? 1 : 0;
-            boolean isFinished =
-                    confirm.confirmation().isDryRun() || state.nodes().isEmpty();
+            Optional<ForeignAbort> foreign = fromNodes
+                    ? Optional.of(new ForeignAbort(
+                            LockTakeover.find(sessions, clusters, run.fleet().hostNames(), String.valueOf(abort)),
+                            String.valueOf(abort),
+                            console,
+                            notices))
+                    : Optional.empty();
+            List<NodePlan> plans =
+                    earlier.isPresent() || fromNodes ? List.of() : plan(run.fleet(), clusters, request, operations);
+            MaintenanceState state = earlier.or(
+                            () -> foreign.map(other -> other.takeover().state(id, request)))
+                    .orElseGet(() -> MaintenanceState.of(id, request, Maintenance.possible(plans)));
+            foreign.ifPresentOrElse(
+                    ForeignAbort::show, () -> earlier.ifPresentOrElse(console::remaining, () -> console.plan(plans)));
+            int code = foreign.map(ForeignAbort::exitCode)
+                    .orElse(plans.stream().anyMatch(plan -> !plan.refusals().isEmpty()) ? 1 : 0);
+            boolean isFinished = confirmation.isDryRun() || state.nodes().isEmpty();
             if (isFinished
-                    || !confirm.confirmation().confirmsAction(screen, abort == null ? "continue" : "abort the run")) {
+                    || !confirmation.confirmsAction(screen, abort == null ? "continue" : "abort the run")
+                    || !foreign.map(other -> other.takeLocks(settings)).orElse(true)) {
                 console.result(Optional.empty(), plans, List.of(), isFinished ? code : 1);
                 return isFinished ? code : 1;
             }
@@ -265,10 +285,23 @@ public final class MaintainCommand implements Callable<Integer> {
                 run.store(archive, context);
                 code = run.exitCode(code, archive);
                 console.result(Optional.of(id), plans, outcomes, code);
-                console.next(state, outcomes, confirm.confirmation().isGiven());
+                console.next(state, outcomes, confirmation.isGiven());
+                foreign.ifPresent(ForeignAbort::showRemaining);
                 return code;
             }
         }
+    }
+
+    private SshOperations.Settings settings(String origin, CheckRegistry registry) {
+        return new SshOperations.Settings(
+                origin,
+                Operator.name(),
+                Operator.machine(),
+                Controller.local(),
+                new CheckSelection().checks(registry),
+                KERNELS,
+                new TemplatesOption().load(),
+                recorded.directory());
     }
 
     /** Returns every host that can be a member, because a node's cluster is read whether it is selected or not. */

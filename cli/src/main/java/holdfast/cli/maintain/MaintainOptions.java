@@ -131,21 +131,28 @@ final class MaintainOptions {
             throw new UsageError(
                     "there is nothing to do: add --upgrade, --reboot if-needed, --reboot always, --run COMMAND or --pause drained");
         }
-        return override(
-                new MaintenanceRequest(
-                        upgrade,
-                        Objects.requireNonNullElse(reboot, Reboot.NEVER),
-                        Optional.ofNullable(command),
-                        false,
-                        Unmovable.REFUSE,
-                        Duration.ofMinutes(30),
-                        Duration.ofMinutes(3),
-                        false,
-                        Pause.NEVER,
-                        Optional.empty(),
-                        false,
-                        List.of()),
-                now);
+        return override(defaults(), now);
+    }
+
+    /** Returns the request for the abort of another machine's run, of which nothing but the progress is known. */
+    MaintenanceRequest aborting(ZonedDateTime now) {
+        return resumed(defaults(), now);
+    }
+
+    private MaintenanceRequest defaults() {
+        return new MaintenanceRequest(
+                upgrade,
+                Objects.requireNonNullElse(reboot, Reboot.NEVER),
+                Optional.ofNullable(command),
+                false,
+                Unmovable.REFUSE,
+                Duration.ofMinutes(30),
+                Duration.ofMinutes(3),
+                false,
+                Pause.NEVER,
+                Optional.empty(),
+                false,
+                List.of());
     }
 
     /** Returns the request for a resumed run. Its actions are fixed, so that all nodes get the same. */

@@ -263,13 +263,13 @@ final class MaintainView {
         return "%s maintain %s %s".formatted(Shell.word(RunOptions.program()), option, Shell.word(run));
     }
 
-    private void heading(MaintainedNode node, String status) {
+    void heading(MaintainedNode node, String status) {
         out.println(screen.bold(Clean.line(node.name(), 80))
                 + (node.cluster().isEmpty() ? "" : " (cluster %s)".formatted(Clean.line(node.cluster(), 80)))
                 + (status.isEmpty() ? "" : ": " + status));
     }
 
-    private void lines(String label, List<String> texts) {
+    void lines(String label, List<String> texts) {
         for (int i = 0; i < texts.size(); i++) {
             line(i == 0 ? label : "", texts.get(i));
         }

@@ -28,6 +28,15 @@ public record Confirmation(boolean isDryRun, boolean isGiven) {
         }
     }
 
+    /** Ignores {@code --yes}, for a change that a person must review. */
+    public Confirmation alwaysPrompting(Terminal terminal) {
+        if (!isDryRun && !terminal.canPrompt()) {
+            throw new UsageError(
+                    "this command prompts even with --yes, but standard input is not a terminal; run it in a terminal, or use --check to preview");
+        }
+        return new Confirmation(isDryRun, false);
+    }
+
     /** Returns whether to proceed, and prompts with the question if necessary. */
     public boolean confirms(Terminal terminal, String question) {
         return confirms(terminal, question + " ", "continue");

@@ -78,6 +78,10 @@ public final class JournaledRun implements AutoCloseable {
         return id;
     }
 
+    public String command() {
+        return command;
+    }
+
     public Instant started() {
         return started;
     }

@@ -119,7 +119,7 @@ record TokenContext(FleetContext fleet, int forks, LiveProgress progress, List<A
 
     /** Logs in to the members for an operation that changes nothing. */
     TokenOperator connect(AccessPoll.OfCluster cluster) throws TokenException, InterruptedException {
-        return TokenOperator.open(sessions(), cluster.name(), cluster.assignments(), progress, entry -> {});
+        return TokenOperator.open(sessions(), cluster.name(), cluster.assignments(), progress, entry -> {}, "");
     }
 
     /** Prints the failure and returns its exit code. */

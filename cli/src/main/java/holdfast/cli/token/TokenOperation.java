@@ -15,6 +15,7 @@ import holdfast.inventory.Inventory;
 import holdfast.model.access.AccessImpact;
 import holdfast.model.access.ClusterAccess;
 import holdfast.model.access.UserConfig;
+import holdfast.model.record.NodeRecord;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.token.TokenException;
 import holdfast.operation.token.TokenOperator;
@@ -93,7 +94,8 @@ final class TokenOperation {
                     cluster.standalone() ? cluster.members().get(0) : "cluster " + Clean.line(cluster.name(), 100),
                     cluster.assignments(),
                     context.progress(),
-                    run::add)) {
+                    run::add,
+                    NodeRecord.note(run.id(), command, Operator.name(), Operator.machine()))) {
                 code = change.run(operator, cluster, access);
             } catch (TokenException e) {
                 code = context.failed(e);

@@ -71,7 +71,7 @@ final class TokenVerifyCommand implements Callable<Integer> {
                     .flatMap(node -> ApiCall.forbidden(permissions, token, node));
             int port = cluster.policy().pveproxy().port();
             try (TokenOperator operator = TokenOperator.open(
-                    context.sessions(), cluster.name(), cluster.assignments(), context.progress(), entry -> {})) {
+                    context.sessions(), cluster.name(), cluster.assignments(), context.progress(), entry -> {}, "")) {
                 int code = report(context, ApiCall.VERSION, 200, operator.call(own, secret, ApiCall.VERSION, port));
                 // Authorization can be tested only if authentication succeeded.
                 if (code == 0 && forbidden.isPresent()) {

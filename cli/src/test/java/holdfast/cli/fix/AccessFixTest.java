@@ -181,7 +181,7 @@ final class AccessFixTest extends OwnState {
                             "acl:1:/pool/web:mallory@pve:Look:",
                             "acl:1:/vms:ci@pve:PVEVMUser:");
             assertThat(fix(cluster, words).code()).isZero();
-            assertThat(newest(cluster).id()).isEqualTo(journal(fixed).id());
+            assertThat(newest(cluster).planned()).isEmpty();
 
             Invocation undone = run(cluster, "undo", journal(fixed).id(), "--yes");
             assertThat(undone.code()).as(undone.out() + undone.err()).isZero();

@@ -32,6 +32,7 @@ final class AdminAccountFixTest {
     private Path directory;
 
     private String key = loginKey(cluster);
+    private String admins = "";
 
     AdminAccountFixTest() throws IOException {
         node.file("/etc/ssh/sshd_config", "Include sshd_config.d/*.conf\nPermitRootLogin yes\nUsePAM yes\n");
@@ -57,7 +58,10 @@ final class AdminAccountFixTest {
 
     private Invocation fix(String... more) throws IOException {
         Path policy = Files.writeString(
-                directory.resolve("policy.yml"), "host: { admin_user: admin, admin_keys: ['%s'] }".formatted(key));
+                directory.resolve("policy.yml"),
+                admins.isEmpty()
+                        ? "host: { admin_user: admin, admin_keys: ['%s'] }".formatted(key)
+                        : "host: { admins: [%s] }".formatted(admins));
         List<String> words = new ArrayList<>(List.of(
                 "fix",
                 "--yes",
@@ -176,5 +180,32 @@ final class AdminAccountFixTest {
         assertExits(0, undo("last"));
         assertThat(node.read("/etc/passwd")).doesNotContain("admin:");
         assertThat(node.matching("/home/admin.removed-*/notes")).hasSize(1);
+    }
+
+    @Test
+    void everyAdministratorGetsAnAccountWhoseKeysFollowThePolicy() throws IOException, JournalException {
+        String keys = "/home/bob/.ssh/authorized_keys";
+        String newKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
+        admins = "{name: bob, keys: ['%s']}, {name: ann, keys: ['%s']}".formatted(OTHER_KEY, key);
+
+        assertExits(0, fix());
+        assertThat(inventory()).contains("ansible_user: ann");
+        assertThat(node.read(keys)).isEqualTo(OTHER_KEY + "\n");
+
+        admins = admins.replace(OTHER_KEY, newKey);
+        Invocation replaced = fix();
+        assertExits(0, replaced);
+        assertThat(replaced.out())
+                .contains(
+                        "SHA256:wG7HloOVqo9z4xPbysLDnojU4Z7+PT47Od5MPZf1SA4",
+                        "SHA256:+DiY3wvvV6TuJJhbpZisF/zLDA0zPMSvHdkr4UvCOqU");
+        assertThat(node.read(keys)).isEqualTo(newKey + "\n");
+
+        assertExits(0, undo(FixBench.journal(replaced).id()));
+        assertThat(node.read(keys)).isEqualTo(OTHER_KEY + "\n");
+
+        admins = "{name: ann, keys: ['%s']}".formatted(newKey);
+        assertExits(1, fix());
+        assertThat(node.read("/home/ann/.ssh/authorized_keys")).contains(key, newKey);
     }
 }

@@ -268,7 +268,7 @@ final class RealFix {
                                 journal::add,
                                 new HookWatcher(),
                                 InventoryLogins.READ_ONLY)
-                        .run(plan);
+                        .run(plan, Map.of("command", "fix"));
             } catch (JournalException e) {
                 throw new IllegalStateException(e);
             }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -53,6 +54,30 @@ public record TemporaryRole(String name, Instant end) {
         ConfigEdit edit = new ConfigEdit(config);
         config.roles().keySet().stream().filter(TemporaryRole::isOne).forEach(edit::removeRole);
         return edit.result();
+    }
+
+    /** The random end of the name, which identifies the grant. */
+    public String id() {
+        return name.substring(name.lastIndexOf('-') + 1);
+    }
+
+    /** The granted role and the reason, as far as they fit into the name. */
+    public String label() {
+        return name.replaceFirst(PREFIX + "[^-]*-", "").replaceFirst("-[^-]*$", "");
+    }
+
+    /** The ACL entries of the grant: its own, and those that keep it in effect below later grants. */
+    public List<UserConfig.Grant> entries(UserConfig config) {
+        return config.grants().stream()
+                .filter(entry -> entry.role().equals(name))
+                .toList();
+    }
+
+    /** Returns the grants whose roles exist, in the order of their ends. */
+    public static List<TemporaryRole> all(UserConfig config) {
+        return config.roles().keySet().stream()
+                .flatMap(role -> parse(role).stream())
+                .toList();
     }
 
     /** The command that ends the grant. Proxmox VE drops the entries of a deleted role with its next write. */

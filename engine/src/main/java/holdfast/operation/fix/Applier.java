@@ -261,6 +261,7 @@ final class Applier {
             script.callWithScript(joined(plan.rescues(), Change.Rescue::command), "store", "rescue");
             script.callWithScript(joined(plan.rescues(), Change.Rescue::end), "store", "rescue-end");
         }
+        script.callWithScript(plan.entry(time.instant()).line(), "store", "plan");
         script.storeRollback();
         script.call("seal");
         Duration preparation = PREPARATION.plus(plan.timerExtension());

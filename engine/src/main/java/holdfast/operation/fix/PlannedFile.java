@@ -3,7 +3,10 @@ package holdfast.operation.fix;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import holdfast.base.text.Digests;
+import holdfast.operation.journal.Entry;
 import holdfast.remote.remedy.WithdrawnContent;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -121,5 +124,24 @@ public record PlannedFile(
                         lines.stream().limit(lines.size() - 1L),
                         java.util.stream.Stream.of(lines.get(lines.size() - 1) + "   (no newline at end of file)"))
                 .toList();
+    }
+
+    Entry.FileChange entry() {
+        boolean existed = !beforeDigest.equals(ABSENT);
+        return new Entry.FileChange(
+                named,
+                before.map(PlannedFile::base64),
+                after.map(PlannedFile::base64),
+                existed,
+                keptOnNode || after.isPresent(),
+                existed ? Optional.of(beforeDigest) : Optional.empty(),
+                after.map(text -> digest(Optional.of(text))),
+                live(),
+                keptOnNode,
+                String.join("\n", diff()));
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,7 +1,5 @@
 package holdfast.operation.fix;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
@@ -10,7 +8,7 @@ import holdfast.remote.session.Sessions;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +25,8 @@ import java.util.stream.Collectors;
  */
 public final class Rollout {
 
-    private final Applier applier;
+    private final Sessions sessions;
+    private final RolloutListener watcher;
     private final Logins logins;
     private final InventoryLogins inventory;
     private final Settings settings;
@@ -85,30 +84,24 @@ public final class Rollout {
         this.settings = settings;
         this.journal = journal;
         this.time = sessions.time();
-        this.applier = new Applier(
-                sessions,
-                new Applier.RunSettings(
-                        settings.run(),
-                        Map.of("operator", settings.operator(), "controller", settings.controller()),
-                        settings.confirm(),
-                        settings.ignoreQuorum(),
-                        settings.restartsNothing()),
-                journal,
-                watcher);
+        this.sessions = sessions;
+        this.watcher = watcher;
     }
 
     /**
      * Applies the targets that have changes.
      *
+     * @param about what the nodes record about the run, such as its {@code command}
      * @return an outcome for each, in plan order
      * @throws JournalException if the plan cannot be recorded; nothing was changed
      */
-    public List<Outcome> run(Plan plan) throws JournalException {
+    public List<Outcome> run(Plan plan, Map<String, String> about) throws JournalException {
         if (plan.changing().stream().map(TargetPlan::target).distinct().count()
                 != plan.changing().size()) {
             throw new IllegalStateException("the plan has two targets with the same name");
         }
         record(plan);
+        Applier applier = applier(plan, about);
         Map<String, Outcome> outcomes = new LinkedHashMap<>();
         Map<Stage, List<TargetPlan>> stages =
                 plan.changing().stream().collect(Collectors.groupingBy(TargetPlan::stage));
@@ -128,7 +121,7 @@ public final class Rollout {
             }
             // The canary goes alone; then the batches.
             if (stage != Stage.CLUSTER || !isReversed) {
-                collect(outcomes, lanes(targets.subList(0, 1), allowed));
+                collect(outcomes, lanes(applier, targets.subList(0, 1), allowed));
             }
             for (List<TargetPlan> batch : stage == Stage.CLUSTER
                     ? List.of(targets)
@@ -136,7 +129,7 @@ public final class Rollout {
                 List<TargetPlan> rest = batch.stream()
                         .filter(target -> !outcomes.containsKey(target.target()))
                         .toList();
-                collect(outcomes, lanes(rest, allowed));
+                collect(outcomes, lanes(applier, rest, allowed));
             }
         }
         return plan.changing().stream()
@@ -145,10 +138,29 @@ public final class Rollout {
                 .toList();
     }
 
+    private Applier applier(Plan plan, Map<String, String> about) {
+        Map<String, String> holder = new HashMap<>(about);
+        holder.put("operator", settings.operator());
+        holder.put("controller", settings.controller());
+        if (plan.changing().stream().anyMatch(TargetPlan::changesLogins)) {
+            holder.put("logins", "changed");
+        }
+        return new Applier(
+                sessions,
+                new Applier.RunSettings(
+                        settings.run(),
+                        holder,
+                        settings.confirm(),
+                        settings.ignoreQuorum(),
+                        settings.restartsNothing()),
+                journal,
+                watcher);
+    }
+
     /** Records the plan without applying it, as in a dry run. */
     public boolean record(Plan plan) throws JournalException {
         for (TargetPlan target : plan.changing()) {
-            journal.add(entry(target));
+            journal.add(target.entry(time.instant()));
         }
         return !plan.changing().isEmpty();
     }
@@ -158,24 +170,24 @@ public final class Rollout {
     }
 
     /** Changes the members of a cluster sequentially, and different clusters in parallel. */
-    private List<Outcome> lanes(List<TargetPlan> targets, int allowed) {
+    private List<Outcome> lanes(Applier applier, List<TargetPlan> targets, int allowed) {
         // Clusters with the same name share a lane, to be sure that two members are never changed at once.
-        return Lanes.run(settings.forks(), targets, TargetPlan::lane, lane -> oneByOne(lane, allowed));
+        return Lanes.run(settings.forks(), targets, TargetPlan::lane, lane -> oneByOne(applier, lane, allowed));
     }
 
     /** After an unconfirmed rollback, the remaining members of that cluster are skipped. */
-    private List<Outcome> oneByOne(List<TargetPlan> lane, int allowed) {
+    private List<Outcome> oneByOne(Applier applier, List<TargetPlan> lane, int allowed) {
         List<Outcome> outcomes = new ArrayList<>();
         boolean lost = false;
         for (TargetPlan target : lane) {
-            Outcome outcome = one(target, allowed, lost);
+            Outcome outcome = one(applier, target, allowed, lost);
             lost |= outcome.state() == State.UNCONFIRMED;
             outcomes.add(outcome);
         }
         return outcomes;
     }
 
-    private Outcome one(TargetPlan target, int allowed, boolean lost) {
+    private Outcome one(Applier applier, TargetPlan target, int allowed, boolean lost) {
         Outcome outcome;
         if (stopped.get() || lost) {
             outcome = Applier.notTouched(target);
@@ -226,52 +238,5 @@ public final class Rollout {
     /** Whether the remaining targets were skipped. */
     public boolean wasStopped() {
         return stopped.get();
-    }
-
-    private Entry.Planned entry(TargetPlan plan) {
-        return new Entry.Planned(
-                time.instant(),
-                plan.target(),
-                plan.executor().target().name(),
-                plan.cluster().isPresent()
-                        ? plan.verifiedOn().stream()
-                                .map(assignment -> assignment.target().name())
-                                .toList()
-                        : List.of(),
-                plan.checks().stream()
-                        .map(check -> check.check().id())
-                        .distinct()
-                        .toList(),
-                plan.guarded(),
-                plan.files().stream().map(Rollout::entry).toList(),
-                plan.commands().stream()
-                        .map(command -> new Entry.CommandChange(
-                                command.command(), command.purpose(), command.undo(), command.touches()))
-                        .toList(),
-                plan.validations().stream()
-                        .map(validate -> new Entry.Purpose(validate.command(), validate.purpose()))
-                        .toList(),
-                plan.reloads().stream()
-                        .map(reload -> new Entry.Purpose(reload.command(), reload.purpose()))
-                        .toList());
-    }
-
-    private static Entry.FileChange entry(PlannedFile file) {
-        boolean existed = !file.beforeDigest().equals(PlannedFile.ABSENT);
-        return new Entry.FileChange(
-                file.named(),
-                file.before().map(Rollout::base64),
-                file.after().map(Rollout::base64),
-                existed,
-                file.keptOnNode() || file.after().isPresent(),
-                existed ? Optional.of(file.beforeDigest()) : Optional.empty(),
-                file.after().map(text -> PlannedFile.digest(Optional.of(text))),
-                file.live(),
-                file.keptOnNode(),
-                String.join("\n", file.diff()));
-    }
-
-    private static String base64(String text) {
-        return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
     }
 }

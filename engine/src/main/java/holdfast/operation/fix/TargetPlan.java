@@ -1,12 +1,15 @@
 package holdfast.operation.fix;
 
 import holdfast.inventory.Assignment;
+import holdfast.operation.journal.Entry;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Lockout;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * All planned changes to one node or one cluster.
@@ -141,5 +144,58 @@ public record TargetPlan(
                 || files.stream().anyMatch(PlannedFile::changes)
                 || !commands.isEmpty()
                 || !reloads.isEmpty();
+    }
+
+    /** Whether the plan sets up an administrator account or switches the inventory to one. */
+    boolean changesLogins() {
+        return stage() == Stage.ACCOUNT
+                || stage() == Stage.INVENTORY
+                || commands.stream().map(PlannedCommand::purpose).anyMatch(AccountSteps::createsAccount);
+    }
+
+    TargetPlan noting(String note) {
+        return new TargetPlan(
+                target,
+                cluster,
+                inCluster,
+                executor,
+                verifiedOn,
+                peers,
+                guarded,
+                checks,
+                files,
+                commands,
+                validations,
+                reloads,
+                rescues,
+                Stream.concat(notes.stream(), Stream.of(note)).toList(),
+                leftBy,
+                isUndo);
+    }
+
+    /** Returns the plan as the journal and the node record it. */
+    Entry.Planned entry(Instant at) {
+        return new Entry.Planned(
+                at,
+                target,
+                executor.target().name(),
+                cluster.isPresent()
+                        ? verifiedOn.stream()
+                                .map(assignment -> assignment.target().name())
+                                .toList()
+                        : List.of(),
+                checks.stream().map(check -> check.check().id()).distinct().toList(),
+                guarded,
+                files.stream().map(PlannedFile::entry).toList(),
+                commands.stream()
+                        .map(command -> new Entry.CommandChange(
+                                command.command(), command.purpose(), command.undo(), command.touches()))
+                        .toList(),
+                validations.stream()
+                        .map(validate -> new Entry.Purpose(validate.command(), validate.purpose()))
+                        .toList(),
+                reloads.stream()
+                        .map(reload -> new Entry.Purpose(reload.command(), reload.purpose()))
+                        .toList());
     }
 }

@@ -144,7 +144,8 @@ take_lock() {
 not_in_maintenance() {
     for file in /etc/pve/priv/holdfast-maintenance/holder "$BASE/maintenance/lock/holder"; do
         if other=$(timeout 5 head -n 1 "$file" 2>/dev/null); then
-            fail busy "run $other holds the maintenance lock; wait for it, or end it with 'holdfast maintain --abort $other'"
+            holder="$(timeout 5 sed -n 2p "$file") has held the maintenance lock since $(timeout 5 date -u -r "$file" +%FT%TZ)"
+            fail busy "run $other by $holder; wait for it, or end it with 'holdfast maintain --abort $other', adding --from-nodes on another machine"
         fi
     done
 }
@@ -497,4 +498,13 @@ status() {
         printf '@file %s %s\n' "${d##*/}" "$(digest "$path")"
     done
     if guard_alive "$R"; then echo '@guard alive'; fi
+}
+
+# recorded: prints the run's plan, and the files that no longer have the content that the run left.
+recorded() {
+    for d in "$S"/files/*; do
+        [ -s "$d/after" ] && IFS= read -r path <"$d/path" || continue
+        [ "$(digest "$path")" = "$(cat "$d/after")" ] || printf '@modified %s\n' "$path"
+    done
+    printf '@plan %s\n' "$(cat "$S/plan")"
 }

@@ -36,7 +36,8 @@ record SessionCall(Assignment node, Principal user) {
     }
 
     Verification rejectsInvalidTicket() {
-        return request(401, "/version", "%3A0", List.of(), "status 401 with an invalid ticket (no call is forbidden)");
+        return request(
+                401, "/version", "%3A0", List.of(), "the API still rejects an invalid login ticket with status 401");
     }
 
     private Verification request(

@@ -165,7 +165,8 @@ public record TemporaryGrant(Principal user, String role, String path, Duration 
                         .isEmpty()) {
             notes.add("%s already has these privileges permanently".formatted(user));
         } else {
-            notes.add("the grant ends at %s".formatted(timer.role().end()));
+            notes.add("the grant ends at %s; to end it earlier: holdfast access revoke %s"
+                    .formatted(timer.role().end(), id));
             if (!entries.kept().isEmpty()) {
                 notes.add(
                         "the new entry overrides the roles from groups and parent paths, so its role also has their privileges: "
@@ -226,8 +227,19 @@ public record TemporaryGrant(Principal user, String role, String path, Duration 
     }
 
     private List<Verification> verifications(SessionCall call, Member member, Permissions after, Set<String> wanted) {
+        List<String> overridden = after.listedPaths().stream()
+                .filter(other -> other.startsWith(path.equals("/") ? path : path + "/"))
+                .filter(other -> !after.at(user, other).privileges().keySet().containsAll(wanted))
+                .sorted()
+                .toList();
+        String except = overridden.isEmpty()
+                ? ""
+                : ", but NOT on %s, where another ACL entry overrides the grant".formatted(Plural.list(overridden, 8));
         return List.of(
-                call.has(wanted, path, "a session of %s has the privileges of %s on %s".formatted(user, role, path)),
+                call.has(
+                        wanted,
+                        path,
+                        "a session of %s has the privileges of %s on %s%s".formatted(user, role, path, except)),
                 ApiCall.forbidden(after, user, member.membership().nodeName())
                         .map(denied -> call.returns(403, denied.path(), "status 403 for a call beyond the grant"))
                         .orElseGet(call::rejectsInvalidTicket));

@@ -1,6 +1,7 @@
 package holdfast.operation.journal;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -96,6 +97,23 @@ public sealed interface Entry {
             commands = List.copyOf(commands);
             validations = List.copyOf(validations);
             reloads = List.copyOf(reloads);
+        }
+
+        /** Returns the entry as the line that a node keeps. */
+        public String line() {
+            return new String(LineCodec.write(this, LineCodec.INITIAL_DIGEST), StandardCharsets.UTF_8);
+        }
+
+        /** Reverses {@link #line}; empty if the line is corrupt. Anyone can compute its digest, so it is not authentic. */
+        public static Optional<Planned> parse(String line) {
+            try {
+                return LineCodec.read(line.getBytes(StandardCharsets.UTF_8), LineCodec.INITIAL_DIGEST)
+                                instanceof Planned planned
+                        ? Optional.of(planned)
+                        : Optional.empty();
+            } catch (LineCodec.CorruptLineException e) {
+                return Optional.empty();
+            }
         }
     }
 

@@ -332,7 +332,7 @@ public final class JournalDirectory {
         }
         if (found.isEmpty()) {
             throw new JournalException(
-                    "run '%s' not found in %s (see 'holdfast history')%s",
+                    "run '%s' not found in %s (see 'holdfast history'; for a run from another machine, add --from-nodes)%s",
                     wanted, directory, Problems.hint(wanted, ids));
         }
         return found.getFirst();

@@ -33,7 +33,7 @@ final class GuestReturn {
     }
 
     /** Leaves the guests whose return or start has failed where they are. */
-    void accept() throws StopException {
+    void accept() throws StopException, InterruptedException {
         tracker.add(Checkpoint.Key.IGNORED, tracker.state().get(Checkpoint.Key.NOT_RETURNED));
     }
 
@@ -120,7 +120,7 @@ final class GuestReturn {
     }
 
     /** A guest that stopped after its migration may have crashed, so the run stops once for it. */
-    private StopException stopped(GuestMove move) throws StopException {
+    private StopException stopped(GuestMove move) throws StopException, InterruptedException {
         tracker.add(Checkpoint.Key.IGNORED, List.of(move.guest()));
         return new StopException(
                 "%s was running before the maintenance, but runs on no member now; start it if necessary. A resumed run ignores it"

@@ -51,7 +51,7 @@ record HaMaintenance(MaintainedNode node, Operations operations, NodeTracker tra
     }
 
     /** Records that a migration that fails from now on is one back to the node. */
-    void markReturn() throws StopException {
+    void markReturn() throws StopException, InterruptedException {
         tracker.save(Checkpoint.Key.CLEARED_AT, List.of(tracker.now().toString()));
     }
 

@@ -23,6 +23,7 @@ public final class Maintenance {
     private final Pacing pacing;
     private final int forks;
     private final Map<String, NodeOutcome> outcomes = new ConcurrentHashMap<>();
+    private final Map<Set<String>, ClusterLock> locks = new ConcurrentHashMap<>();
     private volatile boolean paused;
 
     /** Receives the progress. Called from several threads. */
@@ -154,7 +155,7 @@ public final class Maintenance {
     private NodeOutcome maintain(MaintainedNode node) {
         MaintenanceRequest request = state.request();
         NodeTracker tracker = new NodeTracker(
-                node.name(), state.checkpoint(node.name()), journal, listener, pacing, request.waitLimit());
+                node, lock(node), state.checkpoint(node.name()), journal, listener, pacing, request.waitLimit());
         NodeMaintenance machine = new NodeMaintenance(node, request, operations, tracker);
         String reason;
         try {
@@ -206,8 +207,12 @@ public final class Maintenance {
         return NodeOutcome.of(node, NodeOutcome.Status.DONE, reached, List.of());
     }
 
+    private ClusterLock lock(MaintainedNode node) {
+        return locks.computeIfAbsent(node.lane(), lane -> new ClusterLock(operations, state.wasAborted()));
+    }
+
     private NodeOutcome withLock(NodeOutcome outcome) {
-        return keepsLock(outcome) ? outcome.alsoSet("the maintenance lock") : outcome;
+        return keepsLock(outcome) && !lock(outcome.node()).isLost() ? outcome.alsoSet("the maintenance lock") : outcome;
     }
 
     /** An abort gives up the lock once the flags are cleared, so that {@code fix} can repair the cluster. */

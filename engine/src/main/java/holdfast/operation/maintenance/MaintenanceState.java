@@ -34,18 +34,32 @@ public final class MaintenanceState {
         Map<String, Checkpoint> checkpoints = new LinkedHashMap<>();
         checkpoints.put(RUN, request.addTo(Checkpoint.EMPTY.with(Checkpoint.Key.ORIGIN, List.of(run))));
         for (NodePlan plan : plans) {
-            MaintainedNode node = plan.node();
             checkpoints.put(
-                    node.name(),
-                    Checkpoint.EMPTY
-                            .with(
-                                    Checkpoint.Key.NODE,
-                                    Stream.concat(Stream.of(node.member(), node.cluster()), node.peers().stream())
-                                            .toList())
+                    plan.node().name(),
+                    naming(plan.node(), Checkpoint.EMPTY)
                             .with(Checkpoint.Key.QUORUM_SERVER, plan.servesQuorum())
                             .with(Checkpoint.Key.APPROVED, plan.approvals()));
         }
         return new MaintenanceState(checkpoints);
+    }
+
+    /** The state of a run that aborts another machine's maintenance of these nodes. */
+    static MaintenanceState aborting(String run, MaintenanceRequest request, Map<MaintainedNode, Checkpoint> reached) {
+        Map<String, Checkpoint> checkpoints = new LinkedHashMap<>();
+        checkpoints.put(
+                RUN,
+                request.addTo(Checkpoint.EMPTY
+                        .with(Checkpoint.Key.ORIGIN, List.of(run))
+                        .with(Checkpoint.Key.ABORTED, true)));
+        reached.forEach((node, checkpoint) -> checkpoints.put(node.name(), naming(node, checkpoint)));
+        return new MaintenanceState(checkpoints);
+    }
+
+    private static Checkpoint naming(MaintainedNode node, Checkpoint checkpoint) {
+        return checkpoint.with(
+                Checkpoint.Key.NODE,
+                Stream.concat(Stream.of(node.member(), node.cluster()), node.peers().stream())
+                        .toList());
     }
 
     /**
@@ -83,8 +97,9 @@ public final class MaintenanceState {
      */
     public static RecordedRun last(JournalDirectory runs) throws JournalException {
         return runs.latest(run -> origin(run.entries()).isPresent())
-                .orElseThrow(() -> new JournalException(
-                        "no maintenance is recorded for this user on this machine (see 'holdfast history')"));
+                .orElseThrow(
+                        () -> new JournalException(
+                                "no maintenance is recorded for this user on this machine (see 'holdfast history'; for a run from another machine, add --from-nodes)"));
     }
 
     /** Returns the ID of the first run, if this run resumed or aborted a maintenance. */

@@ -51,7 +51,7 @@ final class NodeMaintenance {
      * @param mayStart checked after the gate, which may have waited for long; if false, it ends at {@link Step#GATE}
      */
     void run(BooleanSupplier mayStart) throws StopException, InterruptedException, NodeException {
-        lock();
+        tracker.lock();
         Step resumed = tracker.state().step();
         if (resumed.holdsNode()) {
             acceptChanges();
@@ -146,7 +146,7 @@ final class NodeMaintenance {
         if (!tracker.state().step().holdsNode()) {
             return;
         }
-        lock();
+        tracker.lock();
         tracker.announce("abort the maintenance at this step");
         boolean reachable = isUp();
         if (reachable) {
@@ -210,11 +210,6 @@ final class NodeMaintenance {
             throw new StopException(
                     "the guests were not returned; abort again when the cluster is healthy\n" + e.getMessage());
         }
-    }
-
-    private void lock() throws StopException, InterruptedException {
-        StopException.throwIfAny(
-                tracker.retry(() -> operations.lock(node)).stream().toList());
     }
 
     /** An upgrade restarts sshd and the cluster file system, so one failed query does not show that the node is down. */

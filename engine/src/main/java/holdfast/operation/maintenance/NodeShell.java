@@ -8,6 +8,7 @@ import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -20,6 +21,9 @@ import tools.jackson.databind.json.JsonMapper;
 record NodeShell(Sessions sessions, ClusterReader clusters, String origin) {
 
     static final Duration LIMIT = Duration.ofMinutes(1);
+
+    /** The exit status of a lock function if another run has the lock, or none has. */
+    private static final int LOCKED = 3;
 
     private static final String SCRIPT = ScriptFile.beside(NodeShell.class, "maintain.sh");
 
@@ -64,5 +68,22 @@ record NodeShell(Sessions sessions, ClusterReader clusters, String origin) {
                             : String.join("\n", lines.subList(Math.max(0, lines.size() - 8), lines.size())));
         }
         return result.output();
+    }
+
+    /** Returns the first conclusive result. The node itself comes last, because it may be down. */
+    RootSession.ScriptResult onAnyMember(MaintainedNode node, String command) throws NodeException {
+        NodeException failure = null;
+        for (String member : node.members().reversed()) {
+            try {
+                RootSession.ScriptResult result = execute(member, LIMIT, command);
+                if (result.exit() != LOCKED || !command.startsWith("lock")) {
+                    output(member, result);
+                }
+                return result;
+            } catch (NodeException e) {
+                failure = failure == null ? e : failure;
+            }
+        }
+        throw Objects.requireNonNull(failure);
     }
 }

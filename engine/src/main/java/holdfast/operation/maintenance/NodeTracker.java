@@ -18,7 +18,11 @@ final class NodeTracker {
     /** The extra pauses after a refused login. A node refuses logins while it boots, and penalizes frequent failures. */
     private static final int PAUSES_AFTER_REFUSAL = 4;
 
-    private final String node;
+    /** An action that was found safe must not wait long for the lock to be read. */
+    private static final Duration LOCK_QUERY = Duration.ofSeconds(15);
+
+    private final MaintainedNode node;
+    private final ClusterLock lock;
     private final Recorder journal;
     private final Maintenance.Listener listener;
     private final Pacing pacing;
@@ -26,13 +30,15 @@ final class NodeTracker {
     private Checkpoint state;
 
     NodeTracker(
-            String node,
+            MaintainedNode node,
+            ClusterLock lock,
             Checkpoint state,
             Recorder journal,
             Maintenance.Listener listener,
             Pacing pacing,
             Duration limit) {
         this.node = node;
+        this.lock = lock;
         this.state = state;
         this.journal = journal;
         this.listener = listener;
@@ -48,17 +54,39 @@ final class NodeTracker {
         return pacing.now();
     }
 
-    /** Writes a checkpoint. What it describes may be done only after this method has returned. */
-    void save(Checkpoint next) throws StopException {
-        record(next.entry(now(), node));
+    /** Writes a checkpoint to the journal and the lock. What it describes may be done only after this method has returned. */
+    void save(Checkpoint next) throws StopException, InterruptedException {
+        record(next.entry(now(), node.name()));
         state = next;
+        share();
     }
 
-    void save(Checkpoint.Key key, Collection<String> values) throws StopException {
+    /** Takes the cluster's lock, and stores the progress in it. */
+    void lock() throws StopException, InterruptedException {
+        await(() -> {
+            lock.take(node, state.step());
+            return List.of();
+        });
+        share();
+    }
+
+    private void share() throws StopException, InterruptedException {
+        // An interrupt must not lose the record of a flag, so the first attempt does not check for one.
+        try {
+            lock.store(node, state);
+        } catch (NodeException e) {
+            await(() -> {
+                lock.store(node, state);
+                return List.of();
+            });
+        }
+    }
+
+    void save(Checkpoint.Key key, Collection<String> values) throws StopException, InterruptedException {
         save(state.with(key, values));
     }
 
-    void add(Checkpoint.Key key, Collection<String> values) throws StopException {
+    void add(Checkpoint.Key key, Collection<String> values) throws StopException, InterruptedException {
         if (!values.isEmpty()) {
             save(state.adding(key, values));
         }
@@ -68,11 +96,14 @@ final class NodeTracker {
         return pacing;
     }
 
-    /** Records and reports an action that is about to start. */
+    /** Records and reports an action that is about to start, if the run still has its lock. */
     void announce(String action) throws StopException, InterruptedException {
-        pacing.checkInterrupt();
-        record(new Entry.Step(now(), node, state.step().label(), action));
-        listener.progress(node, state.step(), action);
+        await(LOCK_QUERY, () -> {
+            lock.require(node);
+            return List.of();
+        });
+        record(new Entry.Step(now(), node.name(), state.step().label(), action));
+        listener.progress(node.name(), state.step(), action);
     }
 
     private void record(Entry entry) throws StopException {
@@ -134,7 +165,7 @@ final class NodeTracker {
             String first = unmet.getFirst().lines().findFirst().orElse("");
             String kind = first.replaceAll(" \\d+ |^\\d+ ", " ");
             if (!kind.equals(reported)) {
-                listener.progress(node, state.step(), "waiting: " + first);
+                listener.progress(node.name(), state.step(), "waiting: " + first);
                 reported = kind;
             }
             for (int i = 0; i < pauses; i++) {

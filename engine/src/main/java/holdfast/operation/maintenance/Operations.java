@@ -71,6 +71,12 @@ public interface Operations {
     /** Takes the cluster's lock through any member. Returns the other run that holds it, if any. */
     Optional<String> lock(MaintainedNode node) throws NodeException;
 
+    /** Whether this maintenance holds the cluster's lock. */
+    boolean holdsLock(MaintainedNode node) throws NodeException;
+
+    /** Stores a {@link LockProgress} in the cluster's lock. Returns false if this maintenance no longer holds it. */
+    boolean storeProgress(MaintainedNode node, String progress) throws NodeException;
+
     /** Releases the cluster's lock if this maintenance holds it. */
     void unlock(MaintainedNode node) throws NodeException;
 

@@ -6,10 +6,12 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.scan.Progress;
 import holdfast.audit.scan.Scan;
 import holdfast.base.template.Templates;
+import holdfast.base.text.Clean;
 import holdfast.base.text.Reasons;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.HighAvailability;
+import holdfast.model.record.NodeRecord;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Phase;
 import holdfast.remote.probe.Perl;
@@ -24,7 +26,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -49,7 +50,6 @@ public final class SshOperations implements Operations {
                     .collect(Collectors.toSet()));
 
     private static final Duration APT_LIMIT = Duration.ofMinutes(10);
-    private static final int LOCKED = 3;
 
     /** Consoles stay open for days, and hold no work. */
     private static final Pattern CONSOLE = Pattern.compile("(?:vnc|spice|term)(?:proxy|shell)");
@@ -67,17 +67,24 @@ public final class SshOperations implements Operations {
      * The settings of one maintenance.
      *
      * @param origin the ID of the run that began it
-     * @param holder who runs it and where, for the lock
+     * @param operator who runs it
+     * @param machine where
      * @param directory the working directory of the operator's command
      */
     public record Settings(
             String origin,
-            String holder,
+            String operator,
+            String machine,
             Controller controller,
             List<Check<?>> checks,
             Probe<Kernels> kernels,
             Templates templates,
-            Path directory) {}
+            Path directory) {
+        /** The second line of the lock's holder file. */
+        String holder() {
+            return Clean.line(operator + " on " + machine, 200);
+        }
+    }
 
     public SshOperations(Sessions sessions, ClusterReader clusters, Settings settings) {
         this.sessions = sessions;
@@ -243,12 +250,31 @@ public final class SshOperations implements Operations {
 
     @Override
     public Optional<String> lockHolder(MaintainedNode node) throws NodeException {
-        return otherRun(onAnyMember(node, "lock_holder"));
+        return otherRun(shell.onAnyMember(node, "lock_holder"));
     }
 
     @Override
     public Optional<String> lock(MaintainedNode node) throws NodeException {
-        return otherRun(onAnyMember(node, "lock " + Shell.quote(settings.holder())));
+        return otherRun(shell.onAnyMember(
+                node,
+                "lock %s\n%s"
+                        .formatted(
+                                Shell.quote(settings.holder()),
+                                NodeRecord.note(
+                                        settings.origin(),
+                                        MaintenanceState.COMMAND,
+                                        settings.operator(),
+                                        settings.machine()))));
+    }
+
+    @Override
+    public boolean holdsLock(MaintainedNode node) throws NodeException {
+        return shell.onAnyMember(node, "lock_owned").ok();
+    }
+
+    @Override
+    public boolean storeProgress(MaintainedNode node, String progress) throws NodeException {
+        return shell.onAnyMember(node, "lock_progress " + Shell.quote(progress)).ok();
     }
 
     private static Optional<String> otherRun(RootSession.ScriptResult result) {
@@ -256,20 +282,19 @@ public final class SshOperations implements Operations {
             return Optional.empty();
         }
         List<String> lines = result.output().lines().toList();
-        List<String> holder = lines.subList(Math.max(0, lines.size() - 3), lines.size());
+        List<String> holder = lines.subList(Math.max(0, lines.size() - 4), lines.size());
         return Optional.of(
-                holder.size() == 3
-                                && holder.getFirst().startsWith("/")
-                                && holder.get(1).matches("[\\w-]+")
-                        ? "run %s by %s holds the maintenance lock; wait for it, or resume or abort it on that machine:\nholdfast maintain --resume %s\nholdfast maintain --abort %s\nif its journal is lost, clear its noout flags and HA maintenance mode, and remove %s"
-                                .formatted(
-                                        holder.get(1), holder.get(2), holder.get(1), holder.get(1), holder.getFirst())
+                holder.size() == 4
+                                && holder.get(1).startsWith("/")
+                                && holder.get(2).matches("[\\w-]+")
+                        ? "run %1$s by %2$s has held the maintenance lock since %3$s; wait for it, or resume or abort it on that machine:\nholdfast maintain --resume %1$s\nholdfast maintain --abort %1$s\non another machine:\nholdfast maintain --abort %1$s --from-nodes"
+                                .formatted(holder.get(2), holder.get(3), holder.getFirst())
                         : "the maintenance lock has no valid holder; if no maintenance is running, remove /etc/pve/priv/holdfast-maintenance");
     }
 
     @Override
     public void unlock(MaintainedNode node) throws NodeException {
-        NodeShell.output(node.name(), onAnyMember(node, "unlock"));
+        NodeShell.output(node.name(), shell.onAnyMember(node, "unlock"));
     }
 
     @Override
@@ -281,7 +306,7 @@ public final class SshOperations implements Operations {
     public void setHaMaintenance(MaintainedNode node, boolean enabled) throws NodeException {
         NodeShell.output(
                 node.name(),
-                onAnyMember(
+                shell.onAnyMember(
                         node,
                         "ha-manager crm-command node-maintenance %s %s"
                                 .formatted(enabled ? "enable" : "disable", Shell.quote(node.member()))));
@@ -291,7 +316,7 @@ public final class SshOperations implements Operations {
     public void setNoout(MaintainedNode node, List<String> osds, boolean enabled) throws NodeException {
         NodeShell.output(
                 node.name(),
-                onAnyMember(
+                shell.onAnyMember(
                         node,
                         "timeout 40 ceph osd %s noout %s --connect-timeout 10"
                                 .formatted(
@@ -331,22 +356,5 @@ public final class SshOperations implements Operations {
     @Override
     public void reboot(String node, String bootId) throws NodeException {
         shell.call(node, "reboot_from " + Shell.quote(bootId));
-    }
-
-    /** Returns the first conclusive result. The node itself comes last, because it may be down. */
-    private RootSession.ScriptResult onAnyMember(MaintainedNode node, String command) throws NodeException {
-        NodeException failure = null;
-        for (String member : node.members().reversed()) {
-            try {
-                RootSession.ScriptResult result = shell.execute(member, NodeShell.LIMIT, command);
-                if (result.exit() != LOCKED || !command.startsWith("lock")) {
-                    NodeShell.output(member, result);
-                }
-                return result;
-            } catch (NodeException e) {
-                failure = failure == null ? e : failure;
-            }
-        }
-        throw Objects.requireNonNull(failure);
     }
 }

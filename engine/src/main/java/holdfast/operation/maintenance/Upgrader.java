@@ -83,7 +83,7 @@ record Upgrader(MaintainedNode node, MaintenanceRequest request, Operations oper
     }
 
     /** Records what has changed, and describes the packages that are not fully installed. */
-    private List<String> recordResult() throws NodeException, StopException {
+    private List<String> recordResult() throws NodeException, StopException, InterruptedException {
         tracker.save(tracker.state()
                 .with(
                         Checkpoint.Key.PACKAGES,

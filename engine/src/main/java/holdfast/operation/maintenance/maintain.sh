@@ -15,33 +15,66 @@ directories() { (umask 077 && mkdir -p "$S") || exit 1; }
 
 mounted() { if [ -d /etc/pve ] && ! timeout 10 test -L /etc/pve/local; then die '/etc/pve is not available'; fi; }
 
-# Prints the holder and exits with 3 if another run has the lock.
+held() { [ -d "$LOCK" ] && [ "$(head -n 1 "$LOCK/holder")" = "$RUN" ]; }
+
+# Prints the time and the holder, and exits with 3, if another run has the lock.
 lock_holder() {
     mounted
-    if [ -d "$LOCK" ] && [ "$(head -n 1 "$LOCK/holder")" != "$RUN" ]; then
+    if [ -d "$LOCK" ] && ! held; then
+        date -u -r "$LOCK/holder" +%FT%TZ
         printf '%s\n' "$LOCK"
         cat "$LOCK/holder"
         exit 3
     fi
 }
 
-# lock DESCRIPTION: takes the lock, or fails like lock_holder.
+# lock DESCRIPTION: takes the lock, or fails like lock_holder. The locks of older versions have no file "progress".
 lock() {
     mounted
     [ -d /etc/pve ] || directories
     if ! [ -d "$LOCK" ] && error=$(timeout 20 mkdir "$LOCK" 2>&1); then
-        printf '%s\n%s\n' "$RUN" "$1" >"$LOCK/holder" || exit 1
+        true >"$LOCK/progress" && printf '%s\n%s\n' "$RUN" "$1" >"$LOCK/holder" || exit 1
     elif [ ! -d "$LOCK" ]; then
         die "the lock cannot be created; does the node have quorum? $error"
-    elif [ "$(head -n 1 "$LOCK/holder")" != "$RUN" ]; then
+    elif ! held; then
         lock_holder
         die 'another run has just released the lock'
     fi
 }
 
+# Exits with 3 unless this run has the lock. It looks twice, because an upgrade restarts the cluster file system.
+lock_owned() {
+    mounted
+    held || { sleep 2 && mounted && held; } || exit 3
+}
+
+# replace FILE TEXT: replaces a file in the lock directory atomically.
+replace() { printf '%s\n' "$2" >"$LOCK/$1.new" && timeout 20 mv "$LOCK/$1.new" "$LOCK/$1" || die 'the lock cannot be written; does the node have quorum?'; }
+
+# lock_progress TEXT
+lock_progress() {
+    lock_owned
+    replace progress "$1"
+}
+
+# Prints nothing unless this run has the lock.
+lock_record() {
+    mounted
+    held || return 0
+    printf '@lock %s\n@now %s\n@holder %s\n@since %s\n' "$LOCK" "$(date +%s)" "$(sed -n 2p "$LOCK/holder")" "$(date -r "$LOCK/holder" +%s)"
+    if [ -e "$LOCK/progress" ]; then printf '@updated %s\n@progress %s\n' "$(date -r "$LOCK/progress" +%s)" "$(cat "$LOCK/progress")"; fi
+}
+
+# lock_transfer PROGRESS RUN DESCRIPTION: gives this run's lock to another run. Exits with 3 if the progress has changed.
+lock_transfer() {
+    lock_owned
+    [ "$(cat "$LOCK/progress")" = "$1" ] || exit 3
+    replace holder "$(printf '%s\n%s' "$2" "$3")"
+}
+
 unlock() {
     mounted
-    if [ -d "$LOCK" ] && [ "$(head -n 1 "$LOCK/holder")" = "$RUN" ]; then timeout 20 rm -r "$LOCK"; fi
+    if held; then timeout 20 rm -r "$LOCK"; fi
 }
 
 test_write() {

@@ -53,7 +53,8 @@ public final class TokenOperator implements AutoCloseable {
     /** Matches a token secret, so that a command that fails after printing one does not leak it into a message. */
     private static final Pattern SECRET = Pattern.compile("(?i)[0-9a-f]{8}-(?:[0-9a-f]{4}-){3}[0-9a-f]{12}");
 
-    record Member(Assignment assignment, RootSession session) {
+    /** A member; {@code note} is the shell text that records the run on it. */
+    record Member(Assignment assignment, RootSession session, String note) {
         String name() {
             return assignment.target().name();
         }
@@ -80,10 +81,16 @@ public final class TokenOperator implements AutoCloseable {
      * @param cluster the cluster's name in the journal
      * @param assignments its members; {@link #unreachable} lists the unreachable ones
      * @param journal records every change before it is made
+     * @param note the command that records the run on the member that it changes; empty if nothing is changed
      * @throws TokenException if no member is reachable
      */
     public static TokenOperator open(
-            Sessions sessions, String cluster, List<Assignment> assignments, Progress progress, Recorder journal)
+            Sessions sessions,
+            String cluster,
+            List<Assignment> assignments,
+            Progress progress,
+            Recorder journal,
+            String note)
             throws TokenException, InterruptedException {
         Map<String, String> unreachable = new LinkedHashMap<>();
         List<Member> members = new ArrayList<>();
@@ -100,7 +107,8 @@ public final class TokenOperator implements AutoCloseable {
         });
         for (int i = 0; i < assignments.size(); i++) {
             switch (opened.get(i)) {
-                case Reading.Known<RootSession>(var session) -> members.add(new Member(assignments.get(i), session));
+                case Reading.Known<RootSession>(var session) ->
+                    members.add(new Member(assignments.get(i), session, note));
                 case Reading.Unknown<RootSession>(var why) ->
                     unreachable.put(assignments.get(i).target().name(), why);
             }
@@ -199,15 +207,17 @@ public final class TokenOperator implements AutoCloseable {
      */
     static String run(Member member, String command) throws NodeException, TokenException {
         String logLine = Clean.line(command.replaceFirst("^LC_ALL=\\S+ ", ""), 300);
-        RootSession.ScriptResult response =
-                member.session().run("""
+        RootSession.ScriptResult response = member.session()
+                .run("""
+                %s
                 said=$(%s 2>&1)
                 status=$?
+                %s
                 printf '%%s\\n' "$said" | grep -av '^user config - '
                 [ "$status" = 0 ] || exit "$status"
                 # The command has succeeded even if syslog rejects the line.
                 logger -t holdfast %s || :
-                """.formatted(command, Shell.quote(logLine)), COMMAND, OUTPUT);
+                """.formatted(member.note(), command, member.note(), Shell.quote(logLine)), COMMAND, OUTPUT);
         if (!response.ok()) {
             throw new TokenException(
                     false,

@@ -134,6 +134,7 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     final Map<String, Node> nodes = new LinkedHashMap<>();
     final Map<String, Guest> guests = new LinkedHashMap<>();
     final Map<String, String> locks = new HashMap<>();
+    final Map<String, String> progress = new HashMap<>();
     final Map<Integer, Fault> faults = new HashMap<>();
     final List<String> violations = new ArrayList<>();
     final List<Entry> journal = new ArrayList<>();
@@ -508,6 +509,22 @@ final class SimulatedFleet implements Operations, Pacing, Recorder {
     public Optional<String> lock(MaintainedNode node) throws NodeException {
         return operation(() -> Optional.of(locks.computeIfAbsent(node.cluster(), cluster -> "own"))
                 .filter(holder -> !holder.equals("own")));
+    }
+
+    @Override
+    public boolean holdsLock(MaintainedNode node) throws NodeException {
+        return operation(() -> "own".equals(locks.get(node.cluster())));
+    }
+
+    @Override
+    public boolean storeProgress(MaintainedNode node, String text) throws NodeException {
+        return operation(() -> {
+            boolean isHeld = "own".equals(locks.get(node.cluster()));
+            if (isHeld) {
+                progress.put(node.cluster(), text);
+            }
+            return isHeld;
+        });
     }
 
     @Override

@@ -1,0 +1,146 @@
+package holdfast.cli.access;
+
+import holdfast.audit.poll.AccessPoll;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.Text;
+import holdfast.cli.options.FormatOption;
+import holdfast.cli.options.RunOptions;
+import holdfast.inventory.Host;
+import holdfast.model.access.ClusterAccess;
+import holdfast.model.access.TemporaryRole;
+import holdfast.model.access.UserConfig;
+import holdfast.remote.probe.Reading;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Lists the temporary grants that are in effect, by any operator. */
+@Command(
+        name = "grants",
+        sortOptions = false,
+        description = "List the active temporary grants.",
+        exitCodeList = {
+            "0:all clusters were read",
+            "2:usage, inventory or policy error; no node was contacted",
+            "3:a cluster could not be read"
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  holdfast access grants",
+            "  holdfast access grants -i fleet.yml -l prod --format json"
+        })
+public final class AccessGrantsCommand implements Callable<Integer> {
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init") // injected by picocli
+    private AccessOptions options;
+
+    @Mixin
+    private FormatOption format = new FormatOption();
+
+    private final Environment environment;
+
+    private record Row(String cluster, TemporaryRole role, List<String> users, List<String> paths) {}
+
+    AccessGrantsCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        List<Host> hosts = options.hosts();
+        Notices notices = new Notices(environment, options.screen.quiet);
+        AccessPoll.Result polled = options.ssh.on(
+                hosts,
+                notices,
+                (sessions, nodes, progress) -> new AccessPoll(sessions, options.forks.reads(), progress).query(nodes));
+        Map<String, String> unread = new LinkedHashMap<>(polled.unplaced());
+        List<Row> rows = new ArrayList<>();
+        for (AccessPoll.OfCluster cluster : polled.clusters()) {
+            switch (cluster.access()) {
+                case Reading.Unknown<ClusterAccess>(var why) -> unread.put(cluster.name(), why);
+                case Reading.Known<ClusterAccess>(var access) ->
+                    rows.addAll(rows(cluster.name(), access.files().config()));
+            }
+            cluster.divergentMembers()
+                    .forEach(member -> unread.put(member, "its user.cfg differs from that of the other members"));
+        }
+        PrintStream out = environment.terminal().out();
+        if (format.json()) {
+            out.println(json(rows, unread.isEmpty()));
+        } else if (!rows.isEmpty()) {
+            table(rows).forEach(out::println);
+            out.println("to end one early: %s access revoke GRANT".formatted(RunOptions.program()));
+        } else if (unread.isEmpty()) {
+            out.println("no active grants");
+        }
+        unread.forEach(
+                (name, why) -> notices.error(Clean.line("the grants on %s are unknown: %s".formatted(name, why), 500)));
+        return unread.isEmpty() ? 0 : 3;
+    }
+
+    private static List<Row> rows(String cluster, UserConfig config) {
+        return TemporaryRole.all(config).stream()
+                .map(role -> new Row(
+                        cluster,
+                        role,
+                        role.entries(config).stream()
+                                .map(entry -> entry.subject().toString())
+                                .distinct()
+                                .toList(),
+                        role.entries(config).stream()
+                                .map(UserConfig.Grant::path)
+                                .distinct()
+                                .toList()))
+                .toList();
+    }
+
+    private List<String> table(List<Row> rows) {
+        List<List<String>> table =
+                new ArrayList<>(List.of(List.of("grant", "cluster", "user", "path", "ends", "role and reason")));
+        for (Row row : rows) {
+            String end = row.role().end() + (row.role().end().isBefore(environment.now()) ? " (OVERDUE)" : "");
+            table.add(Stream.of(
+                            row.role().id(),
+                            row.cluster(),
+                            Plural.list(row.users(), 3),
+                            Plural.list(row.paths(), 3),
+                            end,
+                            row.role().label())
+                    .map(cell -> Clean.line(cell, 80))
+                    .toList());
+        }
+        return Text.table(table, Integer.MAX_VALUE);
+    }
+
+    private static String json(List<Row> rows, boolean isComplete) {
+        ObjectNode root = JsonMapper.shared()
+                .createObjectNode()
+                .put("schema", "holdfast.grants/1")
+                .put("complete", isComplete);
+        ArrayNode grants = root.putArray("grants");
+        for (Row row : rows) {
+            ObjectNode one = grants.addObject()
+                    .put("id", row.role().id())
+                    .put("cluster", row.cluster())
+                    .put("role", row.role().name())
+                    .put("endsAt", row.role().end().toString());
+            row.users().forEach(one.putArray("users")::add);
+            row.paths().forEach(one.putArray("paths")::add);
+        }
+        return root.toPrettyString();
+    }
+}

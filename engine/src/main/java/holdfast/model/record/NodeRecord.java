@@ -1,0 +1,122 @@
+package holdfast.model.record;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * One node's record of a run. Root on that node can write anything here, so the text is cleaned and only shown.
+ *
+ * @param part empty, or {@code -account} or {@code -cluster} for those stages of the run
+ * @param ended when the run last changed the node; {@link Instant#EPOCH} if that is unknown
+ * @param command empty in the records of older versions
+ * @param changesLogins whether the run set up an administrator account or changed the inventory, on any node
+ * @param files the files that the run wrote itself
+ * @param lastChanged the examined files whose latest change was made during the run
+ */
+public record NodeRecord(
+        String run,
+        String part,
+        Instant since,
+        Instant ended,
+        State state,
+        String command,
+        String operator,
+        String controller,
+        Optional<String> undoes,
+        boolean changesLogins,
+        List<String> files,
+        List<String> lastChanged) {
+
+    /** How the run ended on the node. */
+    public enum State {
+        CONFIRMED,
+        ROLLED_BACK,
+        /** The run is in progress, was interrupted, or its rollback is incomplete. */
+        OPEN,
+        /** The command records no outcome on nodes. */
+        NONE
+    }
+
+    private static final String ID = "\\d{8}T\\d{6}Z-[0-9a-f]{6}";
+    private static final Pattern NAME = Pattern.compile("(" + ID + ")(|-account|-cluster)");
+    private static final String SCRIPT = ScriptFile.beside(NodeRecord.class, "runs.pl");
+
+    /** The latest 2,000 records, without files. */
+    public static final Probe<List<NodeRecord>> PROBE = probe("holdfast.runs", 2000, List.of());
+
+    public static boolean isRunId(String text) {
+        return text.matches(ID);
+    }
+
+    /**
+     * Reads the latest records, newest first.
+     *
+     * @param watched the files and directories for {@link #lastChanged}
+     */
+    public static Probe<List<NodeRecord>> probe(String name, int most, List<String> watched) {
+        return Probe.command(
+                name,
+                Perl.command(
+                        SCRIPT,
+                        Stream.concat(Stream.of(String.valueOf(most)), watched.stream())
+                                .toArray(String[]::new)),
+                Duration.ofSeconds(10),
+                output -> Sections.parse(output.stdout())
+                        .required("runs")
+                        .lines()
+                        .flatMap(line -> parse(line).stream())
+                        .toList());
+    }
+
+    /** Returns empty for a line that is not the record of a run. */
+    static Optional<NodeRecord> parse(String line) {
+        // The last line of a section has lost its empty fields.
+        String[] fields = (line + "\t".repeat(10)).split("\t", -1);
+        Matcher name = NAME.matcher(fields[0]);
+        if (!name.matches() || !fields[1].matches("\\d{1,11}") || !fields[2].matches("\\d{1,11}")) {
+            return Optional.empty();
+        }
+        return Optional.of(new NodeRecord(
+                name.group(1),
+                name.group(2),
+                Instant.ofEpochSecond(Long.parseLong(fields[1])),
+                Instant.ofEpochSecond(Long.parseLong(fields[2])),
+                switch (fields[3]) {
+                    case "confirmed" -> State.CONFIRMED;
+                    case "undone" -> State.ROLLED_BACK;
+                    case "open" -> State.OPEN;
+                    default -> State.NONE;
+                },
+                Clean.line(fields[4], 20),
+                Clean.line(fields[5], 40),
+                Clean.line(fields[6], 60),
+                Optional.of(fields[7]).filter(NodeRecord::isRunId),
+                !fields[8].isEmpty() || name.group(2).equals("-account"),
+                List.of(fields[9].split(" ")),
+                List.of(fields[10].split(" "))));
+    }
+
+    /**
+     * Returns a shell command that records a run that has no rollback data. Each repetition extends the run's duration.
+     * It never fails, because the record only names the author of a change.
+     */
+    public static String note(String run, String command, String operator, String controller) {
+        String holder = "command=%s\noperator=%s\ncontroller=%s"
+                .formatted(command, Clean.line(operator, 200), Clean.line(controller, 200));
+        return """
+                (umask 077; b=/var/lib/holdfast; d=$b/other/%s; mkdir -p "$b" && [ ! -L "$b" ] && [ -O "$b" ] && mkdir -p "$d" || exit
+                [ -s "$d/holder" ] || printf '%%s\\nsince=%%s\\n' %s "$(date +%%s)" >"$d/holder"; touch "$d/ended") 2>/dev/null || :
+                """.formatted(Shell.word(run), Shell.quote(holder));
+    }
+}

@@ -1,0 +1,29 @@
+# Prints one line for each of the latest runs that this node has a record of. Given: sections.pl.
+# Arguments: how many, and the files and directories to examine for changes that were made during a run.
+my ($most, @watched) = @ARGV;
+my $base = "/var/lib/holdfast";
+
+sub entries {
+    my ($path) = @_;
+    return unless -d $path;
+    opendir(my $directory, $path) or give_up("$path: $!");
+    return map { "$path/$_" } grep { !/^[.]/ } readdir $directory;
+}
+
+sub first_line { my ($file) = @_; return (slurp($file) // "") =~ s/\n.*//sr }
+
+my @runs = sort { $b =~ s{.*/}{}r cmp $a =~ s{.*/}{}r } grep { m{/\d{8}T[^/]+$} && -f "$_/holder" } map { entries($_) } $base, "$base/other";
+splice @runs, $most if @runs > $most;
+my %changed = map { $_ => (stat)[10] // 0 } map { -d ? entries($_) : $_ } @runs ? @watched : ();
+my $rows = "";
+for my $run (@runs) {
+    my %holder = (slurp("$run/holder") // "") =~ /^(\w+)=(.*)/mg;
+    my $since = ($holder{since} // "") =~ /^(\d{1,11})$/ ? $1 : 0;
+    my $ended = (stat "$run/outcome")[10] // (stat "$run/ended")[10] // 0;
+    my $outcome = -e "$run/restored" ? "undone" : first_line("$run/outcome") eq "confirmed" ? "confirmed" : -e "$run/rollback" ? "open" : "";
+    my @files = @watched ? map { first_line("$_/path") } grep { -e "$_/began" } entries("$run/files") : ();
+    my @latest = grep { $changed{$_} >= $since && $changed{$_} <= $ended } keys %changed;
+    my @fields = ($run =~ s{.*/}{}r, $since, $ended, $outcome, @holder{qw(command operator controller undoes logins)}, join(" ", sort @files), join " ", sort @latest);
+    $rows .= join("\t", map { substr(($_ // "") =~ tr/\x00-\x1f/?/r, 0, 8000) } @fields) . "\n";
+}
+section("runs", $rows);

@@ -1,0 +1,61 @@
+package holdfast.operation.maintenance;
+
+import holdfast.remote.node.NodeException;
+
+/** One process's use of a cluster's maintenance lock. Another machine can take the lock away to abort the run. */
+final class ClusterLock {
+
+    private static final String GONE =
+            "the maintenance lock of this run is gone: the run was aborted from another machine, or the lock was removed; check the node, abort the run here too, and start a new one";
+
+    private final Operations operations;
+    private final boolean isAborting;
+    private boolean wasTaken;
+    private boolean isLost;
+    private String stored = "";
+
+    ClusterLock(Operations operations, boolean isAborting) {
+        this.operations = operations;
+        this.isAborting = isAborting;
+    }
+
+    /** Takes the lock, unless this run must already have it. An abort may always take it again. */
+    void take(MaintainedNode node, Step step) throws NodeException, StopException {
+        if (wasTaken || (step.holdsNode() && !isAborting)) {
+            require(node);
+        } else {
+            StopException.throwIfAny(operations.lock(node).stream().toList());
+        }
+        wasTaken = true;
+    }
+
+    void require(MaintainedNode node) throws NodeException, StopException {
+        stopUnless(operations.holdsLock(node));
+    }
+
+    /** Stores the checkpoint in the lock. An abort sets no flags, so it continues without quorum. */
+    void store(MaintainedNode node, Checkpoint checkpoint) throws NodeException, StopException {
+        String progress = new LockProgress(node.member(), checkpoint).text();
+        try {
+            if (!progress.equals(stored)) {
+                stopUnless(operations.storeProgress(node, progress));
+                stored = progress;
+            }
+        } catch (NodeException e) {
+            if (!isAborting) {
+                throw e;
+            }
+        }
+    }
+
+    private void stopUnless(boolean isHeld) throws StopException {
+        isLost = !isHeld;
+        if (isLost) {
+            throw new StopException(GONE);
+        }
+    }
+
+    boolean isLost() {
+        return isLost;
+    }
+}
