@@ -242,16 +242,18 @@ final class InitCommand implements Callable<Integer> {
                     .formatted(project.settings()));
         } else if (isMissing(project.settings())) {
             Map<SettingKey, String> settings = settings(project, baseline);
-            settings.putAll(mail.settings(prompts));
+            // Mail needs an account or a relay that another machine may not have.
+            personal.putAll(mail.settings(prompts));
             // The paths are those of this user.
             settings.forEach((key, value) -> {
-                if (key == SettingKey.USER || value.startsWith("/")) {
+                if (value.startsWith("/")) {
                     personal.put(key, value);
                 }
             });
             settings.keySet().removeAll(personal.keySet());
             write(project.settings(), project.settingsText(settings));
         }
+        Optional.ofNullable(ssh.user).ifPresent(user -> personal.put(SettingKey.USER, user));
         if (!personal.isEmpty()) {
             PersonalFile file = PersonalFile.of(project.settings());
             file.set(personal);
@@ -269,7 +271,7 @@ final class InitCommand implements Callable<Integer> {
                         .filter(name -> store.none() || baseline.last(inventory).isEmpty()))
                 .ifPresent(name -> settings.put(SettingKey.SERIES, name));
         settings.put(SettingKey.KNOWN_HOSTS, String.valueOf(project.knownHosts().getFileName()));
-        Optional.ofNullable(ssh.user).ifPresent(user -> settings.put(SettingKey.USER, user));
+
         ssh.key().ifPresent(file -> settings.put(SettingKey.PRIVATE_KEY, absolute(file)));
         ssh.configuration().ifPresent(file -> settings.put(SettingKey.SSH_CONFIG, absolute(file)));
         store.arguments().stream()

@@ -67,6 +67,7 @@ final class ArchitectureTest {
                     "holdfast.remote.probe",
                     "holdfast.model.policy",
                     "holdfast.model.proxmox",
+                    "holdfast.model.record",
                     "holdfast.model.quorum",
                     "holdfast.base.text",
                     "java.lang..",
@@ -87,6 +88,7 @@ final class ArchitectureTest {
                     "holdfast.audit.check",
                     "holdfast.remote.probe",
                     "holdfast.model.proxmox",
+                    "holdfast.model.record",
                     "holdfast.model.quorum")
             .should()
             .dependOnClassesThat()
@@ -102,6 +104,7 @@ final class ArchitectureTest {
                     "holdfast.audit.check",
                     "holdfast.remote.probe",
                     "holdfast.model.proxmox",
+                    "holdfast.model.record",
                     "holdfast.model.quorum")
             .should()
             .callMethod(java.time.Instant.class, "now")

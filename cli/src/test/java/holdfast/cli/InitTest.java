@@ -59,7 +59,7 @@ class InitTest extends OwnState {
             // The SSH configuration in holdfast.yml does not apply without trust.
             assertThat(next.get(1)).endsWith(" fix -F " + directory.resolve("fleet/fleet.ssh_config"));
             assertThat(next.get(2)).endsWith(" schedule install");
-            assertThat(Files.readString(policy)).doesNotContain("admin_user", "authorized_keys");
+            assertThat(Files.readString(policy)).doesNotContain("admins", "authorized_keys");
             assertThat(made.out()).doesNotContain("to the trust setting in");
             Invocation since = program()
                     .run(
@@ -100,8 +100,7 @@ class InitTest extends OwnState {
             Policy policy = Policies.read(List.of(file), problems).base();
             assertThat(problems.list()).isEmpty();
             assertThat(policy.sshd().authorizedKeys()).isNotEmpty();
-            assertThat(Files.readString(file))
-                    .contains("admin_user: anna", "admin_keys: [\"", "to: /mnt/pve/nas/holdfast");
+            assertThat(Files.readString(file)).contains("name: anna", "keys: [\"", "to: /mnt/pve/nas/holdfast");
 
             String edited = Files.readString(file) + "# edited\n";
             Files.writeString(file, edited);
@@ -111,11 +110,9 @@ class InitTest extends OwnState {
             assertThat(continued.out()).contains("left " + file + " unchanged", "approved run");
             assertThat(file).hasContent(edited);
             assertThat(Files.readString(directory.resolve("fleet/holdfast.yml")))
-                    .contains(
-                            "inventory: fleet.yml",
-                            "policy: policy.yml",
-                            "mail=ops@example.com",
-                            "smtp://mail.example.com");
+                    .contains("inventory: fleet.yml", "policy: policy.yml");
+            assertThat(Files.readString(directory.resolve("fleet/holdfast.local.yml")))
+                    .contains("mail=ops@example.com", "smtp://mail.example.com");
 
             int commands = cluster.node(1).commands().size();
             Invocation repeated = program().answering(List.of(""), words);

@@ -34,7 +34,7 @@ final class TeamTest {
         Path home = directory.resolve(user);
         Files.createDirectories(home.resolve("fleet"));
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Files.copy(cluster.directory().resolve("key"), home.resolve("key"), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.copy(cluster.directory().resolve("id_ed25519"), home.resolve("key"), StandardCopyOption.COPY_ATTRIBUTES);
         Files.writeString(
                 home.resolve("ssh_config"),
                 "IdentityFile %1$s/key\nUserKnownHostsFile %1$s/known_hosts\nIdentityAgent none\n".formatted(home));

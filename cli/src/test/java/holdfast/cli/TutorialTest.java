@@ -89,7 +89,8 @@ final class TutorialTest {
             }
 
             assertThat(runs.keySet()).containsSubsequence("init", "fix", "scan", "waive", "schedule install", "notify");
-            assertThat(home.resolve("fleet/fleet.yml")).content().contains("ansible_user: anna");
+            assertThat(home.resolve("fleet/fleet.yml")).content().doesNotContain("ansible_user");
+            assertThat(home.resolve("fleet/holdfast.local.yml")).content().contains("user: anna");
             assertThat(home.resolve("units/holdfast-scan.service")).content().contains("--since approved", "--notify");
             assertThat(home.resolve("notifications")).content().contains("holdfast.notice/1");
             assertThat(home.resolve("fleet/fleet.html"))

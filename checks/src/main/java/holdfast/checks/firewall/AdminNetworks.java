@@ -45,6 +45,7 @@ public final class AdminNetworks implements Check.OfNode<Exposure.Facts> {
         Reading<Verdict> verdict = facts.filter()
                 .then(filter -> firewall.environment()
                         .then(environment -> firewall.membership()
+                                .then(membership -> membership.members().map(members -> membership))
                                 .map(membership -> evaluate(
                                         firewall,
                                         filter,

@@ -12,6 +12,7 @@ import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Remedy;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,9 +54,9 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
     @Override
     public Probe<Optional<Facts>> probe(Policy policy) {
         if (policy.host().accounts().isEmpty()) {
-            return constant(Optional.empty());
+            return Probe.constant(Optional.empty());
         }
-        Probe<Map<String, KeyAccess>> access = constant(Map.of());
+        Probe<Map<String, KeyAccess>> access = Probe.constant(Map.of());
         for (Admin admin : policy.host().accounts()) {
             access = Probe.both(access, keyAccess.apply(policy, admin.name()), (earlier, one) -> {
                 Map<String, KeyAccess> all = new HashMap<>(earlier);
@@ -66,15 +67,10 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
         return Probe.both(
                 Probe.both(Accounts.probe(policy), access, Map::entry),
                 Probe.both(
-                        policy.host().admins().isEmpty() ? constant(ManagedAccounts.NONE) : ManagedAccounts.PROBE,
+                        policy.host().admins().isEmpty() ? Probe.constant(ManagedAccounts.NONE) : ManagedAccounts.PROBE,
                         new Probe.Login(),
                         Map::entry),
                 (read, more) -> Optional.of(new Facts(read.getKey(), read.getValue(), more.getKey(), more.getValue())));
-    }
-
-    /** A probe that runs nothing on the node. */
-    static <T> Probe<T> constant(T value) {
-        return Probe.both(new Probe.Login(), new Probe.Login(), (one, other) -> value);
     }
 
     @Override
@@ -98,19 +94,22 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
                 .filter(Verdict.Fail.class::isInstance)
                 .map(Verdict.Fail.class::cast)
                 .toList();
-        return all.stream()
-                .filter(Verdict.Unknown.class::isInstance)
-                .findFirst()
-                .orElseGet(() -> failures.isEmpty()
-                        ? new Verdict.Pass(
-                                joined(all, Verdict::because),
-                                all.stream()
-                                        .flatMap(one -> ((Verdict.Pass) one).evidence().stream())
-                                        .toList())
-                        : merged(failures));
+        Optional<Verdict> unknown =
+                all.stream().filter(Verdict.Unknown.class::isInstance).findFirst();
+        if (!failures.isEmpty()) {
+            Verdict.Fail fail = merged(failures);
+            return unknown.map(other -> fail.remedy(Remedy.refused(
+                            "the fix could not be verified: " + other.because(), "resolve that, then scan again")))
+                    .orElse(fail);
+        }
+        return unknown.orElseGet(() -> new Verdict.Pass(
+                joined(all, Verdict::because),
+                all.stream()
+                        .flatMap(one -> ((Verdict.Pass) one).evidence().stream())
+                        .toList()));
     }
 
-    private static Verdict merged(List<Verdict.Fail> failures) {
+    private static Verdict.Fail merged(List<Verdict.Fail> failures) {
         return new Verdict.Fail(
                 joined(failures, Verdict::because),
                 joined(failures, Verdict.Fail::expected),

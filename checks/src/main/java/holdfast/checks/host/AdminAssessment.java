@@ -122,6 +122,12 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
         if (!hasSudo) {
             faults.add("cannot become root with passwordless sudo");
         }
+        // The rule also marks the account for host.former-admins.
+        boolean isMarked =
+                !isPersonal() || isCreated() || facts.managed().withRule().contains(user());
+        if (hasSudo && !isMarked) {
+            faults.add("has no sudo rule from holdfast yet");
+        }
         if (faults.isEmpty()) {
             return pass("%s accepts the keys in %s and can become root with sudo", user(), list())
                     .evidence(user() + " accepts every key of " + list(), "~%s/.ssh/authorized_keys".formatted(user()))
@@ -144,7 +150,7 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
                 .remedy(harm(account, lacking, hasSudo)
                         .or(this::blocked)
                         .or(() -> unsafeRemoval(removable(unlisted)))
-                        .orElseGet(() -> completion(missing, unlisted, hasSudo)));
+                        .orElseGet(() -> completion(missing, unlisted, hasSudo && isMarked)));
     }
 
     private Remedy completion(List<PublicKeyLine> missing, List<KeyAccess.Key> unlisted, boolean hasSudo) {

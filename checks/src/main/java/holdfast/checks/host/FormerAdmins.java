@@ -35,7 +35,7 @@ public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Fa
     @Override
     public Probe<Optional<Facts>> probe(Policy policy) {
         return policy.host().admins().isEmpty()
-                ? AdminAccount.constant(Optional.empty())
+                ? Probe.constant(Optional.empty())
                 : Probe.both(
                         Accounts.probe(policy),
                         ManagedAccounts.PROBE,

@@ -201,11 +201,14 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .toList();
     }
 
-    /** Returns root, the certificate authorities, and the accounts that can become root. */
+    /** Returns root, the certificate authorities, and the accounts that can become root and have not expired. */
     private static List<String> users(Accounts accounts) {
         return Stream.concat(
                         Stream.of("root", LoginKeys.AUTHORITIES),
-                        accounts.privileged().stream().sorted())
+                        accounts.privileged().stream()
+                                .filter(name -> accounts.all().stream()
+                                        .noneMatch(account -> account.name().equals(name) && account.isExpired()))
+                                .sorted())
                 .distinct()
                 .toList();
     }

@@ -85,6 +85,7 @@ final class DriftTest {
         FakeSource node = RecordedMember.of("quorate", "pve1")
                 .outputs("config.files", Transcripts.read("guests-pve9/config.txt"))
                 .outputs("guest.settings", Transcripts.read("guests-pve9/guests.txt"))
+                .outputs("config.runs", section("runs", ""))
                 .outputs("config.calls", section("position", "1 0") + section("calls", ""));
         ConfigSnapshot stored =
                 ConfigFiles.snapshot(List.of(ConfigFiles.PROBE.read(node).orThrow()));
@@ -108,7 +109,7 @@ final class DriftTest {
                 "alice",
                 "desk",
                 Optional.empty(),
-                false,
+                List.of(),
                 files,
                 lastChanged);
     }

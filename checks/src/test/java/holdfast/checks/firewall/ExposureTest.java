@@ -5,6 +5,7 @@ import static holdfast.testkit.SectionOutput.absent;
 import static holdfast.testkit.SectionOutput.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.audit.check.Check;
 import holdfast.checks.Queries;
 import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
@@ -50,6 +51,10 @@ final class ExposureTest {
     private String members = "{\n\"nodename\": \"pve1\",\n\"version\": 0\n}\n";
 
     private CheckBench node() {
+        return node(new Exposure());
+    }
+
+    CheckBench node(Check<?> check) {
         String context = section("connection", "172.29.77.1 50122 172.29.77.11 22")
                 + section("self", "172.29.77.11 STREAM pve1")
                 + section("networks", "")
@@ -58,7 +63,7 @@ final class ExposureTest {
                 + section("back-end", "", 1)
                 + section("finished", "");
         return bench(
-                new Exposure(),
+                check,
                 new FakeSource()
                         .outputs("cluster.corosync-conf", absent("corosync.conf") + section("nodename", "pve1"))
                         .outputs("cluster.members", members)
@@ -89,7 +94,7 @@ final class ExposureTest {
     }
 
     /** Adds a host rule at the position where Proxmox VE inserts the rules of cluster.fw. */
-    private void hostRule(String rule) {
+    void hostRule(String rule) {
         rules = RECORDED.replaceFirst("(?m)^-A PVEFW-HOST-IN -j PVEFW-Drop$", "-A PVEFW-HOST-IN " + rule + "\n$0");
         assertThat(rules).isNotEqualTo(RECORDED);
     }

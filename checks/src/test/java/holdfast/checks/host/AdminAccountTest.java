@@ -16,25 +16,28 @@ import org.junit.jupiter.api.Test;
 /** The account and its sudo rules. AdminLoginTest adds sshd's configuration. */
 final class AdminAccountTest {
 
-    private static final String KEY =
-            "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAANvLI4TGykabf83gXlLfG839noGc+YXDl9TEUkrvvw";
+    static final String KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAANvLI4TGykabf83gXlLfG839noGc+YXDl9TEUkrvvw";
     private static final Set<String> ACCEPTED = Set.of("SHA256:wG7HloOVqo9z4xPbysLDnojU4Z7+PT47Od5MPZf1SA4");
     private static final String ALL = "rescue\troot\t-\tshell\tALL";
 
-    private static CheckBench node(int isSystem, String rules) {
-        KeyAccess access = new KeyAccess(List.of(), ACCEPTED, Optional.empty(), List.of());
-        String account = "rescue\t1000\t/bin/bash\tnone\t0\t0\t%d\t\t\trescue\t-1".formatted(isSystem);
-        FakeSource source = new FakeSource()
+    static FakeSource source(int isSystem, int isExpired, String rules) {
+        String account = "rescue\t1000\t/bin/bash\tnone\t%d\t0\t%d\t\t\trescue\t-1".formatted(isExpired, isSystem);
+        return new FakeSource()
                 .outputs(
                         "accounts",
                         section("silent", "")
-                                + section("accounts", account)
+                                + section("accounts", "root\t0\t/bin/bash\tset\t0\t0\t0\t\t\t\t-1\n" + account)
                                 + section("pam", "")
                                 + section("nologin", "")
                                 + section("finished", ""))
                 .outputs(
                         "accounts.sudo",
                         section("answered", "rescue") + section("rules", rules) + section("finished", ""));
+    }
+
+    private static CheckBench node(int isSystem, String rules) {
+        KeyAccess access = new KeyAccess(List.of(), ACCEPTED, Optional.empty(), List.of());
+        FakeSource source = source(isSystem, 0, rules);
         return bench(
                         new AdminAccount((policy, user) ->
                                 Probe.both(Accounts.probe(policy), new Probe.Login(), (accounts, login) -> access)),

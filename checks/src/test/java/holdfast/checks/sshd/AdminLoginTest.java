@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.audit.check.Check;
 import holdfast.checks.host.AdminAccount;
-import holdfast.checks.host.FormerAdmins;
 import holdfast.checks.host.PrivilegedUsers;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -139,6 +138,7 @@ final class AdminLoginTest {
         SshdNode node = ops("free", FINGERPRINT, "");
 
         team(CHECK, node, "ops", "ops", LINE).passes();
+        team(CHECK, node, "", "ops", LINE).fails("no sudo rule from holdfast yet");
         team(CHECK, node, "", "ops", SECOND_LINE).refusesToFix("may belong to another person");
         // This run logged in as ops, with a key that is not known.
         team(CHECK, node, "ops", "ops", SECOND_LINE).refusesToFix("may have logged in with one of the unlisted keys");
@@ -156,20 +156,9 @@ final class AdminLoginTest {
     }
 
     @Test
-    void expiredAccountIsNotRenewedAndIsNoFormerAdministrator() {
+    void expiredAccountIsNotRenewed() {
         SshdNode expired = new SshdNode().user("ops", 1, "none", "1\t0", "free");
 
         team(CHECK, expired, "ops", "ops", LINE).refusesToFix("never renews");
-        team(new FormerAdmins(), expired, "ops", "ann", LINE).passes();
-    }
-
-    @Test
-    void removedNamePointsToOffboarding() {
-        SshdNode node = ops("free", FINGERPRINT, "");
-
-        team(new FormerAdmins(), node, "ops", "ann", LINE)
-                .fails("no longer in host.admins: ops")
-                .advising("holdfast access offboard ops@pam --linux-user ops");
-        team(new FormerAdmins(), node, "ops", "ops", LINE).passes();
     }
 }

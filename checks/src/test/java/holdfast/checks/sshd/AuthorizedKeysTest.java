@@ -76,6 +76,13 @@ final class AuthorizedKeysTest {
     }
 
     @Test
+    void keysOfAnExpiredAccountAreIgnored() {
+        SshdNode node = with().keys("anna", "/home/anna/.ssh/authorized_keys", "read\t-", ANNA);
+        on(node.user("anna", 1, "set", "0\t0", "asked")).fails("for anna");
+        on(node.user("anna", 1, "set", "1\t0", "asked")).passes();
+    }
+
+    @Test
     void fixRemovesUnlistedKey() {
         on(with(ANNA))
                 .under(LIST.formatted(MINE))

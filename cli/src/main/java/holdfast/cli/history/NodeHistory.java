@@ -102,12 +102,8 @@ final class NodeHistory {
     }
 
     private static String outcome(NodeRecord record, RecordsPoll.OfNode node) {
-        boolean isUndone = node.records().stream()
-                .anyMatch(other -> other.undoes().equals(Optional.of(record.run()))
-                        && other.part().equals(record.part())
-                        && other.state() == NodeRecord.State.CONFIRMED);
         return switch (record.state()) {
-            case CONFIRMED -> isUndone ? "undone" : "applied";
+            case CONFIRMED -> record.undoneBy(node.records()).isPresent() ? "undone" : "applied";
             case ROLLED_BACK -> "rolled-back";
             case OPEN -> "unfinished";
             case NONE -> "";

@@ -53,7 +53,7 @@ record ForeignAbort(LockTakeover takeover, String run, MaintainView console, Not
     }
 
     /** Returns false after an error, which it has reported. */
-    boolean takeLocks(SshOperations.Settings to) {
+    boolean takeLocks(SshOperations.Settings to) throws InterruptedException {
         try {
             takeover.transfer(to);
             return true;

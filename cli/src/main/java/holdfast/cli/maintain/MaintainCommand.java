@@ -272,7 +272,7 @@ public final class MaintainCommand implements Callable<Integer> {
             boolean isFinished = confirmation.isDryRun() || state.nodes().isEmpty();
             if (isFinished
                     || !confirmation.confirmsAction(screen, abort == null ? "continue" : "abort the run")
-                    || !foreign.map(other -> other.takeLocks(settings)).orElse(true)) {
+                    || (foreign.isPresent() && !foreign.get().takeLocks(settings))) {
                 console.result(Optional.empty(), plans, List.of(), isFinished ? code : 1);
                 return isFinished ? code : 1;
             }

@@ -58,6 +58,7 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
         String option = switch (key) {
             case INVENTORY -> "-i";
             case SSH_CONFIG -> "-F";
+            case USER -> "-u";
             case FORKS -> "-f";
             default -> key.option();
         };

@@ -8,6 +8,7 @@ import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
+import holdfast.cli.settings.SettingKey;
 import holdfast.output.schedule.Schedule;
 import holdfast.output.schedule.TimerSpec;
 import holdfast.output.schedule.Units;
@@ -392,6 +393,7 @@ final class ScheduleOptions {
         }
         if (schedule.runner() instanceof Schedule.Runner.Dynamic
                 && !scan.hasConfiguration()
+                && !scan.has(SettingKey.KNOWN_HOSTS.option())
                 && !Files.isReadable(Path.of("/etc/ssh/ssh_known_hosts"))) {
             notes.add(
                     "the scan's user has no ~/.ssh; add the nodes' host keys to /etc/ssh/ssh_known_hosts, or use -F with an SSH configuration that sets UserKnownHostsFile");

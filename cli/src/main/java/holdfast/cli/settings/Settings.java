@@ -88,9 +88,14 @@ public final class Settings {
                                 .resolveSibling(".")
                                 .normalize()))
                 .map(locations -> new SettingsReader(locations).read().effective)
-                .filter(settings -> settings.get(SettingKey.INVENTORY) instanceof Setting inventory
-                        && real(inventory.values()).equals(real(sources)))
-                .flatMap(settings -> Stream.ofNullable(settings.get(key)))
+                .filter(settings -> Stream.ofNullable(settings.get(SettingKey.INVENTORY))
+                        .anyMatch(inventory -> real(inventory.values()).equals(real(sources))))
+                .flatMap(settings -> Stream.ofNullable(settings.get(key))
+                        // A variable or a more specific file can replace the inventory that a series was set for.
+                        .filter(value -> key != SettingKey.SERIES
+                                || value.level()
+                                        == settings.getOrDefault(SettingKey.INVENTORY, value)
+                                                .level()))
                 .map(Setting::value)
                 .findFirst();
     }

@@ -57,7 +57,7 @@ final class CisFixRealTest {
         assertThat(planned(fixed)).doesNotContain("cis.pam-pwquality-installed");
 
         NodeState after = NodeState.withAllConfiguration(node);
-        assertThat(fix(fix, "cis.*").out()).doesNotContain("holdfast undo");
+        assertThat(fix(fix, "cis.*").code()).isEqualTo(fixed.code());
         after.assertStillOn(node, "after the second fix");
 
         Invocation undone = fix.undo(fixed);

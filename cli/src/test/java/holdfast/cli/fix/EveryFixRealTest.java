@@ -73,6 +73,11 @@ final class EveryFixRealTest {
             cluster.node("pve1").useEnterpriseRepositories();
             return "updates: { channel: no-subscription }";
         }),
+        ADMIN_NETWORK(Release.TRIXIE, "all", "firewall.admin-networks", cluster -> {
+            cluster.node("pve1").writeFile("/etc/pve/firewall/cluster.fw", "[OPTIONS]\nenable: 1\n");
+            cluster.onEveryNode(RealNode::awaitFirewall);
+            return "firewall: { admin_networks: [203.0.113.0/24] }";
+        }),
         MASKED_API(Release.BOOKWORM, "pve1", "pveproxy.listening", cluster -> {
             cluster.node("pve1").stopAndMaskProxy();
             return "{}";

@@ -152,7 +152,9 @@ final class FleetTest extends OwnState {
 
             Invocation nothing = fix(fleet, "--resume", journal(last).id());
             assertThat(nothing.code()).isEqualTo(2);
-            assertThat(journal(last).failedNodes()).isEmpty();
+            assertThat(fixed(fleet, "--limit", "@" + journal(last).id() + ".failed")
+                            .code())
+                    .isEqualTo(2);
             assertThat(Program.of(fleet).run("history").out()).contains(run.id(), second.id());
         }
     }

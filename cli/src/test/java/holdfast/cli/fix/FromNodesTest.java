@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** A second operator, who has none of the first one's journals, works from the records on the nodes. */
+@NullUnmarked
 @Tag("integration")
 final class FromNodesTest {
 
@@ -120,7 +122,7 @@ final class FromNodesTest {
 
     @Test
     void forgedRecordChangesOnlyItsOwnNodeAndIsShownAsText() throws IOException, JournalException {
-        start(2).file(RECORD + "/holder", HOLDER.replace("ann", "ann\u001b]0;x\u0007"))
+        start(3).file(RECORD + "/holder", HOLDER.replace("ann", "ann\u001b]0;x\u0007"))
                 .file(RECORD + "/outcome", "confirmed\n")
                 .file(RECORD + "/plan", plan("inventory entry pve2", "", "echo x >/etc/forged"))
                 .file("/var/lib/holdfast/20261122T045259Z-$(id)/holder", HOLDER);
@@ -147,10 +149,14 @@ final class FromNodesTest {
             as("bob", 1, undo);
         }
         node.file(RECORD + "/plan", valid);
-        for (String holder : List.of(HOLDER + "logins=changed\n", HOLDER.replace("=fix", "=access grant"))) {
+        for (String holder : List.of(HOLDER + "changes=logins\n", HOLDER.replace("=fix", "=access grant"))) {
             node.file(RECORD + "/holder", holder);
             as("bob", 1, undo);
         }
+        node.file(RECORD + "/holder", HOLDER)
+                .without(RECORD + "/outcome")
+                .file(RECORD + "/rollback", "echo x >/etc/forged\n");
+        as("bob", 1, undo);
         // Older versions recorded no command.
         node.file(RECORD + "/holder", HOLDER.replace("command=fix\n", ""));
         assertThat(as("bob", 1, undo).out()).contains(RECORD + "/rollback --anyway");

@@ -120,6 +120,7 @@ final class UndoTest extends OwnState {
                 "firewall.enabled",
                 "firewall: { admin_networks: [198.51.100.0/24], input_policy: REJECT }",
                 Case::withoutFirewall),
+        ADMIN_NETWORK("firewall.admin-networks", "firewall: { admin_networks: [203.0.113.0/24] }", (c, node) -> {}),
         FIREWALL_STOPPED("firewall.enabled", "", (c, node) -> node.file("/state/pve-firewall", "inactive")),
         FIREWALL_OFF_ON_THE_HOST(
                 "firewall.enabled",

@@ -74,7 +74,7 @@ final class PolicyOptionsTest {
                         OWN + "\"  # me@desk",
                         OTHER,
                         "root_users: [anna]",
-                        "admin_user: anna",
+                        "name: anna",
                         PUBLIC_KEY,
                         "203.0.113.7/32",
                         "to: /mnt/pve/nas/holdfast");
@@ -94,7 +94,7 @@ final class PolicyOptionsTest {
         Survey survey = new Survey(List.of(node("root", "")), List.of());
         policy(survey, List.of("", "", "", ""));
         assertThat(screen.toString(StandardCharsets.UTF_8).split("lose access")[1])
-                .contains(OTHER, "host.admin_keys")
+                .contains(OTHER, "host.admins")
                 .doesNotContain(OWN);
         screen.reset();
         policy(survey, List.of(), "--admin-user", "ops");

@@ -129,11 +129,13 @@ final class ScanTest {
                             "pve1 cluster.versions",
                             "pve1 cluster.votes",
                             "pve1 config.drift",
+                            "pve1 firewall.admin-networks",
                             "pve1 guest.firewall",
                             "pve1 guest.tenant-separation",
                             "pve1 ha.fencing",
                             "pve1 ha.state",
                             "pve1 host.admin-account",
+                            "pve1 host.former-admins",
                             "pve1 logging.forwarding",
                             "pve1 sshd.break-glass",
                             "pve1 time.skew");

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  * @param part empty, or {@code -account} or {@code -cluster} for those stages of the run
  * @param ended when the run last changed the node; {@link Instant#EPOCH} if that is unknown
  * @param command empty in the records of older versions
- * @param changesLogins whether the run set up an administrator account or changed the inventory, on any node
+ * @param changes what the run did on any node: {@code logins} for an administrator account or the inventory, and
+ *     {@code cluster} for a cluster-wide change
  * @param files the files that the run wrote itself
  * @param lastChanged the examined files whose latest change was made during the run
  */
@@ -34,7 +35,7 @@ public record NodeRecord(
         String operator,
         String controller,
         Optional<String> undoes,
-        boolean changesLogins,
+        List<String> changes,
         List<String> files,
         List<String> lastChanged) {
 
@@ -54,6 +55,28 @@ public record NodeRecord(
 
     /** The latest 2,000 records, without files. */
     public static final Probe<List<NodeRecord>> PROBE = probe("holdfast.runs", 2000, List.of());
+
+    public boolean changesLogins() {
+        return changes.contains("logins") || part.equals("-account");
+    }
+
+    /** Returns the undo among the node's records, newest first, that has reverted this run and was not undone itself. */
+    public Optional<NodeRecord> undoneBy(List<NodeRecord> all) {
+        // Forged records can form a cycle.
+        long chain = Stream.iterate(
+                        latestUndo(all), Optional::isPresent, undo -> undo.flatMap(one -> one.latestUndo(all)))
+                .limit(9)
+                .count();
+        return latestUndo(all).filter(undo -> chain % 2 == 1);
+    }
+
+    private Optional<NodeRecord> latestUndo(List<NodeRecord> all) {
+        return all.stream()
+                .filter(other -> other.undoes.equals(Optional.of(run))
+                        && other.part.equals(part)
+                        && other.state == State.CONFIRMED)
+                .findFirst();
+    }
 
     public static boolean isRunId(String text) {
         return text.matches(ID);
@@ -102,7 +125,7 @@ public record NodeRecord(
                 Clean.line(fields[5], 40),
                 Clean.line(fields[6], 60),
                 Optional.of(fields[7]).filter(NodeRecord::isRunId),
-                !fields[8].isEmpty() || name.group(2).equals("-account"),
+                List.of(fields[8].split(" ")),
                 List.of(fields[9].split(" ")),
                 List.of(fields[10].split(" "))));
     }

@@ -23,7 +23,7 @@ for my $run (@runs) {
     my $outcome = -e "$run/restored" ? "undone" : first_line("$run/outcome") eq "confirmed" ? "confirmed" : -e "$run/rollback" ? "open" : "";
     my @files = @watched ? map { first_line("$_/path") } grep { -e "$_/began" } entries("$run/files") : ();
     my @latest = grep { $changed{$_} >= $since && $changed{$_} <= $ended } keys %changed;
-    my @fields = ($run =~ s{.*/}{}r, $since, $ended, $outcome, @holder{qw(command operator controller undoes logins)}, join(" ", sort @files), join " ", sort @latest);
+    my @fields = ($run =~ s{.*/}{}r, $since, $ended, $outcome, @holder{qw(command operator controller undoes changes)}, join(" ", sort @files), join " ", sort @latest);
     $rows .= join("\t", map { substr(($_ // "") =~ tr/\x00-\x1f/?/r, 0, 8000) } @fields) . "\n";
 }
 section("runs", $rows);

@@ -33,7 +33,7 @@ final class LockHolder {
         return switch (state) {
             case "alive" -> "%s has held the lock on this node%s; wait for it to finish".formatted(who, since);
             case "dead" ->
-                "%s has held a stale lock%s: the run was interrupted and its rollback timer is no longer running. Roll it back with 'holdfast undo %s' (add --from-nodes on another machine), or with 'sh %s/%s/rollback' on the node, then try again"
+                "%s has held a stale lock%s: the run was interrupted and its rollback timer is no longer running. Roll it back with 'holdfast undo %s', or with 'sh %s/%s/rollback' on the node, then try again"
                         .formatted(who, since, run.replaceFirst("-cluster$", ""), NodeScript.BASE, run);
             default ->
                 "%s/lock is not a valid holdfast lock file: inspect it, then remove it".formatted(NodeScript.BASE);

@@ -142,9 +142,13 @@ public final class Rollout {
         Map<String, String> holder = new HashMap<>(about);
         holder.put("operator", settings.operator());
         holder.put("controller", settings.controller());
-        if (plan.changing().stream().anyMatch(TargetPlan::changesLogins)) {
-            holder.put("logins", "changed");
-        }
+        holder.put(
+                "changes",
+                (plan.changing().stream().anyMatch(TargetPlan::changesLogins) ? "logins " : "")
+                        + (plan.changing().stream()
+                                        .anyMatch(target -> target.cluster().isPresent())
+                                ? "cluster"
+                                : ""));
         return new Applier(
                 sessions,
                 new Applier.RunSettings(

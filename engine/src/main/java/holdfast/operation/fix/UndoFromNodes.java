@@ -71,7 +71,9 @@ public final class UndoFromNodes {
             refuse(
                     Plural.list(withLogins, 5),
                     "the run set up an administrator account or changed the inventory, so an undo without its journal could lock you out",
-                    "undo it on the machine that ran it");
+                    withLogins.size() == holders.size()
+                            ? "undo it on the machine that ran it"
+                            : "the other nodes contradict this, so inspect these records, or exclude their nodes with --limit");
         } else {
             holders.forEach(node -> records(node).forEach(record -> add(node, record)));
         }
@@ -140,10 +142,7 @@ public final class UndoFromNodes {
                             target,
                             node.name(),
                             ofCluster ? node.cluster().members() : List.of()));
-            // Without an outcome, the undo runs the rollback script of the interrupted run.
-            if (record.state() == NodeRecord.State.CONFIRMED) {
-                outcomes.add(new Entry.Finished(Instant.EPOCH, target, Entry.State.APPLIED, ""));
-            }
+            outcomes.add(new Entry.Finished(Instant.EPOCH, target, Entry.State.APPLIED, ""));
         } catch (PlanException e) {
             refuse(target, e.reason().why(), e.reason().instead().toArray(String[]::new));
         } catch (NodeException e) {
@@ -164,19 +163,25 @@ public final class UndoFromNodes {
                     "this is a run of '%s', and only a fix can be undone from the nodes".formatted(record.command()),
                     "to end a grant, use 'holdfast access revoke'; otherwise undo the run on the machine that ran it");
         }
-        for (NodeRecord other : node.records()) {
-            // A later fix may have written the same content again.
-            if (other.undoes().equals(Optional.of(run))
-                    && other.part().equals(record.part())
-                    && other.state() == NodeRecord.State.CONFIRMED) {
-                throw new PlanException(
-                        "run %s by %s has already undone this change".formatted(other.run(), other.operator()),
-                        "holdfast history --from-nodes");
-            }
-        }
-        if (!record.part().isEmpty() && !node.cluster().notQueried().isEmpty()) {
+        if (record.state() != NodeRecord.State.CONFIRMED) {
             throw new PlanException(
-                    "the change is cluster-wide, and cannot be verified on "
+                    "the run is unfinished on %s, and normally rolls back when its timer expires"
+                            .formatted(node.name()),
+                    "if it does not, review and run the script on the node: sh %s/%s%s/rollback"
+                            .formatted(NodeScript.BASE, run, record.part()));
+        }
+        // A later fix may have written the same content again.
+        Optional<NodeRecord> undo = record.undoneBy(node.records());
+        if (undo.isPresent()) {
+            throw new PlanException(
+                    "run %s by %s has already undone this change"
+                            .formatted(undo.get().run(), undo.get().operator()),
+                    "holdfast history --from-nodes");
+        }
+        if ((!record.part().isEmpty() || record.changes().contains("cluster"))
+                && !node.cluster().notQueried().isEmpty()) {
+            throw new PlanException(
+                    "the run includes a cluster-wide change, which cannot be verified on "
                             + Clean.line(String.join(", ", node.cluster().notQueried()), 300),
                     "select all cluster members and make sure that each is reachable");
         }
@@ -215,7 +220,7 @@ public final class UndoFromNodes {
         }
     }
 
-    /** A plan shows only the purpose of a validation, so that becomes its command. */
+    /** A record cannot reduce the verification. A plan shows only the purpose of a validation, so that becomes its command. */
     private static Entry.Planned confined(Entry.Planned read, String target, String node, List<String> members) {
         return new Entry.Planned(
                 read.at(),
@@ -225,7 +230,7 @@ public final class UndoFromNodes {
                 read.checks().stream()
                         .filter(check -> check.matches("[\\w.-]{1,80}"))
                         .toList(),
-                read.guarded(),
+                /* guarded= */ true,
                 read.files(),
                 read.commands(),
                 read.validations().stream()

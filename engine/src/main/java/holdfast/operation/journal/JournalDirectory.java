@@ -332,7 +332,7 @@ public final class JournalDirectory {
         }
         if (found.isEmpty()) {
             throw new JournalException(
-                    "run '%s' not found in %s (see 'holdfast history'; for a run from another machine, add --from-nodes)%s",
+                    "run '%s' not found in %s (see 'holdfast history'; to list, undo or abort the runs of other machines, use --from-nodes)%s",
                     wanted, directory, Problems.hint(wanted, ids));
         }
         return found.getFirst();

@@ -6,7 +6,7 @@ import holdfast.remote.node.NodeException;
 final class ClusterLock {
 
     private static final String GONE =
-            "the maintenance lock of this run is gone: the run was aborted from another machine, or the lock was removed; check the node, abort the run here too, and start a new one";
+            "the maintenance lock of this run is gone, so the run cannot continue; if 'holdfast history --from-nodes' shows that another person aborted it, nothing is left to do; otherwise abort it, to clear what it has set";
 
     private final Operations operations;
     private final boolean isAborting;

@@ -28,6 +28,8 @@ record LockProgress(String member, Checkpoint checkpoint) {
             Map.entry(Checkpoint.Key.IGNORED, GUEST),
             Map.entry(Checkpoint.Key.NOT_RETURNED, GUEST),
             Map.entry(Checkpoint.Key.CLEARED_AT, "[\\d:.TZ-]+"),
+            Map.entry(Checkpoint.Key.BOOT_ID, "\\S+"),
+            Map.entry(Checkpoint.Key.KERNEL, "\\S+"),
             Map.entry(Checkpoint.Key.PAUSED, "true"),
             Map.entry(Checkpoint.Key.WORKING, WORKS),
             Map.entry(Checkpoint.Key.SERVED_BY_GUESTS, WORKS),

@@ -100,7 +100,12 @@ public final class LockTakeover {
                 String record =
                         found.shell.onAnyMember(lane.getFirst(), "lock_record").output();
                 if (value(record, "lock").isPresent()) {
-                    found.locks.add(found.lock(lane, record));
+                    List<String> incomplete = selection.refused().stream()
+                            .filter(plan -> lane.contains(plan.node()))
+                            .flatMap(plan -> plan.refusals().stream())
+                            .distinct()
+                            .toList();
+                    found.locks.add(found.lock(lane, incomplete, record));
                 }
             } catch (NodeException e) {
                 found.unread.add("%s: %s".formatted(lane.getFirst().name(), e.why()));
@@ -109,11 +114,11 @@ public final class LockTakeover {
         return found;
     }
 
-    private Lock lock(List<MaintainedNode> lane, String record) throws InterruptedException {
+    private Lock lock(List<MaintainedNode> lane, List<String> incomplete, String record) throws InterruptedException {
         Optional<String> text = value(record, "progress");
         Optional<LockProgress> progress = text.flatMap(LockProgress::parse);
         Optional<MaintainedNode> node = lane.stream()
-                .filter(one -> one.peers().isEmpty()
+                .filter(one -> one.cluster().isEmpty()
                         || progress.stream().allMatch(known -> known.member().equals(one.member())))
                 .findFirst();
         List<String> refusals = new ArrayList<>();
@@ -123,6 +128,8 @@ public final class LockTakeover {
                             ? "the lock is from an older version of holdfast, which stored no progress"
                             : "the progress in the lock is not valid",
                     record));
+        } else if (!incomplete.isEmpty()) {
+            refusals.addAll(incomplete);
         } else if (node.isEmpty()) {
             refusals.add(
                     "the node that was being maintained is not selected, or is down; select all members, and try again when they are up");
@@ -161,7 +168,7 @@ public final class LockTakeover {
                         .forEach(job -> obstacles.add(
                                 "the job %s is running on %s; try again when it has ended".formatted(job, member)));
             }
-            if (!node.cluster().isEmpty() && !node.peers().isEmpty()) {
+            if (!node.peers().isEmpty()) {
                 shell.clusters().complete(node);
             }
         } catch (NodeException e) {
@@ -204,8 +211,13 @@ public final class LockTakeover {
      *
      * @throws NodeException if a lock has changed since it was read, or cannot be written
      */
-    public void transfer(SshOperations.Settings to) throws NodeException {
+    public void transfer(SshOperations.Settings to) throws NodeException, InterruptedException {
         for (Lock lock : possible().toList()) {
+            // The prompt may have been open for long, and the start of a job or a reboot does not change the progress.
+            List<String> obstacles = obstacles(lock.node());
+            if (!obstacles.isEmpty()) {
+                throw new NodeException(Phase.PROBE, "%s", obstacles.getFirst());
+            }
             String command = "lock_transfer %s %s %s"
                     .formatted(Shell.quote(lock.progress()), Shell.quote(to.origin()), Shell.quote(to.holder()));
             if (!shell.onAnyMember(lock.node(), command).ok()) {

@@ -99,7 +99,7 @@ public final class MaintenanceState {
         return runs.latest(run -> origin(run.entries()).isPresent())
                 .orElseThrow(
                         () -> new JournalException(
-                                "no maintenance is recorded for this user on this machine (see 'holdfast history'; for a run from another machine, add --from-nodes)"));
+                                "no maintenance is recorded for this user on this machine (see 'holdfast history'; to list, undo or abort the runs of other machines, use --from-nodes)"));
     }
 
     /** Returns the ID of the first run, if this run resumed or aborted a maintenance. */

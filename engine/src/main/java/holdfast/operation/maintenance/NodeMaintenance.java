@@ -355,10 +355,11 @@ final class NodeMaintenance {
                 .toList());
         Optional<String> kernel =
                 tracker.retry(() -> operations.kernels(node.name())).next();
-        awaitSafe();
+        // Saving may have to wait for the lock, so it comes before the last look at the cluster.
         tracker.save(tracker.state()
                 .with(Checkpoint.Key.BOOT_ID, List.of(status.bootId()))
                 .with(Checkpoint.Key.KERNEL, kernel.stream().toList()));
+        awaitSafe();
         tracker.announce("reboot" + reason.map(" (%s)"::formatted).orElse(""));
         operations.reboot(node.name(), status.bootId());
         tracker.await(() -> {

@@ -56,6 +56,8 @@ final class NodeTracker {
 
     /** Writes a checkpoint to the journal and the lock. What it describes may be done only after this method has returned. */
     void save(Checkpoint next) throws StopException, InterruptedException {
+        // A write that reports an error may have succeeded, so the lock stays if either checkpoint needs it.
+        state = next.step().holdsNode() && !state.step().holdsNode() ? next : state;
         record(next.entry(now(), node.name()));
         state = next;
         share();

@@ -336,4 +336,9 @@ public sealed interface Probe<T> {
     static <T> Probe<Reading<T>> attempt(Probe<T> probe) {
         return new Attempt<>(probe);
     }
+
+    /** Returns a probe that runs nothing on the node. */
+    static <T> Probe<T> constant(T value) {
+        return both(new Login(), new Login(), (one, other) -> value);
+    }
 }
