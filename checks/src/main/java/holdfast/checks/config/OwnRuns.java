@@ -46,8 +46,9 @@ record OwnRuns(Map<String, List<NodeRecord>> byNode) {
                 .toList();
         boolean isLatest =
                 !exists || runs.stream().anyMatch(run -> run.lastChanged().contains(path));
-        return Optional.of("holdfast %s %s%s"
+        return Optional.of("%sholdfast %s %s%s"
                 .formatted(
+                        isLatest ? "last written by " : "",
                         Plural.of(names.size(), "run", "runs"),
                         Plural.list(names, SHOWN),
                         isLatest ? "" : ", and a later change"));

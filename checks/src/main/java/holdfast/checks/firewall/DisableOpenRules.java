@@ -5,6 +5,7 @@ import static holdfast.remote.remedy.Remedy.refused;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
 import holdfast.checks.firewall.FirewallEdit.AddManagement;
 import holdfast.checks.firewall.FirewallEdit.DisableRules;
 import holdfast.checks.firewall.FirewallEdit.Entry;
@@ -90,7 +91,11 @@ final class DisableOpenRules {
         if (inCluster.isEmpty() && inHost.isEmpty()) {
             throw new Refusal(
                     "access is allowed by a security group, a network in the IP set 'management', or a rule outside cluster.fw and host.fw",
-                    "find the kernel rule that allows the connection: holdfast firewall can ADDRESS PORT");
+                    Stream.concat(
+                                    removals(cluster, openPorts),
+                                    Stream.of(
+                                            "find the kernel rule that allows the connection: holdfast firewall can ADDRESS PORT"))
+                            .toArray(String[]::new));
         }
         List<Change> changes = new ArrayList<>();
         DisableRules clusterEdit = new DisableRules(Kind.CLUSTER, texts(inCluster));
@@ -131,6 +136,19 @@ final class DisableOpenRules {
                 steps,
                 Stream.concat(inHost.stream(), inCluster.stream()).distinct().toList());
         return additions.isEmpty() && inCluster.isEmpty() ? steps : steps.needing(Remedy.Need.EVERY_MEMBER);
+    }
+
+    /** Returns the advice for each entry of the IP set 'management' that includes untrusted addresses. */
+    private static Stream<String> removals(FirewallFile cluster, List<OpenPort> openPorts) {
+        return cluster.sets().getOrDefault("management", List.of()).stream()
+                .filter(entry -> !entry.excluded())
+                .filter(entry -> openPorts.stream()
+                        .flatMap(port -> port.largest().stream())
+                        .anyMatch(untrusted ->
+                                entry.network().filter(untrusted::overlaps).isPresent()))
+                .map(entry -> Clean.line(entry.text(), 100).split("[\\s#]", 2)[0])
+                .map(name -> "add %s to firewall.admin_networks, or remove it if nobody needs it: pvesh delete %s"
+                        .formatted(name, Shell.word("/cluster/firewall/ipset/management/" + name)));
     }
 
     /** A rule with a source may be intended, so the advice first says how to keep it. */

@@ -119,12 +119,12 @@ final class DriftTest {
         ConfigFiles changed = member("pve2", Map.of("pve2:/etc/sudoers", "x\n"), "pve1", "pve2", "100");
         List<String> file = List.of("/etc/sudoers");
         Instant later = FakeSource.NOW.plusSeconds(5);
-        String named = "pve2:/etc/sudoers changed (holdfast run 20261122T045259Z-a1b2c3 by alice%s)";
+        String named = "pve2:/etc/sudoers changed (%sholdfast run 20261122T045259Z-a1b2c3 by alice%s)";
 
         runs = List.of(run(later, List.of(), file));
-        assertThat(evaluate(List.of(), changed).because()).isEqualTo(named.formatted(""));
+        assertThat(evaluate(List.of(), changed).because()).isEqualTo(named.formatted("last written by ", ""));
         runs = List.of(run(later, file, List.of()));
-        assertThat(evaluate(List.of(), changed).because()).isEqualTo(named.formatted(", and a later change"));
+        assertThat(evaluate(List.of(), changed).because()).isEqualTo(named.formatted("", ", and a later change"));
         runs = List.of(run(FakeSource.NOW.minusSeconds(5), file, file), run(later, List.of("/etc/crontab"), List.of()));
         assertThat(evaluate(List.of(), changed).because()).contains("author unknown");
     }

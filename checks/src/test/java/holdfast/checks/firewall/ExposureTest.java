@@ -282,6 +282,15 @@ final class ExposureTest {
     }
 
     @Test
+    void adviceRemovesOnlyTheFormerAdminNetwork() {
+        sets += "add PVEFW-0-management-v4 192.0.2.0/24\nadd PVEFW-0-management-v4 203.0.113.0/24\n";
+        clusterFw += "[IPSET management]\n192.0.2.0/24 # holdfast: admin network\n203.0.113.0/24\n";
+        node().under("firewall: { admin_networks: [203.0.113.0/24] }")
+                .advising("pvesh delete /cluster/firewall/ipset/management/192.0.2.0/24")
+                .notAdvising("management/203.0.113.0/24");
+    }
+
+    @Test
     void everyNodeAddressIsEvaluated() {
         links += "2: vmbr0    inet 203.0.113.5/32 scope global vmbr0\n";
         hostRule("-d 203.0.113.5/32 -p tcp -m tcp --dport 8006 -j RETURN");

@@ -230,6 +230,13 @@ public final class UndoCommand implements Callable<Integer> {
                 .toList();
         RecordsPoll found = RecordsPoll.query(
                 fleet.sessions(), nodes, options.forks.reads(), fleet.notices().progress());
+        if (found.unread().isEmpty()
+                && found.nodes().stream()
+                        .flatMap(node -> node.records().stream())
+                        .noneMatch(record -> record.run().equals(wanted))) {
+            throw new UsageError("no selected node has a record of run %s; list the runs: holdfast history --from-nodes"
+                    .formatted(wanted));
+        }
         unread.addAll(found.unread().keySet());
         return UndoFromNodes.plan(fleet.sessions(), wanted, nodes, found);
     }

@@ -65,9 +65,7 @@ public final class UndoFromNodes {
                 .filter(node -> records(node).anyMatch(NodeRecord::changesLogins))
                 .map(RecordsPoll.OfNode::name)
                 .toList();
-        if (holders.isEmpty()) {
-            refuse(run, "no selected node has a record of this run", "holdfast history --from-nodes");
-        } else if (!withLogins.isEmpty()) {
+        if (!withLogins.isEmpty()) {
             refuse(
                     Plural.list(withLogins, 5),
                     "the run set up an administrator account or changed the inventory, so an undo without its journal could lock you out",

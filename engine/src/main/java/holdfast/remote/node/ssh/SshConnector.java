@@ -579,7 +579,9 @@ public final class SshConnector implements Connector, HostKeyScanner {
                     : "use -k to log in with a password, or install your public key: ssh-copy-id %s"
                             .formatted(host.login());
         } else {
-            advice = "add your public key to %s's authorized_keys on the node".formatted(host.user());
+            advice =
+                    "check the login name and whether the account has expired, or add your public key to %s's authorized_keys on the node"
+                            .formatted(host.user());
         }
         String what = offered.isEmpty() ? "no credentials offered" : "offered: " + String.join(", ", offered);
         String ended = context.lost();
