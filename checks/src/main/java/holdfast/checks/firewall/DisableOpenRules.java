@@ -147,7 +147,7 @@ final class DisableOpenRules {
                         .anyMatch(untrusted ->
                                 entry.network().filter(untrusted::overlaps).isPresent()))
                 .map(entry -> Clean.line(entry.text(), 100).split("[\\s#]", 2)[0])
-                .map(name -> "add %s to firewall.admin_networks, or remove it if nobody needs it: pvesh delete %s"
+                .map(name -> "add %s to firewall.admin_networks, or remove it if it is unused: pvesh delete %s"
                         .formatted(name, Shell.word("/cluster/firewall/ipset/management/" + name)));
     }
 
