@@ -54,6 +54,7 @@ import holdfast.checks.certificate.Renewal;
 import holdfast.checks.certificate.Served;
 import holdfast.checks.cluster.Config;
 import holdfast.checks.cluster.Encryption;
+import holdfast.checks.cluster.InventoryMatch;
 import holdfast.checks.cluster.Links;
 import holdfast.checks.cluster.Margin;
 import holdfast.checks.cluster.MemberLogin;
@@ -159,6 +160,7 @@ public final class Catalogue {
             new Served(),
             new Config(),
             new Encryption(),
+            new InventoryMatch(),
             new Links(),
             new Margin(),
             new MemberLogin(),

@@ -165,6 +165,7 @@ final class ConfigCommand implements Callable<Integer> {
             case FORKS -> "automatic";
             case TIME_FACTOR -> "1";
             case STORE -> environment.state().resolve("history.db").toString();
+            case NOTIFY_SUMMARY -> "false";
             case NOTIFY_SMTP -> "local sendmail";
             case KNOWN_HOSTS,
                     TEMPLATES,

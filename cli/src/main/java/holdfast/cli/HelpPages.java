@@ -1,5 +1,6 @@
 package holdfast.cli;
 
+import holdfast.base.text.Plural;
 import holdfast.cli.console.Text;
 import java.lang.reflect.Member;
 import java.util.ArrayList;
@@ -7,8 +8,10 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.IHelpSectionRenderer;
@@ -37,6 +40,7 @@ final class HelpPages {
             Map.entry("FixOptions", "Rollout"),
             Map.entry("TemplatesOption", "Rollout"),
             Map.entry("NotifyOptions", "Notifications"),
+            Map.entry("SummaryOption", "Notifications"),
             Map.entry("StoreOptions", "History"),
             Map.entry("SinceOptions", "History"),
             Map.entry("ShardOptions", "Sharding"),
@@ -55,17 +59,57 @@ final class HelpPages {
             "history", "History and reports",
             "checks", "Reference and setup");
 
-    private HelpPages() {}
+    /** The option that shows what short help leaves out. */
+    static final String ALL = "--help-all";
+
+    private static final Set<String> RARE_COMMANDS = Set.of(
+            "backup",
+            "completion",
+            "firewall",
+            "templates",
+            "inventory discover",
+            "inventory graph",
+            "report merge",
+            "schedule print",
+            "token drill",
+            "token trace",
+            "token verify");
+
+    /** Of the options that commands share, those that short help shows. */
+    private static final Set<String> DAILY_OPTIONS = Set.of(
+            "--inventory",
+            "--limit",
+            "--policy",
+            "--checks",
+            "--tags",
+            "--framework",
+            "--user",
+            "--become",
+            "--check",
+            "--diff",
+            "--yes",
+            "--serial",
+            "--notify",
+            "--since",
+            "--format",
+            "--report",
+            "--verbose");
+
+    private final boolean isComplete;
+
+    HelpPages(boolean isComplete) {
+        this.isComplete = isComplete;
+    }
 
     /** Formats the help of a command and its subcommands. */
-    static void layOut(CommandLine line) {
+    void layOut(CommandLine line) {
         Map<String, IHelpSectionRenderer> sections = new LinkedHashMap<>(line.getHelpSectionMap());
-        sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, HelpPages::options);
-        sections.put(UsageMessageSpec.SECTION_KEY_FOOTER, HelpPages::footer);
+        sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, this::options);
+        sections.put(UsageMessageSpec.SECTION_KEY_FOOTER, help -> footer(help) + hint(help));
         sections.put(
                 UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING,
                 help -> isTopLevel(help) ? "" : help.commandListHeading());
-        sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpPages::commands);
+        sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, this::commands);
         line.setHelpSectionMap(sections);
         abbreviate(line);
     }
@@ -81,11 +125,48 @@ final class HelpPages {
         return line.getHelp().optionListExcludingGroups(List.of(option));
     }
 
-    private static String options(Help help) {
-        List<OptionSpec> shown = help.commandSpec().options().stream()
+    private static List<OptionSpec> allOptions(Help help) {
+        return help.commandSpec().options().stream()
                 .filter(option -> !option.hidden())
                 .toList();
-        if (shown.size() < MIN_OPTIONS_FOR_HEADINGS) {
+    }
+
+    private List<OptionSpec> shownOptions(Help help) {
+        List<OptionSpec> all = allOptions(help);
+        return isComplete || all.size() < MIN_OPTIONS_FOR_HEADINGS
+                ? all
+                : all.stream()
+                        .filter(option -> heading(option).isEmpty()
+                                || Stream.of(option.names()).anyMatch(DAILY_OPTIONS::contains))
+                        .toList();
+    }
+
+    private Map<String, Help> shownCommands(Help help) {
+        Map<String, Help> shown = new LinkedHashMap<>(help.subcommands());
+        shown.values()
+                .removeIf(command -> !isComplete
+                        && RARE_COMMANDS.contains(
+                                command.commandSpec().qualifiedName().replaceFirst("^\\S+ ", "")));
+        return shown;
+    }
+
+    private String hint(Help help) {
+        int options = allOptions(help).size() - shownOptions(help).size();
+        int commands = help.subcommands().size() - shownCommands(help).size();
+        return options + commands == 0
+                ? ""
+                : "%nFor %s: %s %s%n"
+                        .formatted(
+                                commands > 0
+                                        ? Plural.count(commands, "more command")
+                                        : Plural.count(options, "more option"),
+                                help.commandSpec().qualifiedName(),
+                                ALL);
+    }
+
+    private String options(Help help) {
+        List<OptionSpec> shown = shownOptions(help);
+        if (allOptions(help).size() < MIN_OPTIONS_FOR_HEADINGS) {
             return help.optionListExcludingGroups(shown);
         }
         Map<String, List<OptionSpec>> groups = new LinkedHashMap<>();
@@ -106,11 +187,11 @@ final class HelpPages {
         return help.commandSpec().parent() == null;
     }
 
-    private static String commands(Help help) {
+    private String commands(Help help) {
         if (!isTopLevel(help)) {
-            return help.commandList();
+            return help.commandList(shownCommands(help));
         }
-        return help.commandList()
+        return help.commandList(shownCommands(help))
                 .lines()
                 .map(line -> {
                     String heading = COMMAND_HEADINGS.get(

@@ -14,6 +14,7 @@ import holdfast.cli.init.MailOptions;
 import holdfast.cli.init.PolicyOptions;
 import holdfast.cli.init.Project;
 import holdfast.cli.init.Survey;
+import holdfast.cli.inventory.AddressOption;
 import holdfast.cli.inventory.DiscoverCommand;
 import holdfast.cli.options.ColourOption;
 import holdfast.cli.options.RunOptions;
@@ -115,6 +116,9 @@ final class InitCommand implements Callable<Integer> {
     private boolean force;
 
     @Mixin
+    private AddressOption addresses = new AddressOption();
+
+    @Mixin
     private SshOptionGroup ssh;
 
     @Mixin
@@ -136,6 +140,7 @@ final class InitCommand implements Callable<Integer> {
         Prompts prompts = Prompts.of(terminal, yes);
         ssh.validate();
         policy.validate();
+        addresses.byNode();
         mail.validate(prompts);
         if (!store.none()) {
             // An invalid address may contain a password, which must not be written to the settings.
@@ -333,6 +338,7 @@ final class InitCommand implements Callable<Integer> {
         List<String> words =
                 new ArrayList<>(List.of("inventory", "discover", seedHost, "--known-hosts", keys().toString()));
         words.addAll(List.of("--project-keys", project.knownHosts().toString()));
+        words.addAll(addresses.arguments());
         words.addAll(connectionOptions());
         return words;
     }
@@ -375,16 +381,13 @@ final class InitCommand implements Callable<Integer> {
         Run run = baseline.last(List.of(project.inventory().toString()))
                 .orElseThrow(
                         () -> new UsageError("the scan was not stored; resolve the errors above, then run init again"));
-        List<String> unreadableNodes = Baseline.unreadableNodes(run);
+        List<String> unreadableNodes = run.unread();
         if (!unreadableNodes.isEmpty()) {
             println("baseline not approved: %s could not be read, and a baseline must cover every node"
                     .formatted(String.join(", ", unreadableNodes)));
             println("next: resolve the errors above, then run init again to continue");
-            println("  If this machine cannot reach a node's address:");
-            println("  1. In %s, set the node's ansible_host to an address that this machine can reach."
-                    .formatted(project.inventory()));
-            println(
-                    "  2. Add that address's host key to known_hosts: connect once with ssh and verify the fingerprint.");
+            println("  If this machine reaches a member only at another address, add: --force --address NODE=ADDRESS");
+            println("  --force writes the policy and the settings again too.");
             return 3;
         }
         List<String> timedOut = Baseline.timedOut(run);
@@ -398,6 +401,10 @@ final class InitCommand implements Callable<Integer> {
         approve.addAll(store.arguments());
         int approved = run(environment, approve);
         println("");
+        if (scanned == 3) {
+            println(
+                    "exit code 3: the baseline has unknown results, which are listed above; approve a new scan once they are resolved");
+        }
         return approved != 0 ? approved : scanned == 3 ? 3 : 0;
     }
 

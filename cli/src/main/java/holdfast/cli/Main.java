@@ -25,6 +25,7 @@ import holdfast.cli.report.ReportCommand;
 import holdfast.cli.scan.ScanCommand;
 import holdfast.cli.scan.WaiveCommand;
 import holdfast.cli.schedule.ScheduleCommand;
+import holdfast.cli.status.StatusCommand;
 import holdfast.cli.token.TokenCommand;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -52,6 +53,7 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             InitCommand.class,
+            StatusCommand.class,
             ScanCommand.class,
             FixCommand.class,
             UndoCommand.class,
@@ -134,7 +136,15 @@ public final class Main implements Runnable {
                             .toArray(String[]::new));
         }
         Terminal terminal = environment.terminal();
-        CommandLine line = line(environment, args);
+        String[] words = args.clone();
+        int helpAll = Arrays.stream(args)
+                .takeWhile(word -> !word.equals("--"))
+                .toList()
+                .indexOf(HelpPages.ALL);
+        if (helpAll >= 0) {
+            words[helpAll] = "--help";
+        }
+        CommandLine line = line(environment, words);
         line.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));
         line.setErr(new PrintWriter(terminal.err(), true, StandardCharsets.UTF_8));
         line.setColorScheme(CommandLine.Help.defaultColorScheme(
@@ -144,20 +154,20 @@ public final class Main implements Runnable {
         line.setUsageHelpAutoWidth(false);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         Commands.collectErrors(line);
-        line.setExecutionStrategy(Main::execute);
+        line.setExecutionStrategy(parsed -> execute(parsed, new HelpPages(helpAll >= 0)));
         line.setParameterExceptionHandler(Main::handleUsageError);
         line.setExecutionExceptionHandler((problem, command, parsed) -> handleException(problem, terminal));
-        return line.execute(args);
+        return line.execute(words);
     }
 
     /**
      * Executes a parsed command line, which may contain errors. A help request takes precedence over errors; otherwise
      * they are also sent to the notification channels.
      */
-    private static int execute(ParseResult parsed) {
+    private static int execute(ParseResult parsed, HelpPages help) {
         for (ParseResult command = parsed; command != null; command = command.subcommand()) {
             if (command.isUsageHelpRequested()) {
-                HelpPages.layOut(parsed.commandSpec().commandLine());
+                help.layOut(parsed.commandSpec().commandLine());
             }
         }
         Integer helped = CommandLine.executeHelpRequest(parsed);
@@ -191,7 +201,7 @@ public final class Main implements Runnable {
 
     @Override
     public void run() {
-        HelpPages.layOut(spec.commandLine());
+        new HelpPages(false).layOut(spec.commandLine());
         spec.commandLine().usage(spec.commandLine().getErr());
         throw new ParameterException(spec.commandLine(), "missing command");
     }

@@ -65,7 +65,7 @@ final class OptionHints {
             Map.entry("ping", "scan"),
             Map.entry("playbook", "fix"),
             Map.entry("validate", "inventory list --strict"),
-            Map.entry("status", "quorum"),
+            Map.entry("sync", "inventory sync"),
             Map.entry("list", "inventory list"),
             Map.entry("ls", "inventory list"),
             Map.entry("hosts", "inventory list"),

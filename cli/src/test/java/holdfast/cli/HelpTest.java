@@ -112,12 +112,23 @@ final class HelpTest {
     @Test
     void helpOfEveryCommandIsAsRecorded() {
         StringBuilder all = new StringBuilder();
-        verbs().forEach(verb -> all.append(Invocation.of((verb + " --help")
+        verbs().forEach(verb -> all.append(Invocation.of((verb + " --help-all")
                                 .substring("holdfast ".length())
                                 .split(" "))
                         .out())
                 .append("\n\n"));
         GoldenTest.compare("help", 0, all.toString());
+    }
+
+    @Test
+    void shortHelpLeavesOutWhatIsRare() {
+        assertThat(Invocation.of("scan", "--help").out())
+                .contains("--limit", "holdfast scan --help-all")
+                .doesNotContain("--shard");
+        assertThat(Invocation.of("--help").out())
+                .contains("  status ", "holdfast --help-all")
+                .doesNotContain("templates");
+        assertThat(Invocation.of("token", "--help").out()).doesNotContain("  drill ");
     }
 
     @Test

@@ -86,8 +86,8 @@ class InitTest extends OwnState {
         try (SimulatedCluster cluster = SimulatedCluster.start(1)) {
             String[] words = words(cluster, "--admin-network", "192.0.2.0/24", "-u", "root");
             Path file = directory.resolve("fleet/policy.yml");
-            Invocation ended =
-                    program().answering(List.of("perhaps", "", "root", "anna", "nas", "/mnt/pve/nas/holdfast"), words);
+            Invocation ended = program()
+                    .answering(List.of("perhaps", "", "root", "anna", "nas", "/mnt/pve/nas/holdfast", "none"), words);
             assertThat(ended.code()).as(ended.out() + ended.err()).isEqualTo(2);
             assertThat(ended.out()).contains("SSH key        SHA256:", "your key");
             assertThat(ended.err())
@@ -104,15 +104,26 @@ class InitTest extends OwnState {
 
             String edited = Files.readString(file) + "# edited\n";
             Files.writeString(file, edited);
-            Invocation continued =
-                    program().answering(List.of("ops", "ops@example.com", "ftp://x", "mail.example.com", "n"), words);
+            Invocation continued = program()
+                    .answering(
+                            List.of(
+                                    "ops",
+                                    "ops@example.com",
+                                    "ftp://x",
+                                    "127.0.0.1:1",
+                                    "",
+                                    "127.0.0.1:2",
+                                    "y",
+                                    "y",
+                                    "n"),
+                            words);
             assertThat(continued.code()).as(continued.out() + continued.err()).isZero();
             assertThat(continued.out()).contains("left " + file + " unchanged", "approved run");
             assertThat(file).hasContent(edited);
             assertThat(Files.readString(directory.resolve("fleet/holdfast.yml")))
                     .contains("inventory: fleet.yml", "policy: policy.yml");
             assertThat(Files.readString(directory.resolve("fleet/holdfast.local.yml")))
-                    .contains("mail=ops@example.com", "smtp://mail.example.com");
+                    .contains("mail=ops@example.com", "smtp://127.0.0.1:2", "notify_summary");
 
             int commands = cluster.node(1).commands().size();
             Invocation repeated = program().answering(List.of(""), words);

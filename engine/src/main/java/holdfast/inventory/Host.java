@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An inventory host, with its groups' variables merged in.
@@ -58,6 +59,15 @@ public record Host(
                 access.sshArguments(),
                 Variables.SSH_ARGUMENTS.stream().anyMatch(access::isSecret),
                 unusable());
+    }
+
+    /** Returns the corosync addresses that discovery recorded, which show that the host was a cluster member. */
+    public List<String> ringAddresses() {
+        return vars.entrySet().stream()
+                .filter(variable -> variable.getKey().matches("ring\\d_addr"))
+                .flatMap(variable ->
+                        variable.getValue() instanceof Value.Scalar scalar ? Stream.of(scalar.text()) : Stream.empty())
+                .toList();
     }
 
     /** Returns the node and its policy. */

@@ -2,9 +2,11 @@ package holdfast.inventory;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Edits the variables of one host in the text of a YAML or INI inventory, and leaves every other character as it is.
@@ -93,6 +95,43 @@ public final class HostEntryText {
                     line,
                     assignment(name).matcher(lines.get(line)).replaceFirst("").replaceFirst("\\{\\s*,", "{"));
         }
+    }
+
+    /**
+     * Returns the lines of another host's entry, in the layout of this one.
+     *
+     * @param host as a YAML scalar
+     * @param variables with values that are scalars in both YAML and INI
+     */
+    public List<String> siblingLines(String host, Map<String, String> variables) {
+        String indent = " ".repeat(indent(at));
+        List<String> pairs = variables.entrySet().stream()
+                .map(variable -> variable.getKey() + (layout == Layout.INI ? "=" : ": ") + variable.getValue())
+                .toList();
+        return switch (layout) {
+            case BLOCK ->
+                Stream.concat(
+                                Stream.of(indent + host + ":"),
+                                pairs.stream().map(pair -> " ".repeat(variableIndent()) + pair))
+                        .toList();
+            case FLOW -> List.of("%s%s: { %s }".formatted(indent, host, String.join(", ", pairs)));
+            case INI -> List.of(indent + host.replace("'", "") + " " + String.join(" ", pairs));
+        };
+    }
+
+    /** Inserts lines after this entry. */
+    public void append(List<String> more) {
+        lines.addAll(end(), more);
+    }
+
+    /** Removes this entry, and the comment on its host key that discovery wrote above it. */
+    public void remove() {
+        boolean hasKeyComment = at > 0 && lines.get(at - 1).matches(" *# verified: .*");
+        lines.subList(hasKeyComment ? at - 1 : at, end()).clear();
+    }
+
+    private int end() {
+        return 1 + (layout == Layout.BLOCK && !below().isEmpty() ? below().getLast() : at);
     }
 
     public String text() {

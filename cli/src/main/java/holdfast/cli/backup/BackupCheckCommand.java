@@ -13,7 +13,6 @@ import java.io.PrintStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -130,7 +129,10 @@ public final class BackupCheckCommand implements Callable<Integer> {
         line(
                 out,
                 "created",
-                "%s UTC, %s ago".formatted(TIME.format(copy.made().atOffset(ZoneOffset.UTC)), age(copy.made())));
+                "%s UTC, %s ago"
+                        .formatted(
+                                TIME.format(copy.made().atOffset(ZoneOffset.UTC)),
+                                Plural.duration(Duration.between(copy.made(), environment.now()))));
         line(
                 out,
                 "/etc/pve",
@@ -147,12 +149,5 @@ public final class BackupCheckCommand implements Callable<Integer> {
 
     private static void line(PrintStream out, String label, String text) {
         out.println("  %-9s %s".formatted(label, Clean.line(text, 500)));
-    }
-
-    private String age(Instant made) {
-        Duration age = Duration.between(made, environment.now());
-        return age.toDays() > 1
-                ? age.toDays() + " days"
-                : age.toHours() > 1 ? age.toHours() + " hours" : Plural.count(age.toMinutes(), "minute");
     }
 }

@@ -46,8 +46,12 @@ public record Terminal(
 
     private record ConsoleInput() implements Input {
         @Override
+        @SuppressWarnings("try") // the interrupt hook is only opened and closed
         public Optional<String> line(String prompt) {
-            return Optional.ofNullable(console().readLine("%s", prompt));
+            try (OnInterrupt interrupted = OnInterrupt.printing(
+                    () -> stream(FileDescriptor.err).println("\nholdfast: interrupted at the prompt"))) {
+                return Optional.ofNullable(console().readLine("%s", prompt));
+            }
         }
 
         @Override

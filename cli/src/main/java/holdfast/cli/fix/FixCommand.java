@@ -181,6 +181,7 @@ public final class FixCommand implements Callable<Integer> {
                         fleet.notices().progress(),
                         in.templates())
                 .remembering(archive.past(/* deep= */ true).approvedIn(options.series(inventory, selection.words())))
+                .against(in.inventory(), inventory.sources)
                 .forFix();
         InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load, ssh.personalUser());
         Scan.Result before = fleet.withProgress(size, () -> scan.run(in.nodes()));

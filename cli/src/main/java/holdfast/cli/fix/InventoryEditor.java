@@ -2,19 +2,17 @@ package holdfast.cli.fix;
 
 import holdfast.base.problem.Problems;
 import holdfast.base.problem.ProblemsException;
-import holdfast.base.text.Reasons;
 import holdfast.base.yaml.Value;
 import holdfast.base.yaml.Yaml;
 import holdfast.cli.console.OutputFile;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.options.HostEntryFile;
 import holdfast.inventory.Host;
 import holdfast.inventory.HostEntryText;
 import holdfast.inventory.Inventory;
 import holdfast.operation.fix.InventoryLogins;
 import holdfast.remote.remedy.EditException;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +64,7 @@ final class InventoryEditor implements InventoryLogins {
             located.entry().set(USER, variables.written());
             String text = located.entry().text();
             if (isYaml(located.text()) && !isYaml(text)) {
-                throw unsupported(located.file(), host);
+                throw HostEntryFile.unsupported(located.file(), host);
             }
             OutputFile file = new OutputFile("inventory", located.file());
             file.edit(text.getBytes(StandardCharsets.UTF_8));
@@ -111,34 +109,14 @@ final class InventoryEditor implements InventoryLogins {
 
     private static Located locate(Inventory inventory, String name) throws EditException {
         Host host = inventory.host(name).orElseThrow(() -> new EditException("%s is not in the inventory", name));
-        Path file = Path.of(host.where().file()).toAbsolutePath().normalize();
-        if (host.where().line() == 0 || !Files.isRegularFile(file) || Files.isExecutable(file)) {
-            throw new EditException("%s is defined in a host list or an inventory script", name);
-        }
+        HostEntryFile found = HostEntryFile.of(host);
         requireNoOverride(host);
-        try {
-            Path real = file.toRealPath();
-            // Only root could preserve another owner in an atomic replacement.
-            if (!Files.isWritable(real)
-                    || !Files.isWritable(real.resolveSibling("."))
-                    || !Files.getOwner(real).getName().equals(System.getProperty("user.name"))) {
-                throw new EditException("%s is read-only or belongs to another user", file);
-            }
-            String text = Files.readString(real);
-            if (text.startsWith("$ANSIBLE_VAULT")) {
-                throw new EditException("%s is encrypted", file);
-            }
-            HostEntryText entry =
-                    HostEntryText.find(text, name, host.where().line()).orElseThrow(() -> unsupported(file, name));
-            Optional<String> user = entry.get(USER);
-            Optional<String> become = entry.get(BECOME);
-            if (user.isEmpty() || become.isEmpty()) {
-                throw unsupported(file, name);
-            }
-            return new Located(file, text, entry, new Variables(user.get(), become.get()));
-        } catch (IOException e) {
-            throw new EditException("%s cannot be read: %s", file, Reasons.of(e));
+        Optional<String> user = found.entry().get(USER);
+        Optional<String> become = found.entry().get(BECOME);
+        if (user.isEmpty() || become.isEmpty()) {
+            throw HostEntryFile.unsupported(found.file(), name);
         }
+        return new Located(found.file(), found.text(), found.entry(), new Variables(user.get(), become.get()));
     }
 
     /** Extra variables and host_vars take precedence over the host's entry. Group variables do not. */
@@ -152,9 +130,5 @@ final class InventoryEditor implements InventoryLogins {
                 throw new EditException("%s is set in %s", name, value.where());
             }
         }
-    }
-
-    private static EditException unsupported(Path file, String host) {
-        return new EditException("the entry for %s in %s uses a format that holdfast cannot edit", host, file);
     }
 }

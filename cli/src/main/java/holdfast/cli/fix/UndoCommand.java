@@ -112,7 +112,6 @@ public final class UndoCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         Terminal screen = options.screen.on(terminal);
         options.validate();
-        fixing.validate(terminal);
         List<RunOptions.ReportFile> files = options.files();
         if (fromNodes && !NodeRecord.isRunId(wanted)) {
             throw new UsageError(
@@ -121,6 +120,7 @@ public final class UndoCommand implements Callable<Integer> {
         // Nothing that comes from a node is hidden in the plan.
         fixing.diff |= fromNodes;
         Optional<RecordedRun> recorded = fromNodes ? Optional.empty() : Optional.of(recorded());
+        fixing.validate(terminal);
         RecordedOptions recordedOptions =
                 recorded.map(run -> inherit(run.started())).orElse(RecordedOptions.NONE);
         ssh.validate();

@@ -1,7 +1,6 @@
 package holdfast.cli.history;
 
 import holdfast.audit.result.Finding;
-import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.Operator;
@@ -50,14 +49,6 @@ public record Baseline(StoreOptions store, Notices notices) {
         } catch (StoreException e) {
             throw new UsageError(e.why());
         }
-    }
-
-    /** Returns the nodes that a run could not read. A baseline must cover every node. */
-    public static List<String> unreadableNodes(Run run) {
-        return run.nodes().stream()
-                .filter(node -> node.state() != NodeResult.State.OK)
-                .map(NodeResult::name)
-                .toList();
     }
 
     /** Returns the checks whose result is unknown because of a time limit. */

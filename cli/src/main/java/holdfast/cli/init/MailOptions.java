@@ -1,11 +1,14 @@
 package holdfast.cli.init;
 
+import holdfast.base.text.Clean;
 import holdfast.cli.console.Prompts;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
+import holdfast.cli.notify.NotifyOptions;
 import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.output.notify.MailChannel;
+import holdfast.output.notify.NotifyException;
 import holdfast.output.notify.SmtpServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +36,17 @@ public final class MailOptions {
     @Option(names = "--notify-password", paramLabel = "FILE", description = "File with the SMTP password")
     private @Nullable Path passwordFile;
 
+    // picocli's annotation processor does not accept a negatable field of type @Nullable Boolean.
+    @Option(
+            names = "--notify-summary",
+            negatable = true,
+            description = "Also send a summary after seven days without mail")
+    void setSummary(boolean value) {
+        summary = value;
+    }
+
+    private @Nullable Boolean summary;
+
     /** Validates the options before any node is contacted. */
     public void validate(Prompts prompts) {
         boolean mails = address != null
@@ -54,29 +68,61 @@ public final class MailOptions {
     }
 
     /** Prompts for the values that no option sets, and returns the settings. */
-    public Map<SettingKey, String> settings(Prompts prompts) throws IOException {
+    public Map<SettingKey, String> settings(Prompts prompts) throws IOException, InterruptedException {
         Optional<String> to = address != null
                 ? Prompts.unlessNone(address, MailOptions::address)
                 : prompts.optional("Email address for notifications", Optional.empty(), MailOptions::address);
         if (to.isEmpty()) {
             return Map.of();
         }
-        String server = smtp != null
-                ? server(smtp)
-                : prompts.value(
-                        "SMTP server (smtp://[USER@]HOST[:PORT], or smtp+plain://HOST without TLS)",
-                        Files.exists(Path.of("/usr/sbin/sendmail")) ? "smtp+plain://localhost" : "",
-                        MailOptions::server);
         Map<SettingKey, String> settings = new EnumMap<>(SettingKey.class);
         settings.put(SettingKey.NOTIFY, "mail=" + to.get());
+        Optional<Path> password;
+        String server;
+        do {
+            server = smtp != null
+                    ? server(smtp)
+                    : prompts.value(
+                            "SMTP server (smtp://[USER@]HOST[:PORT], or smtp+plain://HOST without TLS)",
+                            Files.exists(Path.of("/usr/sbin/sendmail")) ? "smtp+plain://localhost" : "",
+                            MailOptions::server);
+            password = SmtpServer.of(server).user().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(passwordFile != null ? passwordFile : savePassword(prompts.terminal()));
+        } while (smtp == null && !isAccepted(to.get(), server, password, prompts));
         settings.put(SettingKey.NOTIFY_SMTP, server);
-        if (SmtpServer.of(server).user().isPresent()) {
-            Path file = passwordFile != null ? passwordFile : savePassword(prompts.terminal());
-            settings.put(
-                    SettingKey.NOTIFY_PASSWORD,
-                    file.toAbsolutePath().normalize().toString());
+        password.ifPresent(file -> settings.put(
+                SettingKey.NOTIFY_PASSWORD, file.toAbsolutePath().normalize().toString()));
+        if (summary != null
+                ? summary
+                : prompts.confirm(
+                        "Send a summary after seven days without mail, as a sign that scans still run?", false)) {
+            settings.put(SettingKey.NOTIFY_SUMMARY, "true");
         }
         return settings;
+    }
+
+    /** Tests a typed server without sending mail. The password of a server that is not kept is deleted. */
+    private boolean isAccepted(String to, String server, Optional<Path> password, Prompts prompts)
+            throws IOException, InterruptedException {
+        try {
+            NotifyOptions.mail(to, server, password).checkConnection();
+            prompts.terminal().out().println("the server accepts mail to " + to);
+            return true;
+        } catch (NotifyException e) {
+            prompts.terminal().err().println(Clean.line(e.why(), 600));
+            if (server.startsWith("smtp://")) {
+                prompts.terminal()
+                        .err()
+                        .println(
+                                "smtp:// means STARTTLS, on port 587 by default; for a relay on port 25 without TLS, use smtp+plain://HOST");
+            }
+        }
+        boolean isKept = prompts.confirm("Keep this server anyway?", false);
+        if (!isKept && passwordFile == null && password.isPresent()) {
+            Files.deleteIfExists(password.get());
+        }
+        return isKept;
     }
 
     /** Stores the password in a new private file outside the project, which may be under version control. */

@@ -23,7 +23,8 @@ record PolicyDraft(
         List<String> rootUsers,
         Optional<String> adminUser,
         List<String> adminKeys,
-        Optional<BackupTarget> backup) {
+        Optional<BackupTarget> backup,
+        Optional<String> channel) {
 
     /** Returns the file, with comments on what to edit next. */
     String text() {
@@ -39,6 +40,7 @@ record PolicyDraft(
                                 .map(user -> "  admins:\n    - name: %s\n      keys: %s\n"
                                         .formatted(YamlWriter.line(user), YamlWriter.line(adminKeys)))
                                 .orElse(""))
+                + section("updates", channel.map(name -> entry("channel", name)).orElse(""))
                 + section("firewall", list("admin_networks", networks))
                 + section(
                         "backup",

@@ -65,6 +65,12 @@ public final class PolicyOptions {
                     "Destination of the configuration backups: a directory on the nodes, USER@HOST:DIRECTORY, or none")
     private @Nullable String backupTo;
 
+    @Option(
+            names = "--update-channel",
+            paramLabel = "NAME",
+            description = "Proxmox repository that 'holdfast fix' configures: enterprise, no-subscription, or none")
+    private @Nullable String channel;
+
     /** Validates the options before any node is contacted. */
     public void validate() {
         profile = profile.strip();
@@ -75,6 +81,9 @@ public final class PolicyOptions {
         breakGlass.forEach(user -> user("--break-glass: ", user));
         if (adminUser != null) {
             Prompts.unlessNone(adminUser, name -> administrator("--admin-user: ", name));
+        }
+        if (channel != null) {
+            channel(channel);
         }
         if (backupTo != null) {
             Prompts.unlessNone(backupTo, text -> target("--backup-to: ", text));
@@ -121,9 +130,33 @@ public final class PolicyOptions {
                                 approved ? found.users() : List.of(),
                                 administrator,
                                 found.publicKeys(),
-                                backup)
+                                backup,
+                                channel(prompts))
                         .text(),
                 administrator);
+    }
+
+    /** No channel is proposed: one needs a subscription, and the other is not recommended for production. */
+    private Optional<String> channel(Prompts prompts) {
+        if (channel != null || !prompts.enabled()) {
+            return Optional.ofNullable(channel).flatMap(PolicyOptions::channel);
+        }
+        prompts.terminal()
+                .out()
+                .println(
+                        "The enterprise repository needs a subscription. The no-subscription repository is less tested.");
+        return prompts.value(
+                "Update channel (enterprise, no-subscription, or none to leave the repositories unchanged)",
+                "",
+                PolicyOptions::channel);
+    }
+
+    private static Optional<String> channel(String name) {
+        if (!name.matches("enterprise|no-subscription|none")) {
+            throw new UsageError(
+                    "the update channel must be enterprise, no-subscription or none, not '%s'".formatted(name));
+        }
+        return Prompts.unlessNone(name, given -> given);
     }
 
     private static List<String> promptForNetworks(Survey found, Prompts prompts) {

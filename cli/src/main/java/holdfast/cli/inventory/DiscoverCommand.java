@@ -4,7 +4,6 @@ import holdfast.audit.scan.Discovery;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Names;
 import holdfast.base.text.Plural;
-import holdfast.base.text.Reasons;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.LiveProgress;
 import holdfast.cli.console.Notices;
@@ -17,15 +16,10 @@ import holdfast.cli.options.ScreenOptions;
 import holdfast.cli.options.SshOptionGroup;
 import holdfast.inventory.discovery.Discovered;
 import holdfast.inventory.discovery.KeyCheck;
-import holdfast.remote.node.HostKey;
 import holdfast.remote.node.NodeException;
 import holdfast.remote.node.Target;
-import holdfast.remote.node.ssh.KnownKeys;
 import holdfast.remote.session.Sessions;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,7 +29,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -97,6 +90,9 @@ public final class DiscoverCommand implements Callable<Integer> {
     private boolean force;
 
     @Mixin
+    private AddressOption addresses = new AddressOption();
+
+    @Mixin
     private SshOptionGroup ssh;
 
     @Mixin
@@ -131,7 +127,10 @@ public final class DiscoverCommand implements Callable<Integer> {
         Discovered found;
         try (Sessions sessions = ssh.sessions(notices);
                 LiveProgress live = notices.progress().start(1)) {
-            found = new Discovery(sessions, sessions.connector().scanner().orElseThrow(), FORKS, live).run(first);
+            found = new Discovery(
+                            sessions, sessions.connector().scanner().orElseThrow(), FORKS, live, addresses.byNode())
+                    .run(first);
+            addresses.reportUnused(found, notices);
         } catch (NodeException e) {
             screen.err()
                     .println("holdfast: %s: %s: %s"
@@ -319,35 +318,8 @@ public final class DiscoverCommand implements Callable<Integer> {
             key.file().write(found.knownHosts(now, Version.number()), key.replaces());
             return "wrote %s: %s".formatted(file, Plural.count(found.keyLines().size(), "key"));
         }
-        try {
-            KnownKeys existing = KnownKeys.read(file);
-            List<String> added = new ArrayList<>();
-            for (String line : found.keyLines()) {
-                String[] words = line.split(" ");
-                HostKey hostKey = new HostKey(words[1], words[2]);
-                List<HostKey> known = existing.keysOf(words[0]);
-                if (existing.revokes(words[0], hostKey)) {
-                    conflicts.add("%s marks the %s key of %s as revoked, so it was not added"
-                            .formatted(file, hostKey.type(), words[0]));
-                } else if (known.stream()
-                        .anyMatch(other -> other.type().equals(hostKey.type()) && !other.equals(hostKey))) {
-                    conflicts.add(
-                            "%s has a different %s key for %s, so the verified key was not added; remove the old key: ssh-keygen -f %s -R '%s'"
-                                    .formatted(file, hostKey.type(), words[0], file, words[0]));
-                } else if (!known.contains(hostKey)) {
-                    added.add(line);
-                }
-            }
-            if (!added.isEmpty()) {
-                // Preserve the existing lines byte for byte.
-                String before = Files.readString(file, StandardCharsets.ISO_8859_1);
-                String between = before.isEmpty() || before.endsWith("\n") ? "" : "\n";
-                String after = before + between + added.stream().collect(Collectors.joining("\n", "", "\n"));
-                key.file().write(after.getBytes(StandardCharsets.ISO_8859_1), true);
-            }
-            return "added to %s: %s".formatted(file, Plural.count(added.size(), "key"));
-        } catch (IOException e) {
-            throw new UsageError("--known-hosts: cannot read %s: %s".formatted(file, Reasons.of(e)));
-        }
+        HostKeyFile existing = new HostKeyFile(key.file());
+        conflicts.addAll(existing.conflicts(found.keyLines()));
+        return "added to %s: %s".formatted(file, Plural.count(existing.add(found.keyLines()), "key"));
     }
 }

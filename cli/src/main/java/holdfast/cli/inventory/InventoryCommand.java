@@ -21,8 +21,13 @@ import picocli.CommandLine.Option;
 /** Shows the inventory after ranges are expanded and groups and variables are merged. */
 @Command(
         name = "inventory",
-        description = "Show the inventory's hosts and groups, or discover a cluster.",
-        subcommands = {InventoryCommand.ListCommand.class, InventoryCommand.GraphCommand.class, DiscoverCommand.class},
+        description = "Show the inventory, or update it from the clusters.",
+        subcommands = {
+            SyncCommand.class,
+            InventoryCommand.ListCommand.class,
+            InventoryCommand.GraphCommand.class,
+            DiscoverCommand.class
+        },
         footer = {
             "",
             "Examples:",
@@ -33,7 +38,7 @@ public final class InventoryCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new UsageError("inventory requires a subcommand: list, graph or discover");
+        throw new UsageError("inventory requires a subcommand: sync, list, graph or discover");
     }
 
     /** Lists the hosts, one per line. */

@@ -8,6 +8,7 @@ import holdfast.cli.console.Operator;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
 import holdfast.cli.history.RunLookup;
+import holdfast.cli.options.RunOptions;
 import holdfast.cli.options.StoreOptions;
 import holdfast.output.notify.Channel;
 import holdfast.output.notify.KnownChecks;
@@ -18,6 +19,7 @@ import holdfast.output.notify.Topic;
 import holdfast.output.store.Store;
 import holdfast.output.store.StoreException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +30,12 @@ public final class Notifier {
 
     /** The lock timeout, which is longer than the slowest channel may take. */
     private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(5);
+
+    /** Seven days, less the variation in the start of a nightly scan. */
+    private static final Duration SUMMARY_AFTER = Duration.ofDays(7).minusHours(12);
+
+    /** The entry with the time of a channel's latest delivery. It is stored apart from the conditions. */
+    private static final String DELIVERED = "delivered";
 
     private final List<Channel> channels;
     private final Set<Topic> topics;
@@ -73,6 +81,45 @@ public final class Notifier {
                                 run,
                                 delivered,
                                 baseline));
+    }
+
+    /**
+     * Sends a summary of the run to each channel that has received nothing for seven days.
+     *
+     * @return whether all summaries were delivered
+     */
+    public boolean summarize(Archive archive, Run run) throws InterruptedException {
+        Instant now = notices.environment().now();
+        String series = RunOptions.fullSeriesOf(run.context().series());
+        boolean all = true;
+        for (Channel channel : channels) {
+            try {
+                String last = archive.store()
+                        .notifications()
+                        .sent(series, channel.id())
+                        .get(DELIVERED);
+                // A time in the future means that the clock was set back.
+                if (last == null
+                        || Duration.between(Instant.parse(last), now).abs().compareTo(SUMMARY_AFTER) >= 0) {
+                    channel.send(Notice.summary(run, Operator.machine(), now).withShowOptions(showOptions));
+                    recordDelivery(archive.store(), channel, series);
+                    notices.accept("sent a summary (%s)".formatted(channel.name()));
+                }
+            } catch (NotifyException e) {
+                all = false;
+                notices.error("failed to deliver the summary (the next run will retry): " + e.why());
+            } catch (StoreException e) {
+                all = false;
+                notices.error("failed to read or save the time of the last notification: " + e.why());
+            }
+        }
+        return all;
+    }
+
+    private void recordDelivery(Store store, Channel channel, String series) throws StoreException {
+        Instant now = notices.environment().now();
+        store.notifications()
+                .recordSent(RunOptions.fullSeriesOf(series), channel.id(), Map.of(DELIVERED, now.toString()), now);
     }
 
     /** An unreadable earlier run must not prevent a notification. */
@@ -159,6 +206,7 @@ public final class Notifier {
                                     .formatted(channel.name())
                             : "no new events for %s".formatted(channel.name()));
         } else if (succeeded) {
+            recordDelivery(store, channel, series);
             notices.accept("reported %s (%s)"
                     .formatted(Plural.count(notification.events().size(), "event"), channel.name()));
         }
@@ -179,14 +227,15 @@ public final class Notifier {
     private boolean deliver(Channel channel, String series, Optional<Run> run, Notification notification)
             throws InterruptedException {
         try {
-            channel.send(Notice.of(
+            Notice notice = Notice.of(
                             series,
                             run.map(Run::id),
                             Operator.machine(),
                             run.map(Run::counts),
                             notification,
                             notices.environment().now())
-                    .withShowOptions(showOptions));
+                    .withShowOptions(showOptions);
+            channel.send(run.map(notice::explainedBy).orElse(notice));
             return true;
         } catch (NotifyException e) {
             notices.error("failed to deliver the notification (the next run will retry): " + e.why());

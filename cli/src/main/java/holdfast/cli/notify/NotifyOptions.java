@@ -66,6 +66,12 @@ public final class NotifyOptions {
             description = "Also trust the CA certificates in FILE (PEM) for SMTP and webhook servers")
     private @Nullable Path authorities;
 
+    /** Returns the channel for an address and an SMTP server, whatever the settings say. */
+    public static Channel mail(String address, String server, Optional<Path> password) {
+        return new ChannelFactory(Optional.of(server), password, Optional.empty(), Optional.empty(), Optional.empty())
+                .channel("mail=" + address);
+    }
+
     /** Whether any channel is configured. */
     public boolean isConfigured() {
         return !channelSpecs.isEmpty() || setting(SettingKey.NOTIFY).isPresent();

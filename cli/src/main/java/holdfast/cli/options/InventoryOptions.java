@@ -171,7 +171,7 @@ public final class InventoryOptions {
         }
         if (sources.isEmpty()) {
             throw new UsageError(
-                    "no inventory specified; use -i FILE or -i pve1,pve2, or add \"inventory: FILE\" to ~/.config/holdfast/config.yml");
+                    "no inventory specified; set up a fleet with 'holdfast init root@HOST', use -i FILE or -i pve1,pve2, or add \"inventory: FILE\" to ~/.config/holdfast/config.yml");
         }
         Inventory inventory = Inventory.load(sources, extraVars, policies, context);
         untrustedPolicy =

@@ -88,7 +88,7 @@ final class ReportDiffCommand implements Callable<Integer> {
                 screen.out().print(DriftReport.render(after.id(), drift));
             } else {
                 screen.out().println("run " + Clean.line(after.id(), 64));
-                new DriftView(screen, verbose).show(drift);
+                new DriftView(screen, verbose).show(drift, after);
             }
             return failOn != null && failOn.reached(drift) ? 1 : 0;
         }

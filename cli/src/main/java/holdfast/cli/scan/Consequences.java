@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 final class Consequences {
 
     private final Map<String, Map<String, Finding>> byCause = new LinkedHashMap<>();
+    private final Map<String, List<Finding>> byAbsentNode = new LinkedHashMap<>();
     private final List<FindingGroup> independent;
 
     Consequences(Run run) {
@@ -24,11 +25,14 @@ final class Consequences {
                 .filter(node -> node.error().isEmpty())
                 .map(NodeResult::name)
                 .collect(Collectors.toSet());
+        List<String> unread =
+                run.unread().stream().limit(Overview.MAX_UNREACHABLE).toList();
         List<NodeResult> nodes = run.nodes().stream()
                 .map(node -> node.withFindings(separate(node.findings(), false)))
                 .toList();
         List<ClusterResult> clusters = run.clusters().stream()
-                .map(cluster -> cluster.withFindings(separate(cluster.findings(), read.containsAll(cluster.members()))))
+                .map(cluster -> cluster.withFindings(
+                        separate(withoutAbsence(cluster, unread), read.containsAll(cluster.members()))))
                 .toList();
         independent = FindingGroup.of(nodes, clusters, false);
     }
@@ -41,6 +45,23 @@ final class Consequences {
     /** The consequences of a check's failures, one for each check. */
     List<Finding> of(String check) {
         return List.copyOf(byCause.getOrDefault(check, Map.of()).values());
+    }
+
+    /** The failures and unknown results of clusters that an unreachable member explains. */
+    List<Finding> ofAbsent(String node) {
+        return byAbsentNode.getOrDefault(node, List.of());
+    }
+
+    private List<Finding> withoutAbsence(ClusterResult cluster, List<String> unread) {
+        List<Finding> rest = new ArrayList<>();
+        for (Finding finding : cluster.findings()) {
+            boolean isOpen = finding.status() == Finding.Status.FAIL || finding.status() == Finding.Status.UNKNOWN;
+            Causes.absentMember(finding, cluster.members(), isOpen ? unread : List.of())
+                    .map(node -> byAbsentNode.computeIfAbsent(node, first -> new ArrayList<>()))
+                    .orElse(rest)
+                    .add(finding);
+        }
+        return rest;
     }
 
     /**

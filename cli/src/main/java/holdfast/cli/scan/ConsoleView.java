@@ -122,7 +122,7 @@ public final class ConsoleView {
         clusters(run);
         run.discovery().ifPresent(this::discovery);
         waivers(run);
-        drift.ifPresent(found -> new DriftView(terminal, verbose).show(found));
+        drift.ifPresent(found -> new DriftView(terminal, verbose).show(found, run));
         compliance.showScores();
         summary(run);
         worst.ifPresent(text -> Text.wrap("  worst: ", text, terminal.columns()).forEach(out::println));

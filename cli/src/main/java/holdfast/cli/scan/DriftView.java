@@ -1,7 +1,9 @@
 package holdfast.cli.scan;
 
 import holdfast.audit.drift.Difference;
+import holdfast.audit.drift.DifferenceCauses;
 import holdfast.audit.drift.Drift;
+import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.cli.console.Terminal;
@@ -10,8 +12,12 @@ import java.io.PrintStream;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Prints the differences between two runs by kind, most severe first. */
 public final class DriftView {
@@ -36,9 +42,9 @@ public final class DriftView {
     }
 
     /** A difference that is identical on several nodes and is printed once. */
-    private record DifferenceGroup(Difference difference, List<String> where) {}
+    private record DifferenceGroup(Difference difference, List<String> where, Set<String> consequences) {}
 
-    public void show(Drift drift) {
+    public void show(Drift drift, Run later) {
         String since = "%s%s (%s)"
                 .formatted(
                         drift.since().what().isEmpty() ? "run " : drift.since().what() + " ",
@@ -52,8 +58,11 @@ public final class DriftView {
                 .forEach(remark -> Text.wrap(
                                 "note: " + Clean.line(remark, 600), Math.max(40, terminal.columns() - INDENT))
                         .forEach(line -> out.println(" ".repeat(INDENT) + line)));
+        DifferenceCauses causes = new DifferenceCauses(drift, later);
         for (Difference.Kind kind : Difference.Kind.values()) {
-            List<DifferenceGroup> grouped = grouped(drift, kind);
+            List<DifferenceGroup> grouped = verbose
+                    ? grouped(drift.differences(), kind, cause -> Stream.empty())
+                    : grouped(causes.independent(), kind, causes::of);
             grouped.stream().limit(verbose ? Integer.MAX_VALUE : SHOWN).forEach(this::line);
             if (!verbose && grouped.size() > SHOWN) {
                 out.println(
@@ -76,16 +85,22 @@ public final class DriftView {
         return text.toString();
     }
 
-    private static List<DifferenceGroup> grouped(Drift drift, Difference.Kind kind) {
+    private static List<DifferenceGroup> grouped(
+            List<Difference> differences, Difference.Kind kind, Function<Difference, Stream<Difference>> consequences) {
         Map<String, DifferenceGroup> grouped = new LinkedHashMap<>();
-        drift.differences().stream()
-                .filter(difference -> difference.kind() == kind)
-                .forEach(difference -> grouped.computeIfAbsent(
-                                difference.check().orElse("") + "\0" + difference.severity() + "\0"
-                                        + difference.message(),
-                                unused -> new DifferenceGroup(difference, new ArrayList<>()))
-                        .where()
-                        .add(difference.where()));
+        differences.stream().filter(difference -> difference.kind() == kind).forEach(difference -> {
+            DifferenceGroup group = grouped.computeIfAbsent(
+                    difference.check().orElse("") + "\0" + difference.severity() + "\0" + difference.message(),
+                    unused -> new DifferenceGroup(difference, new ArrayList<>(), new LinkedHashSet<>()));
+            group.where().add(difference.where());
+            consequences
+                    .apply(difference)
+                    .forEach(next -> group.consequences()
+                            .add("%s (%s)"
+                                    .formatted(
+                                            Clean.line(next.check().orElse(""), 80),
+                                            next.kind().displayName())));
+        });
         return List.copyOf(grouped.values());
     }
 
@@ -113,6 +128,13 @@ public final class DriftView {
                                 .orElse("")));
         Text.wrap(Clean.line(difference.message(), 2400), Math.max(40, terminal.columns() - INDENT - 2))
                 .forEach(text -> out.println(" ".repeat(INDENT + 2) + text));
+        if (!grouped.consequences().isEmpty()) {
+            Text.wrap(
+                            " ".repeat(INDENT + 2) + "also causes: ",
+                            String.join(", ", grouped.consequences()),
+                            terminal.columns())
+                    .forEach(out::println);
+        }
     }
 
     private String sign(Difference.Kind kind) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,7 +50,7 @@ final class Overview {
     private static final int MAX_UNKNOWN_CAUSES = 5;
 
     private static final int NAMES = 6;
-    private static final int MAX_UNREACHABLE = 5;
+    static final int MAX_UNREACHABLE = 5;
 
     /** With more nodes than this, the most affected ones are listed. */
     private static final int MANY = 20;
@@ -142,7 +143,7 @@ final class Overview {
         }
         unknowns(run, reasons);
         notes(run);
-        unreachable(run);
+        unreachable(run, consequences::ofAbsent);
         notProxmox(run);
         if (isClean(run, reasons)) {
             out.println("  " + symbols.of(Finding.Status.PASS) + " " + terminal.bold("no problems found")
@@ -204,7 +205,7 @@ final class Overview {
             out.println();
         }
         unknowns(run, reasons);
-        unreachable(run);
+        unreachable(run, node -> List.of());
     }
 
     private void unknowns(Run run, List<FindingGroup> reasons) {
@@ -267,7 +268,9 @@ final class Overview {
         List<FindingGroup> shown = group.reasons()
                 .subList(0, Math.min(MAX_MESSAGES, group.reasons().size()));
         boolean sameAdvice = group.reasons().stream()
-                        .map(reason -> reason.finding().advice())
+                        .map(reason -> reason.finding().fixable()
+                                ? List.of()
+                                : reason.finding().advice())
                         .distinct()
                         .count()
                 == 1;
@@ -322,6 +325,10 @@ final class Overview {
 
     /** Prints the fix steps. Files come before the last step, which applies them. */
     private void steps(Finding finding) {
+        if (finding.fixable()) {
+            steps.print("fix it, or add -v for the manual steps: holdfast fix");
+            return;
+        }
         List<String> advice = finding.advice();
         for (int i = 0; i < advice.size(); i++) {
             if (i == advice.size() - 1) {
@@ -434,7 +441,7 @@ final class Overview {
                 : Optional.empty();
     }
 
-    private void unreachable(Run run) {
+    private void unreachable(Run run, Function<String, List<Finding>> consequences) {
         List<NodeResult> unreachable =
                 run.nodes().stream().filter(node -> node.error().isPresent()).toList();
         for (NodeResult node : unreachable.subList(0, Math.min(MAX_UNREACHABLE, unreachable.size()))) {
@@ -445,6 +452,7 @@ final class Overview {
                                     Clean.line(node.error()
                                             .map(NodeResult.NodeError::message)
                                             .orElse(""))));
+            consequences(consequences.apply(node.name()));
         }
         if (unreachable.size() > MAX_UNREACHABLE) {
             wrapped("and %s; use --all for the full list"

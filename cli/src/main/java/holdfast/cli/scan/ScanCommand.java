@@ -8,6 +8,7 @@ import holdfast.audit.result.Assessment;
 import holdfast.audit.result.Run;
 import holdfast.audit.result.Shard;
 import holdfast.audit.scan.Alias;
+import holdfast.audit.scan.Candidates;
 import holdfast.audit.scan.Scan;
 import holdfast.base.problem.ProblemsException;
 import holdfast.base.template.Templates;
@@ -26,6 +27,7 @@ import holdfast.cli.history.ShardedRun;
 import holdfast.cli.history.StoredScanCache;
 import holdfast.cli.notify.Notifier;
 import holdfast.cli.notify.NotifyOptions;
+import holdfast.cli.notify.SummaryOption;
 import holdfast.cli.options.CheckSelection;
 import holdfast.cli.options.CheckSources;
 import holdfast.cli.options.InventoryOptions;
@@ -107,6 +109,9 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
     private NotifyOptions notify = new NotifyOptions();
 
     @Mixin
+    private SummaryOption summary = new SummaryOption();
+
+    @Mixin
     private ShardOptions shards = new ShardOptions();
 
     @Option(names = "--discover", description = "Also compare the inventory with each cluster's member list")
@@ -162,6 +167,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
         options.validate();
         since.validate();
         shards.validate();
+        summary.validate(notify);
         List<RunOptions.ReportFile> files = options.files();
         ssh.validate();
         CheckRegistry available = sources.load();
@@ -220,8 +226,7 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
             }
             // The shard that finishes last sends the notifications for the entire run.
             boolean notified = stored.merged().isEmpty()
-                    || notifier.send(
-                            archive, registry, stored.merged().get(), earlier.map(RunLookup.ReferenceRun::run));
+                    || notify(notifier, archive, registry, stored.merged().get(), earlier);
             if (stored.error().isPresent()) {
                 notifier.failed(store, context.series(), stored.error().get());
             }
@@ -235,6 +240,17 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                     .allMatch(assessment -> assessment.unassessed().isEmpty());
             return notified && isAssessed && !archive.broken() ? code : Math.max(code, 3);
         }
+    }
+
+    private boolean notify(
+            Notifier notifier,
+            Archive archive,
+            CheckRegistry registry,
+            Run run,
+            Optional<RunLookup.ReferenceRun> earlier)
+            throws InterruptedException {
+        boolean isSent = notifier.send(archive, registry, run, earlier.map(RunLookup.ReferenceRun::run));
+        return (!summary.isWanted(run.context().series()) || notifier.summarize(archive, run)) && isSent;
     }
 
     private ShardedRun.StoreResult store(Archive archive, Run run, Optional<Shard> shard, CheckRegistry registry) {
@@ -293,7 +309,8 @@ public final class ScanCommand implements Callable<Integer>, UsageErrorListener 
                             options.forks.reads(),
                             live,
                             new Templates(TemplatesIndex.class.getClassLoader()))
-                    .remembering(past);
+                    .remembering(past)
+                    .against(loaded, inventory.sources);
             List<Assignment> assignments = ssh.assignments(hosts, notices, notices.once(options.verbose()));
             Scan.Result result = scan.run(assignments);
             past.finish();

@@ -120,7 +120,7 @@ public final class WaiveCommand implements Callable<Integer> {
         // A cluster's name is known only after its members were read.
         List<String> nodes = !on.isEmpty() && check instanceof Check.OfNode<?>
                 ? named(loaded.hosts().stream().map(Host::name).toList())
-                : subjects(scan(check, hosts));
+                : subjects(scan(check, loaded, hosts));
         Waiver waiver = new Waiver(id, nodes, why.strip(), owner, expires);
         PolicyFile file = policyFile();
         List<Host> affected = hosts.stream()
@@ -144,6 +144,11 @@ public final class WaiveCommand implements Callable<Integer> {
                                         owner,
                                         file.path()),
                         2000));
+        if (expires.isAfter(
+                LocalDate.ofInstant(environment.now(), ZoneOffset.UTC).plusYears(1))) {
+            new Notices(environment, false)
+                    .accept("this waiver lasts more than a year, and nothing reminds you of it until then");
+        }
         return 0;
     }
 
@@ -210,7 +215,7 @@ public final class WaiveCommand implements Callable<Integer> {
                 .orElse(files.getFirst());
     }
 
-    private Scan.Result scan(Check<?> check, List<Host> hosts) throws InterruptedException {
+    private Scan.Result scan(Check<?> check, Inventory loaded, List<Host> hosts) throws InterruptedException {
         Notices notices = new Notices(environment, false);
         try (Sessions sessions = ssh.sessions(notices);
                 Archive archive = Archive.open(store, false, notices)) {
@@ -221,6 +226,7 @@ public final class WaiveCommand implements Callable<Integer> {
                             notices.progress(),
                             new Templates(TemplatesIndex.class.getClassLoader()))
                     .remembering(archive.past(/* deep= */ true).approvedIn(RunOptions.seriesOf(inventory.sources)))
+                    .against(loaded, inventory.sources)
                     .run(ssh.assignments(hosts, notices, notices.once(false)));
             result.nodes()
                     .forEach(node -> node.error()
@@ -232,6 +238,12 @@ public final class WaiveCommand implements Callable<Integer> {
 
     /** Returns the names for the waiver: those from {@code --on}, or those on which the check fails. */
     private List<String> subjects(Scan.Result result) {
+        if (result.nodes().stream().allMatch(node -> node.error().isPresent())
+                && result.nodes().stream().noneMatch(node -> on.contains(node.name()))) {
+            throw new UsageError(
+                    "no node could be read, so the names of the clusters and the results of %s are unknown; try again when a node is reachable"
+                            .formatted(id));
+        }
         if (!on.isEmpty()) {
             for (ClusterResult cluster : result.clusters()) {
                 Waiver wanted = new Waiver(id, on, why, "", LocalDate.MAX);

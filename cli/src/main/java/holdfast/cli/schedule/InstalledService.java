@@ -55,6 +55,9 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
 
     /** Returns the values that the command line has for a setting's option. */
     List<String> values(SettingKey key) {
+        if (key == SettingKey.NOTIFY_SUMMARY) {
+            return words.contains(key.option()) ? List.of("true") : List.of();
+        }
         String option = switch (key) {
             case INVENTORY -> "-i";
             case SSH_CONFIG -> "-F";
@@ -73,6 +76,14 @@ record InstalledService(List<String> words, Optional<Path> stateHome) {
         return stateHome
                 .map(home -> home.resolve("holdfast"))
                 .orElseGet(() -> systemd.user() ? environment.state() : Schedule.OWN_STATE);
+    }
+
+    /** Returns the location of the service's history. */
+    String history(Systemd systemd, Environment environment) {
+        return values(SettingKey.STORE).stream()
+                .findFirst()
+                .orElseGet(
+                        () -> state(systemd, environment).resolve("history.db").toString());
     }
 
     /**

@@ -24,6 +24,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -235,8 +236,8 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         scan.run();
         out.println();
         Optional<Run> run = baseline.last(sources)
-                .filter(last -> !before.equals(Optional.of(last.id()))
-                        && Baseline.unreadableNodes(last).isEmpty());
+                .filter(last ->
+                        !before.equals(Optional.of(last.id())) && last.unread().isEmpty());
         if (run.isEmpty()) {
             out.println("baseline not approved: a baseline must be a stored scan of every node");
         } else if (choices.approve != null
@@ -263,15 +264,48 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         return new Schedule.Credential(Credentials.PASSPHRASE, file, true);
     }
 
-    private boolean runOnce(Systemd systemd, Schedule schedule, String again) {
+    /** In a container without user namespaces, the service runs with the rest of its sandbox. */
+    private Systemd.CommandOutcome start(Systemd systemd, Schedule schedule) throws IOException {
+        Duration limit = schedule.deadline().plusMinutes(2);
+        Systemd.CommandOutcome started = systemd.systemctl(limit, "start", schedule.service());
+        Path directory = systemd.file(schedule.service() + ".d");
+        Path dropIn = directory.resolve("holdfast-private-users.conf");
+        if (started.succeeded() || systemd.user() || !lacksUser(systemd, schedule) || Files.exists(dropIn)) {
+            return started;
+        }
+        systemd.asRoot("", "mkdir", "-p", "-m", "755", directory.toString()).require("cannot create " + directory);
+        systemd.write(
+                dropIn,
+                "# Written by holdfast: this machine does not permit a user namespace.\n[Service]\nPrivateUsers=no\n");
+        systemd.systemctl("daemon-reload");
+        started = systemd.systemctl(limit, "start", schedule.service());
+        if (lacksUser(systemd, schedule)) {
+            systemd.delete(dropIn);
+            systemd.systemctl("daemon-reload");
+        } else {
+            environment
+                    .terminal()
+                    .out()
+                    .println("this machine does not permit a user namespace, so %s sets PrivateUsers=no"
+                            .formatted(dropIn));
+        }
+        return started;
+    }
+
+    /** Whether the service ended with systemd's EXIT_USER. */
+    private static boolean lacksUser(Systemd systemd, Schedule schedule) {
+        return "217"
+                .equals(systemd.properties(schedule.service(), "ExecMainStatus").get("ExecMainStatus"));
+    }
+
+    private boolean runOnce(Systemd systemd, Schedule schedule, String again) throws IOException {
         Terminal terminal = environment.terminal();
         terminal.out().println("running %s once".formatted(schedule.service()));
-        Systemd.CommandOutcome started =
-                systemd.systemctl(schedule.deadline().plusMinutes(2), "start", schedule.service());
+        Systemd.CommandOutcome started = start(systemd, schedule);
         Map<String, String> service =
                 systemd.properties(schedule.service(), "Result", "ExecMainStatus", "InvocationID");
         String result = service.getOrDefault("Result", "");
-        String meaning = ScheduleStatusCommand.meaning(result, service.getOrDefault("ExecMainStatus", ""));
+        String meaning = TimerState.meaning(result, service.getOrDefault("ExecMainStatus", ""));
         if (started.succeeded()) {
             terminal.out().println("the timer works: the scan " + meaning);
             return true;
@@ -295,6 +329,9 @@ record ProjectInstall(Environment environment, ScheduleOptions options, Options 
         terminal.err()
                 .println("holdfast: the timer is installed, but its first run "
                         + (result.equals("success") ? "did not start: " + started.why() : meaning));
+        TimerState.read(systemd, schedule.name(), environment)
+                .reason()
+                .ifPresent(why -> terminal.err().println("reason: " + Clean.line(why, 600)));
         terminal.err().println("resolve the cause, then test it again: " + again);
         return false;
     }

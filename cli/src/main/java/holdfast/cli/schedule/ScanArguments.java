@@ -9,6 +9,7 @@ import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.notify.NotifyOptions;
+import holdfast.cli.notify.SummaryOption;
 import holdfast.cli.options.AnsibleOptions;
 import holdfast.cli.options.CheckFiles;
 import holdfast.cli.options.CheckSelection;
@@ -200,6 +201,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
             keys.addAll(List.of(
                     SettingKey.NOTIFY,
                     SettingKey.NOTIFY_ON,
+                    SettingKey.NOTIFY_SUMMARY,
                     SettingKey.NOTIFY_SMTP,
                     SettingKey.NOTIFY_PASSWORD,
                     SettingKey.NOTIFY_FROM,
@@ -211,6 +213,9 @@ record ScanArguments(List<ScanArguments.Argument> words) {
 
     /** Whether a unit has these values for a setting's option if it is installed now. */
     static boolean isWrittenAs(Setting setting, List<String> values) {
+        if (setting.key() == SettingKey.NOTIFY_SUMMARY) {
+            return setting.isOn() != values.isEmpty();
+        }
         try {
             return setting.values().stream()
                     .map(value -> switch (word(setting.key().option(), value)) {
@@ -227,6 +232,10 @@ record ScanArguments(List<ScanArguments.Argument> words) {
 
     private static void add(List<Argument> all, ParseResult parsed, Setting setting) {
         String option = setting.key().option();
+        if (setting.key() == SettingKey.NOTIFY_SUMMARY) {
+            all.addAll(setting.isOn() ? List.of(new Argument.Text(option)) : List.of());
+            return;
+        }
         for (String value : setting.values()) {
             all.add(new Argument.Text(name(parsed.commandSpec().findOption(option))));
             all.add(word(option, value));
@@ -456,6 +465,7 @@ record ScanArguments(List<ScanArguments.Argument> words) {
         CheckRegistry available = sources.load();
         NotifyOptions notify = mixin(parsed, "notify", NotifyOptions.class);
         notify.channels();
+        mixin(parsed, "summary", SummaryOption.class).validate(notify);
         StoreOptions store = mixin(parsed, "store", StoreOptions.class);
         if (!store.none()) {
             store.address();

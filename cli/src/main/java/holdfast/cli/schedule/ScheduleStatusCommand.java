@@ -5,7 +5,6 @@ import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
-import holdfast.cli.settings.SettingKey;
 import holdfast.cli.settings.Settings;
 import holdfast.output.schedule.Schedule;
 import holdfast.output.schedule.UnitFile;
@@ -93,24 +92,18 @@ final class ScheduleStatusCommand implements Callable<Integer> {
     private boolean show(Systemd systemd, String one) throws IOException {
         String timerUnit = Schedule.timer(one);
         String serviceUnit = Schedule.service(one);
-        Map<String, String> timer = systemd.properties(
-                timerUnit, "ActiveState", "UnitFileState", "NextElapseUSecRealtime", "LastTriggerUSec", "DropInPaths");
-        Map<String, String> service = systemd.properties(
-                serviceUnit,
-                "ActiveState",
-                "Result",
-                "ExecMainStatus",
-                "ExecMainStartTimestamp",
-                "ExecMainExitTimestamp",
-                "DropInPaths");
-        boolean active = "active".equals(timer.get("ActiveState"));
+        Map<String, String> timer = systemd.properties(timerUnit, "ActiveState", "UnitFileState", "DropInPaths");
+        Map<String, String> service = systemd.properties(serviceUnit, "DropInPaths");
+        TimerState state = TimerState.read(systemd, one, environment);
+
         boolean enabled = "enabled".equals(timer.get("UnitFileState"));
-        boolean failed = "failed".equals(service.get("ActiveState"));
+
         PrintStream out = terminal.out();
         out.println("%s: %s".formatted(one, scanned(systemd.file(serviceUnit))));
         out.println("  timer       %s, %s".formatted(timer.get("ActiveState"), timer.get("UnitFileState")));
-        out.println("  next run    %s".formatted(orElse(timer.get("NextElapseUSecRealtime"), "none")));
-        out.println("  last run    " + last(service));
+        out.println("  next run    %s".formatted(state.nextRun().isEmpty() ? "none" : state.nextRun()));
+        out.println("  last run    " + state.lastRun());
+        state.reason().ifPresent(why -> out.println("  reason      " + Clean.line(why, 600)));
         InstalledService installed = InstalledService.read(systemd.file(serviceUnit));
         describe(installed, InstalledTimer.read(systemd, one).installCommand())
                 .forEach(line -> out.println("  " + Clean.line(line, 1000)));
@@ -131,20 +124,12 @@ final class ScheduleStatusCommand implements Callable<Integer> {
             }
         }
         out.println("  history     %s; for the last run's output: journalctl%s -u %s"
-                .formatted(
-                        installed.values(SettingKey.STORE).stream()
-                                .findFirst()
-                                .orElseGet(() -> installed
-                                        .state(systemd, environment)
-                                        .resolve("history.db")
-                                        .toString()),
-                        userUnit ? " --user" : "",
-                        serviceUnit));
+                .formatted(installed.history(systemd, environment), userUnit ? " --user" : "", serviceUnit));
         if (!enabled) {
             out.println("  action      enable the timer: systemctl%s enable --now %s"
                     .formatted(userUnit ? " --user" : "", timerUnit));
         }
-        return active && enabled && !failed;
+        return state.isActive() && !state.hasFailed();
     }
 
     /** An error in the settings must not hide the state of the timers. */
@@ -159,34 +144,6 @@ final class ScheduleStatusCommand implements Callable<Integer> {
         }
     }
 
-    private static String last(Map<String, String> service) {
-        String began = service.getOrDefault("ExecMainStartTimestamp", "");
-        if ("activating".equals(service.get("ActiveState"))) {
-            return "running since " + orElse(began, "now");
-        }
-        String ended = service.getOrDefault("ExecMainExitTimestamp", "");
-        if (ended.isEmpty()) {
-            return "none since boot";
-        }
-        String code = service.getOrDefault("ExecMainStatus", "");
-        return "%s to %s: %s".formatted(began, ended, meaning(service.getOrDefault("Result", ""), code));
-    }
-
-    /** Describes a scan's exit code: 0 passed, 1 findings, 2 usage error, 3 unknown or incomplete. */
-    static String meaning(String result, String code) {
-        if (result.equals("timeout")) {
-            return "failed: exceeded --time-limit";
-        }
-        return switch (code) {
-            case "0" -> result.equals("success") ? "passed (exit code 0)" : "failed: " + result;
-            case "1" -> "completed with findings (exit code 1)";
-            case "2" -> "failed: invalid arguments or files (exit code 2)";
-            case "3" ->
-                "failed: some results are unknown, or storing the run or sending a notification failed (exit code 3)";
-            default -> "failed: %s, exit code %s".formatted(result, code);
-        };
-    }
-
     /** Returns the unit's command line. */
     private static String scanned(Path file) throws IOException {
         if (!Files.exists(file)) {
@@ -198,9 +155,5 @@ final class ScheduleStatusCommand implements Callable<Integer> {
                 .map(line -> Clean.line(line.substring("ExecStart=".length()), 500))
                 .findFirst()
                 .orElse("no command");
-    }
-
-    private static String orElse(@Nullable String text, String otherwise) {
-        return text == null || text.isEmpty() ? otherwise : text;
     }
 }

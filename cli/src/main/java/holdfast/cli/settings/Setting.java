@@ -58,7 +58,8 @@ public record Setting(SettingKey key, List<String> values, Level level, String s
                 values.stream()
                         .filter(value -> !value.contains(",") && !Files.exists(Path.of(value)))
                         .toList();
-            case SERIES, USER, FORKS, TIME_FACTOR, STORE, NOTIFY, NOTIFY_ON, NOTIFY_SMTP, NOTIFY_FROM -> List.of();
+            case SERIES, USER, FORKS, TIME_FACTOR, STORE, NOTIFY, NOTIFY_ON, NOTIFY_SUMMARY, NOTIFY_SMTP, NOTIFY_FROM ->
+                List.of();
         };
     }
 
@@ -69,5 +70,10 @@ public record Setting(SettingKey key, List<String> values, Level level, String s
                     .formatted(value, source, key.label(), key.option()));
         }
         return path;
+    }
+
+    /** Whether a setting that is true or false is true. */
+    public boolean isOn() {
+        return value().matches("(?i)true|yes");
     }
 }

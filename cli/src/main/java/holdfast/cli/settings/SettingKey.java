@@ -26,6 +26,7 @@ public enum SettingKey {
     STORE("--store", Form.STORE, false),
     NOTIFY("--notify", Form.CHANNELS, false),
     NOTIFY_ON("--notify-on", Form.TEXTS, false),
+    NOTIFY_SUMMARY("--notify-summary", Form.SWITCH, false),
     NOTIFY_SMTP("--notify-smtp", Form.TEXT, false),
     NOTIFY_PASSWORD("--notify-password", Form.FILE, false),
     NOTIFY_FROM("--notify-from", Form.TEXT, false),
@@ -45,6 +46,7 @@ public enum SettingKey {
         CHANNELS("a channel such as mail=ops@example.com, or a list of channels", true),
         SERIES("a name with letters, digits, dots, hyphens and slashes", false),
         USER("a user name", false),
+        SWITCH("true or false", false),
         TEXT("a string", false),
         TEXTS("a string or a list of strings", true);
 
@@ -109,13 +111,14 @@ public enum SettingKey {
         return harmless;
     }
 
-    /** Whether the text is valid, if the setting is a number or a name. */
+    /** Whether the text is valid, if the setting is a number, a name or a switch. */
     public boolean accepts(String text) {
         return switch (form) {
             case FORKS -> isForks(text);
             case FACTOR -> text.matches("[1-9]\\d?") && Integer.parseInt(text) <= TimeFactor.MAX;
             case SERIES -> text.matches("[A-Za-z0-9][A-Za-z0-9._/-]{0,99}");
             case USER -> text.matches("[A-Za-z0-9_][A-Za-z0-9_.@\\\\-]{0,63}");
+            case SWITCH -> text.matches("(?i)true|false|yes|no");
             default -> true;
         };
     }

@@ -69,7 +69,7 @@ final class PolicyOptionsTest {
                 "/dev/sdb1 /mnt/pve/disk ext4 rw 0 0\nnas:/old /mnt/pve/old nfs4 ro 0 0\nnas:/pve /mnt/pve/nas nfs4 rw,hard 0 0\n";
         Survey survey = new Survey(
                 List.of(node("root", "nas:/one /mnt/pve/one nfs rw 0 0\n" + shared), node("root", shared)), List.of());
-        assertThat(policy(survey, List.of("", "", "", "")))
+        assertThat(policy(survey, List.of("", "", "", "", "none")))
                 .contains(
                         OWN + "\"  # me@desk",
                         OTHER,
@@ -82,8 +82,17 @@ final class PolicyOptionsTest {
     }
 
     @Test
+    void updateChannelHasNoDefault() throws IOException {
+        Survey survey = new Survey(List.of(node("anna", "")), List.of());
+        assertThat(policy(survey, List.of("y", "", "", "", "test", "no-subscription")))
+                .contains("channel: no-subscription");
+        assertThat(policy(survey, List.of(), "--update-channel", "enterprise")).contains("channel: enterprise");
+        assertThat(policy(survey, List.of())).doesNotContain("channel");
+    }
+
+    @Test
     void networksCanBeEditedAfterApproval() throws IOException {
-        assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "192.0.2.0/24", "")))
+        assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "192.0.2.0/24", "", "none")))
                 .contains("authorized_keys", "192.0.2.0/24")
                 .doesNotContain("203.0.113.7");
         assertThat(screen.toString(StandardCharsets.UTF_8)).contains("203.0.113.7/32", "other administrators");
@@ -92,7 +101,7 @@ final class PolicyOptionsTest {
     @Test
     void rootKeysThatLoseAccessAreListed() throws IOException {
         Survey survey = new Survey(List.of(node("root", "")), List.of());
-        policy(survey, List.of("", "", "", ""));
+        policy(survey, List.of("", "", "", "", "none"));
         assertThat(screen.toString(StandardCharsets.UTF_8).split("lose access")[1])
                 .contains(OTHER, "host.admins")
                 .doesNotContain(OWN);
@@ -104,7 +113,7 @@ final class PolicyOptionsTest {
     @Test
     void declinedProposalsAreNotRecorded() throws IOException {
         Survey survey = new Survey(List.of(node("root", "nas:/pve /mnt/pve/nas nfs rw 0 0\n")), List.of());
-        assertThat(policy(survey, List.of("n", "192.0.2.1/24", "192.0.2.0/24, 2001:db8::/64", "none", "none")))
+        assertThat(policy(survey, List.of("n", "192.0.2.1/24", "192.0.2.0/24, 2001:db8::/64", "none", "none", "none")))
                 .contains("admin_networks: [\"192.0.2.0/24\", \"2001:db8::/64\"]")
                 .doesNotContain("authorized_keys", "host:", "backup:");
     }
@@ -119,7 +128,7 @@ final class PolicyOptionsTest {
 
     @Test
     void accountIsOfferedOnlyForRootLogin() throws IOException {
-        assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "", "")))
+        assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "", "", "none")))
                 .doesNotContain("admin_user");
     }
 

@@ -78,7 +78,7 @@ final class AnsibleFilesTest {
         Invocation run = Invocation.of("inventory", "list", "--no-ansible-config");
 
         assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains("no inventory specified; use -i FILE");
+        assertThat(run.err()).contains("no inventory specified", "holdfast init", "-i FILE");
         assertThat(Invocation.of("inventory", "list", "--ansible-config", directory + "/gone")
                         .err())
                 .contains("--ansible-config: " + directory + "/gone is missing or unreadable");

@@ -120,6 +120,7 @@ final class ScanTest {
                             "pve1 certificate.renewal",
                             "pve1 cluster.config",
                             "pve1 cluster.encryption",
+                            "pve1 cluster.inventory",
                             "pve1 cluster.links",
                             "pve1 cluster.margin",
                             "pve1 cluster.member-login",

@@ -64,6 +64,11 @@ public sealed interface Check<F> {
         }
     }
 
+    /** A cluster check that needs the entire inventory, and is evaluated again once all nodes have responded. */
+    interface OfInventory<F> extends OfCluster<F> {
+        Verdict compare(InventoryGap gap);
+    }
+
     default CheckDefinition definition() {
         return CheckDefinition.of(getClass());
     }

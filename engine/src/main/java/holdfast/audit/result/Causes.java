@@ -1,6 +1,8 @@
 package holdfast.audit.result;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +44,9 @@ public final class Causes {
             Set.of("datacenter-disabled", "node-disabled", "service-inactive", "rules-not-loaded", "table-missing");
 
     private static final List<String> UNFILTERED = List.of("unfiltered-ports");
+
+    /** The number of votes that are missing without a trace in the scan, as those of unreachable members are. */
+    private static final String ABSENT_VOTES = "absent-votes:";
 
     /** Causes are stored with each finding, so their number is limited. */
     private static final int MAX_CAUSES = 50;
@@ -100,6 +105,43 @@ public final class Causes {
                         .findFirst();
     }
 
+    /**
+     * Returns the unreachable node that explains a cluster's finding, if there is one.
+     *
+     * @param hosts the cluster's hosts; a finding that names one that was read has another cause too
+     */
+    public static Optional<String> absentMember(Finding finding, List<String> hosts, Collection<String> unreachable) {
+        if (unreachable.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> read = hosts.stream()
+                .filter(host -> !unreachable.contains(host))
+                .map(Causes::shortName)
+                .toList();
+        List<String> absent = unreachable.stream()
+                .filter(host -> !read.contains(shortName(host)))
+                .toList();
+        if (finding.status() == Finding.Status.UNKNOWN || finding.status() == Finding.Status.SKIP) {
+            // Only failures have identifying values.
+            List<String> words = List.of(finding.message().split("[^\\w/-]+", -1));
+            return absent.stream()
+                    .filter(host ->
+                            words.contains(shortName(host)) && read.stream().noneMatch(words::contains))
+                    .findFirst();
+        }
+        if (finding.causes().equals(List.of(ABSENT_VOTES + absent.size()))) {
+            return absent.stream().findFirst();
+        }
+        List<String> causes = members(absent.stream().map(Causes::shortName).toList());
+        return finding.causes().isEmpty() || !causes.containsAll(finding.causes())
+                ? Optional.empty()
+                : Optional.of(absent.get(causes.indexOf(finding.causes().getFirst())));
+    }
+
+    private static String shortName(String host) {
+        return host.replaceFirst("^([^.]*[A-Za-z][^.]*)\\..*", "$1");
+    }
+
     /** Whether all unrecognized input, which is labeled with its node, comes from the absent members. */
     private static boolean isOnlyFrom(List<String> causes, List<String> evidence) {
         return causes.containsAll(
@@ -135,20 +177,25 @@ public final class Causes {
     private static List<String> margin(List<String> identity) {
         List<String> absent = values(identity, "no-view");
         List<String> wanted = values(identity, "min-margin");
-        boolean explained = wanted.size() == 1
-                && values(identity, "view").stream().allMatch(view -> {
-                    // The node, whether it is quorate, and the present, expected and needed votes.
-                    String[] parts = view.split(" ", -1);
-                    if (parts.length < 5
-                            || !Stream.of(parts[2], parts[3], parts[4], wanted.getFirst())
-                                    .allMatch(part -> part.matches("\\d{1,9}"))) {
-                        return false;
-                    }
-                    int expected = Integer.parseInt(parts[3]);
-                    return expected - Integer.parseInt(parts[2]) == absent.size()
-                            && expected - Integer.parseInt(parts[4]) >= Integer.parseInt(wanted.getFirst());
-                });
-        return explained ? members(absent) : List.of();
+        Set<Integer> missing = new HashSet<>();
+        for (String view : values(identity, "view")) {
+            // The node, whether it is quorate, and the present, expected and needed votes.
+            String[] parts = view.split(" ", -1);
+            if (wanted.size() != 1
+                    || parts.length < 5
+                    || !Stream.of(parts[2], parts[3], parts[4], wanted.getFirst())
+                            .allMatch(part -> part.matches("\\d{1,9}"))
+                    || Integer.parseInt(parts[3]) - Integer.parseInt(parts[4]) < Integer.parseInt(wanted.getFirst())) {
+                return List.of();
+            }
+            missing.add(Integer.parseInt(parts[3]) - Integer.parseInt(parts[2]));
+        }
+        if (absent.isEmpty()) {
+            return missing.size() == 1
+                    ? List.of(ABSENT_VOTES + missing.iterator().next())
+                    : List.of();
+        }
+        return wanted.size() == 1 && Set.of(absent.size()).containsAll(missing) ? members(absent) : List.of();
     }
 
     private static List<String> members(List<String> names) {

@@ -155,6 +155,14 @@ public record Run(
                 clusters.stream().flatMap(cluster -> cluster.findings().stream()));
     }
 
+    /** Returns the names of the nodes that could not be read. */
+    public List<String> unread() {
+        return nodes.stream()
+                .filter(node -> node.state() != NodeResult.State.OK)
+                .map(NodeResult::name)
+                .toList();
+    }
+
     public Counts counts() {
         return Counts.of(this);
     }

@@ -2,6 +2,7 @@ package holdfast.audit.scan;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.InventoryGap;
 import holdfast.audit.check.Member;
 import holdfast.audit.check.Verdict;
 import holdfast.audit.result.ClusterResult;
@@ -120,6 +121,26 @@ final class Assessor {
                 datacenter.cluster().flatMap(cluster -> count(read)),
                 datacenter.key().flatMap(key -> apiUse(read)),
                 config(read));
+    }
+
+    /** Returns a cluster's findings with the results of the checks that compare it with the inventory. */
+    List<Finding> compared(Datacenter datacenter, ClusterResult cluster, InventoryGap gap) {
+        List<Finding> all = new ArrayList<>(cluster.findings());
+        for (Check<?> check : checks) {
+            if (check instanceof Check.OfInventory<?> ofInventory) {
+                Verdict verdict = ofInventory.compare(gap);
+                all.replaceAll(first -> !first.check().equals(check.id())
+                                || (first.undetermined() && !(verdict instanceof Verdict.Fail))
+                        ? first
+                        : findings.of(
+                                check,
+                                verdict,
+                                waiver -> waiver.namesCluster(cluster.name(), cluster.members()),
+                                datacenter.nodes().getFirst().assignment.policy(),
+                                ScannedNode.machines(datacenter.nodes())));
+            }
+        }
+        return all;
     }
 
     /** Merges a standalone node's findings from both kinds of checks, in check order. */

@@ -21,6 +21,7 @@ import holdfast.remote.session.Parallel;
 import holdfast.remote.session.RootSession;
 import holdfast.remote.session.Sessions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -35,6 +36,7 @@ public final class Discovery {
     private final HostKeyScanner scanner;
     private final int forks;
     private final Progress progress;
+    private final Map<String, String> addresses;
 
     /**
      * Creates a discovery.
@@ -42,8 +44,11 @@ public final class Discovery {
      * @param scanner collects the members' host keys
      * @param forks the number of members scanned concurrently, at least 1
      * @param progress receives each member's phases
+     * @param addresses by node name, the addresses to use in place of those that the cluster has
      */
-    public Discovery(Sessions sessions, HostKeyScanner scanner, int forks, Progress progress) {
+    public Discovery(
+            Sessions sessions, HostKeyScanner scanner, int forks, Progress progress, Map<String, String> addresses) {
+        this.addresses = Map.copyOf(addresses);
         this.sessions = sessions;
         this.scanner = scanner;
         this.forks = forks;
@@ -109,7 +114,7 @@ public final class Discovery {
 
     private Discovered.Member member(Roster.Entry entry, boolean self, Target first, String user, OptionalInt port) {
         try {
-            return entry.address().isEmpty() && !self
+            return entry.address().isEmpty() && !self && !addresses.containsKey(entry.name())
                     ? new Discovered.Member(
                             entry,
                             entry.name(),
@@ -124,7 +129,7 @@ public final class Discovery {
 
     private Discovered.Member compared(Roster.Entry entry, boolean self, Target first, String user, OptionalInt port) {
         // The first member is reachable at the given address, which may differ from the one that the other members use.
-        String host = entry.address().orElse(first.host());
+        String host = addresses.getOrDefault(entry.name(), entry.address().orElse(first.host()));
         Target target = target(entry.name(), host, first, user);
         Optional<HostKeyScanner.Endpoint> endpoint = Optional.empty();
         try {

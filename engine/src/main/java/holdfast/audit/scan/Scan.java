@@ -7,6 +7,8 @@ import holdfast.audit.result.NodeResult;
 import holdfast.base.template.Templates;
 import holdfast.base.text.Clean;
 import holdfast.inventory.Assignment;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
 import holdfast.model.access.ApiUse;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
@@ -19,6 +21,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +47,7 @@ public final class Scan {
     private final Templates templates;
     private final ScanCache past;
     private final boolean isForFix;
+    private final List<Host> inventory;
 
     /**
      * Creates a scan.
@@ -60,7 +64,8 @@ public final class Scan {
                 sessions.time(),
                 templates,
                 ScanCache.NONE,
-                false);
+                false,
+                List.of());
     }
 
     private Scan(
@@ -69,7 +74,9 @@ public final class Scan {
             Clock time,
             Templates templates,
             ScanCache past,
-            boolean isForFix) {
+            boolean isForFix,
+            List<Host> inventory) {
+        this.inventory = inventory;
         this.reader = reader;
         this.checks = checks;
         this.time = time;
@@ -80,12 +87,18 @@ public final class Scan {
 
     /** Returns a copy that uses data stored by earlier scans. */
     public Scan remembering(ScanCache known) {
-        return new Scan(reader.withCache(known), checks, time, templates, known, isForFix);
+        return new Scan(reader.withCache(known), checks, time, templates, known, isForFix, inventory);
     }
 
     /** Returns a copy whose result retains everything needed to plan a fix. */
     public Scan forFix() {
-        return new Scan(reader, checks, time, templates, past, true);
+        return new Scan(reader, checks, time, templates, past, true, inventory);
+    }
+
+    /** Returns a copy that compares the clusters with all hosts of an inventory, unless it includes a host list. */
+    public Scan against(Inventory entire, List<String> sources) {
+        boolean hasList = sources.stream().anyMatch(source -> source.contains(","));
+        return new Scan(reader, checks, time, templates, past, isForFix, hasList ? List.of() : entire.hosts());
     }
 
     /**
@@ -252,7 +265,22 @@ public final class Scan {
                         home.cluster().isPresent() ? own : assessor.merged(own, together(home))));
                 seen.add(new Seen(node.assignment, isForFix ? node.source(memory(home)) : NOT_KEPT, node.membership));
             }
-            return new Result(nodes, clusters, seen, ScannedNode.aliases(scanned), uses);
+            return compared(new Result(nodes, clusters, seen, ScannedNode.aliases(scanned), uses), datacenters);
+        }
+
+        private Result compared(Result result, List<Datacenter> datacenters) {
+            if (inventory.isEmpty() || checks.stream().noneMatch(Check.OfInventory.class::isInstance)) {
+                return result;
+            }
+            InventoryGaps gaps = new InventoryGaps(inventory, result);
+            Iterator<Datacenter> homes = datacenters.stream()
+                    .filter(one -> one.cluster().isPresent())
+                    .iterator();
+            List<ClusterResult> clusters = new ArrayList<>();
+            for (ClusterResult cluster : result.clusters()) {
+                clusters.add(cluster.withFindings(assessor.compared(homes.next(), cluster, gaps.of(cluster))));
+            }
+            return new Result(result.nodes(), clusters, result.seen(), result.aliases(), result.uses());
         }
     }
 

@@ -1,5 +1,6 @@
 package holdfast.base.text;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
@@ -36,5 +37,12 @@ public final class Plural {
     /** As {@link #more}, after a clause: ", and 3 more". */
     public static String moreClauses(int total, int shown) {
         return total > shown ? "," + more(total, shown) : "";
+    }
+
+    /** Returns a duration in whole days, hours or minutes, whichever is the largest unit that it has twice. */
+    public static String duration(Duration span) {
+        return span.toDays() > 1
+                ? count(span.toDays(), "day")
+                : span.toHours() > 1 ? count(span.toHours(), "hour") : count(span.toMinutes(), "minute");
     }
 }

@@ -44,6 +44,26 @@ public record Discovered(Roster roster, String address, String user, List<Member
             return entry.name();
         }
 
+        /** The verified keys as lines of {@code known_hosts}. */
+        public List<String> keyLines() {
+            return check.state() == KeyCheck.State.VERIFIED
+                    ? check.keys().stream().map(this::line).toList()
+                    : List.of();
+        }
+
+        /** Returns the variables of its inventory entry that say where it is, with their values as YAML scalars. */
+        public Map<String, String> addresses() {
+            Map<String, String> variables = new LinkedHashMap<>();
+            variables.put("ansible_host", scalar(host));
+            for (int ring = 0; ring < entry.rings().size(); ring++) {
+                if (!entry.rings().get(ring).isEmpty()) {
+                    variables.put(
+                            "ring%d_addr".formatted(ring), scalar(entry.rings().get(ring)));
+                }
+            }
+            return variables;
+        }
+
         private String line(HostKey key) {
             return "%s %s %s %s"
                     .formatted(
@@ -76,8 +96,7 @@ public record Discovered(Roster roster, String address, String user, List<Member
     /** The verified keys as lines of {@code known_hosts}. */
     public List<String> keyLines() {
         return members.stream()
-                .filter(member -> member.check().state() == KeyCheck.State.VERIFIED)
-                .flatMap(member -> member.check().keys().stream().map(member::line))
+                .flatMap(member -> member.keyLines().stream())
                 .distinct()
                 .toList();
     }
@@ -275,7 +294,7 @@ public record Discovered(Roster roster, String address, String user, List<Member
     }
 
     /** Quotes a value if needed so that every YAML parser reads it as a string. */
-    private static String scalar(String value) {
+    public static String scalar(String value) {
         return PLAIN.matcher(value).matches() && !NO_TEXT.contains(value.toLowerCase(Locale.ROOT))
                 ? value
                 : "'" + value.replace("'", "''") + "'";

@@ -222,7 +222,11 @@ final class Drafts {
                                                     finding.remedy().orElse(null) instanceof Remedy.Refused refused
                                                             ? Clean.line(refused.why(), 800)
                                                             : finding.message()),
-                                    List.of("fix %s first, then try again".formatted(node.name())))))
+                                    List.of(
+                                            finding.undetermined()
+                                                    ? "try again, because the result on %s is unknown"
+                                                            .formatted(node.name())
+                                                    : "fix %s first, then try again".formatted(node.name())))))
                     .findFirst()
                     .or(() -> needsCommandsElsewhere(cluster, check, proposals))
                     .ifPresent(refusal -> {

@@ -3,6 +3,7 @@ package holdfast.output.notify;
 import holdfast.audit.check.Severity;
 import holdfast.audit.result.Counts;
 import holdfast.audit.result.Finding;
+import holdfast.audit.result.Run;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
@@ -11,10 +12,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -30,6 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param counts the finding counts; empty if there was no run
  * @param events the events to report
  * @param showOptions the shell-quoted options that {@code report show} needs for this run
+ * @param causes for each event that another one explains, that event
  */
 public record Notice(
         String id,
@@ -39,7 +39,8 @@ public record Notice(
         String controller,
         Optional<Counts> counts,
         List<Notification.Event> events,
-        String showOptions) {
+        String showOptions,
+        Map<Notification.Event, Notification.Event> causes) {
 
     /** The schema name, used as the value of the {@code schema} field. */
     public static final String SCHEMA = "holdfast.notice/1";
@@ -48,12 +49,6 @@ public record Notice(
     public static final String SCHEMA_RESOURCE = "/holdfast/notify/notice-1.schema.json";
 
     private static final int MAX_JSON_EVENTS = 500;
-    private static final int MAX_TEXT_EVENTS = 40;
-
-    /** If more checks than this have events, the text lists only the first groups, without messages. */
-    private static final int MANY_CHECKS = 20;
-
-    private static final int MAX_GROUPS = 15;
 
     public Notice {
         events = List.copyOf(events);
@@ -80,12 +75,33 @@ public record Notice(
                 controller,
                 counts,
                 notification.events(),
-                "");
+                "",
+                Map.of());
     }
 
     /** Returns a copy whose suggested command has these options. */
     public Notice withShowOptions(String options) {
-        return new Notice(id, at, series, run, controller, counts, events, options);
+        return new Notice(id, at, series, run, controller, counts, events, options, causes);
+    }
+
+    /** Returns a copy whose text lists each event that this run explains under its cause. */
+    public Notice explainedBy(Run scanned) {
+        return new Notice(
+                id, at, series, run, controller, counts, events, showOptions, EventLines.causes(events, scanned));
+    }
+
+    /** Creates a notice without events, which shows that scans are still running. */
+    public static Notice summary(Run run, String controller, Instant at) {
+        return new Notice(
+                "notice_" + Digests.sha256("summary\n" + run.id()).substring(0, 32),
+                at,
+                run.context().series(),
+                Optional.of(run.id()),
+                controller,
+                Optional.of(run.counts()),
+                List.of(),
+                "",
+                Map.of());
     }
 
     /** Creates a notice without events, for testing delivery. */
@@ -98,13 +114,18 @@ public record Notice(
                 controller,
                 Optional.empty(),
                 List.of(),
-                "");
+                "",
+                Map.of());
     }
 
     /** Returns a one-line summary of the events. */
     public String headline() {
         if (events.isEmpty()) {
-            return "holdfast: test notification";
+            return counts.map(known -> "holdfast: summary: %s, %s"
+                            .formatted(
+                                    Plural.count(known.of(Finding.Status.FAIL), "open failure"),
+                                    Plural.count(known.of(Finding.Status.UNKNOWN), "unknown result")))
+                    .orElse("holdfast: test notification");
         }
         Map<String, Integer> counted = new LinkedHashMap<>();
         events.forEach(event -> counted.merge(event.description(), 1, Integer::sum));
@@ -127,7 +148,12 @@ public record Notice(
     /** Returns the human-readable text: the headline, a line for each of the first events, and the origin. */
     public String text() {
         StringBuilder text = new StringBuilder(headline()).append('\n').append('\n');
-        lines().forEach(line -> text.append("- ").append(line).append('\n'));
+        new EventLines(events, causes)
+                .lines()
+                .forEach(line -> text.append("- ").append(line).append('\n'));
+        if (events.isEmpty()) {
+            text.append("This scan had no new events for this channel.\n");
+        }
         counts.ifPresent(known -> text.append('\n')
                 .append("%s (%d unreachable): %d passed, %d failed, %d unknown, %d waived\n"
                         .formatted(
@@ -137,7 +163,7 @@ public record Notice(
                                 known.of(Finding.Status.FAIL),
                                 known.of(Finding.Status.UNKNOWN),
                                 known.of(Finding.Status.WAIVED))));
-        if (events.isEmpty()) {
+        if (events.isEmpty() && counts.isEmpty()) {
             return "%s\n\nNotifications about changes will be delivered here. Sent from %s.\n"
                     .formatted(headline(), Clean.line(controller, 80));
         }
@@ -151,48 +177,6 @@ public record Notice(
                 .append(Clean.line(showOptions))
                 .append('\n'));
         return text.toString();
-    }
-
-    private List<String> lines() {
-        List<String> lines = new ArrayList<>();
-        int listed = 0;
-        if (events.stream().map(Notification.Event::check).distinct().count() > MANY_CHECKS) {
-            Map<List<Object>, List<Notification.Event>> groups = events.stream()
-                    .collect(Collectors.groupingBy(
-                            event -> List.of(event.check(), event.description(), event.severity()),
-                            LinkedHashMap::new,
-                            Collectors.toList()));
-            for (List<Notification.Event> same :
-                    groups.values().stream().limit(MAX_GROUPS).toList()) {
-                List<String> names = same.stream()
-                        .map(event -> event.subject().displayName())
-                        .toList();
-                lines.add(line(same.getFirst(), Plural.list(names, 3), ""));
-                listed += same.size();
-            }
-        } else {
-            events.stream()
-                    .limit(MAX_TEXT_EVENTS)
-                    .forEach(event -> lines.add(line(event, event.subject().displayName(), event.message())));
-            listed = lines.size();
-        }
-        if (listed < events.size()) {
-            lines.add("and %d more".formatted(events.size() - listed));
-        }
-        return lines;
-    }
-
-    private static String line(Notification.Event event, String where, String message) {
-        return "%s%s: %s%s%s"
-                .formatted(
-                        event.severity()
-                                .filter(severity -> event.change() != Notification.Change.ENDED)
-                                .map(severity -> severity.label().toUpperCase(Locale.ROOT) + " ")
-                                .orElse(""),
-                        Clean.line(where, 120),
-                        event.description(),
-                        event.check().isEmpty() ? "" : ": " + Clean.line(event.check(), 80),
-                        message.isEmpty() ? "" : ": " + Clean.line(message, 300));
     }
 
     /** Returns the JSON on one line, without a trailing newline. */

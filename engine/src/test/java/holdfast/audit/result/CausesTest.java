@@ -40,6 +40,8 @@ final class CausesTest {
                 .containsExactly("absent-member:pve3");
         assertThat(Causes.of("cluster.margin", List.of("min-margin=2", "no-view=pve3", view)))
                 .isEmpty();
+        assertThat(Causes.of("cluster.margin", List.of("min-margin=1", view))).containsExactly("absent-votes:1");
+        assertThat(Causes.of("cluster.margin", List.of("min-margin=2", view))).isEmpty();
         assertThat(Causes.of("cluster.votes", List.of("missing-member=pve3", "no-qdevice-vote=pve1/")))
                 .isEmpty();
     }

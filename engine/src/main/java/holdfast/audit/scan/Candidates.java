@@ -1,8 +1,7 @@
-package holdfast.cli.scan;
+package holdfast.audit.scan;
 
 import holdfast.audit.result.ClusterResult;
 import holdfast.audit.result.NodeResult;
-import holdfast.audit.scan.Scan;
 import holdfast.inventory.Host;
 import holdfast.inventory.discovery.Comparison.Candidate;
 import holdfast.inventory.discovery.Comparison.Inside;
@@ -23,12 +22,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Prepares the entire inventory for comparison with the clusters' member lists after a scan. */
-final class Candidates {
+public final class Candidates {
 
     private Candidates() {}
 
     /** Returns every host, including unselected ones, with the membership that the scan found. */
-    static List<Candidate> of(List<Host> inventory, Scan.Result result) {
+    public static List<Candidate> of(List<Host> inventory, Scan.Result result) {
         Map<String, NodeResult> nodes = new HashMap<>();
         result.nodes().forEach(node -> nodes.put(node.name(), node));
         Map<String, Scan.Seen> seen = new HashMap<>();
@@ -39,6 +38,7 @@ final class Candidates {
                 .map(host -> {
                     List<String> addresses = new ArrayList<>();
                     host.access().host().ifPresent(addresses::add);
+                    addresses.addAll(host.ringAddresses());
                     NodeResult node = nodes.get(host.name());
                     if (node != null && node.state() == NodeResult.State.OK) {
                         addresses.add(node.address().replaceFirst(":\\d+$", "").replaceAll("[\\[\\]]", ""));

@@ -1,0 +1,89 @@
+package holdfast.cli.inventory;
+
+import holdfast.base.problem.ProblemsException;
+import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.options.HostEntryFile;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
+import holdfast.inventory.Login;
+import holdfast.inventory.discovery.Discovered;
+import holdfast.remote.remedy.EditException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Adds and removes hosts in inventory files. An edit that has any other effect on the inventory is reverted. */
+record MemberEditor(Supplier<Inventory> reload) {
+
+    /** Adds a host after the last of its siblings, in the groups that they all have. */
+    void add(String name, Map<String, String> variables, List<Host> siblings) throws EditException {
+        Inventory before = reload.get();
+        if (before.host(name).isPresent()) {
+            throw new EditException("another host is already named %s", name);
+        }
+        HostEntryFile last = HostEntryFile.of(current(before, siblings.getLast()));
+        last.entry().append(last.entry().siblingLines(Discovered.scalar(name), variables));
+        Set<String> common = new HashSet<>(siblings.getFirst().groups());
+        siblings.forEach(sibling -> common.retainAll(sibling.groups()));
+        write(
+                last,
+                before,
+                name,
+                host -> host.filter(added -> common.equals(Set.copyOf(added.groups())))
+                        .isPresent());
+    }
+
+    void remove(Host host) throws EditException {
+        Inventory before = reload.get();
+        HostEntryFile own = HostEntryFile.of(current(before, host));
+        own.entry().remove();
+        write(own, before, host.name(), Optional::isEmpty);
+    }
+
+    /** An earlier edit may have moved the entry. */
+    private static Host current(Inventory inventory, Host host) throws EditException {
+        return inventory
+                .host(host.name())
+                .orElseThrow(() -> new EditException("%s is no longer in the inventory", host.name()));
+    }
+
+    private void write(HostEntryFile edited, Inventory before, String name, Predicate<Optional<Host>> isWanted)
+            throws EditException {
+        OutputFile file = new OutputFile("inventory", edited.file());
+        try {
+            file.edit(edited.entry().text().getBytes(StandardCharsets.UTF_8));
+            if (!hasOnly(before, name, isWanted)) {
+                file.edit(edited.text().getBytes(StandardCharsets.UTF_8));
+                throw new EditException(
+                        "the hosts or their groups are defined in more than one place, so one edit of %s is not enough",
+                        edited.file());
+            }
+        } catch (UsageError e) {
+            throw new EditException("%s", e.why());
+        }
+    }
+
+    private boolean hasOnly(Inventory before, String name, Predicate<Optional<Host>> isWanted) {
+        try {
+            Inventory after = reload.get();
+            after.select();
+            return isWanted.test(after.host(name)) && others(before, name).equals(others(after, name));
+        } catch (ProblemsException e) {
+            return false;
+        }
+    }
+
+    private static List<?> others(Inventory inventory, String name) {
+        return inventory.hosts().stream()
+                .filter(host -> !host.name().equals(name))
+                .map(host -> List.of(
+                        host.target(Login.NONE), host.groups(), host.vars().keySet()))
+                .toList();
+    }
+}

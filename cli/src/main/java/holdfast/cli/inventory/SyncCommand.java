@@ -1,0 +1,222 @@
+package holdfast.cli.inventory;
+
+import holdfast.audit.check.InventoryGap;
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.scan.Discovery;
+import holdfast.audit.scan.InventoryGaps;
+import holdfast.audit.scan.Progress;
+import holdfast.audit.scan.Scan;
+import holdfast.base.template.Templates;
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.OutputFile;
+import holdfast.cli.console.Terminal;
+import holdfast.cli.operation.ConfirmOptions;
+import holdfast.cli.options.ForksOption;
+import holdfast.cli.options.InventoryOptions;
+import holdfast.cli.options.SshOptionGroup;
+import holdfast.cli.settings.SettingKey;
+import holdfast.cli.settings.Settings;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
+import holdfast.inventory.discovery.Discovered;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.EditException;
+import holdfast.remote.session.Sessions;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Adds new cluster members to the inventory, and removes former ones. */
+@Command(
+        name = "sync",
+        sortOptions = false,
+        description = "Add new cluster members to the inventory, and remove former ones.",
+        exitCodeList = {
+            "0:the inventory matches the clusters",
+            "1:a difference remains",
+            "2:usage, inventory or policy error; no node was contacted",
+            "3:the members of a cluster could not be read"
+        },
+        footer = {
+            "",
+            "It changes nothing on the nodes, and does not log in to a new member. A member is added only if its host key matches the cluster's record.",
+            "",
+            "Examples:",
+            "  holdfast inventory sync",
+            "  holdfast inventory sync -i fleet.yml -l lab --address pve4=192.0.2.14 --check"
+        })
+final class SyncCommand implements Callable<Integer> {
+
+    @Mixin
+    private ConfirmOptions confirm = new ConfirmOptions();
+
+    @Mixin
+    private AddressOption addresses = new AddressOption();
+
+    @Option(
+            names = "--known-hosts",
+            paramLabel = "FILE",
+            description =
+                    "Add the verified host keys to FILE (default: the known_hosts setting, or ~/.ssh/known_hosts)")
+    private @Nullable Path knownHosts;
+
+    @Mixin
+    private InventoryOptions inventory;
+
+    @Mixin
+    private SshOptionGroup ssh;
+
+    @Mixin
+    private ForksOption forks = new ForksOption();
+
+    private final Environment environment;
+    private final Terminal terminal;
+    private boolean isIncomplete;
+
+    SyncCommand(Environment environment) {
+        this.environment = environment;
+        this.terminal = environment.terminal();
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        ssh.validate();
+        addresses.byNode();
+        Notices notices = new Notices(environment, false);
+        Inventory loaded = inventory.load();
+        List<Host> hosts = inventory.select(loaded).stream()
+                .filter(host -> !host.access().foreign())
+                .toList();
+        inventory.chosen().forEach(notices);
+        confirm.confirmation().requireTerminal(terminal, "change the inventory");
+        HostKeyFile keys = new HostKeyFile(new OutputFile(
+                "--known-hosts",
+                Optional.ofNullable(knownHosts)
+                        .or(() -> Settings.ofProcess().file(SettingKey.KNOWN_HOSTS))
+                        .orElseGet(() -> Path.of(System.getProperty("user.home", ""), ".ssh", "known_hosts"))));
+        List<SyncPlan> plans = ssh.on(hosts, notices, (sessions, nodes, progress) -> {
+            Scan.Result scan = new Scan(
+                            sessions,
+                            List.of(),
+                            forks.reads(),
+                            progress,
+                            new Templates(getClass().getClassLoader()))
+                    .run(nodes);
+            progress.close();
+            return plans(sessions, loaded, scan, keys, notices);
+        });
+        SyncView view = new SyncView(terminal);
+        plans.forEach(view::plan);
+        boolean differs = plans.stream().anyMatch(plan -> !plan.left().isEmpty());
+        if (plans.stream().anyMatch(SyncPlan::hasChanges)) {
+            differs |= !confirm.confirmation().confirmsAction(terminal, "change the inventory")
+                    || !apply(plans, loaded, keys, view);
+        }
+        return isIncomplete ? 3 : differs ? 1 : 0;
+    }
+
+    private List<SyncPlan> plans(
+            Sessions sessions, Inventory loaded, Scan.Result scan, HostKeyFile keys, Notices notices)
+            throws InterruptedException {
+        InventoryGaps gaps = new InventoryGaps(loaded.hosts(), scan);
+        Map<String, Scan.Seen> seen = new HashMap<>();
+        scan.seen().forEach(node -> seen.put(node.assignment().target().name(), node));
+        List<SyncPlan> plans = new ArrayList<>();
+        for (ClusterResult cluster : scan.clusters()) {
+            InventoryGap gap = gaps.of(cluster);
+            List<Scan.Seen> members = gap.hosts().stream()
+                    .map(host -> Objects.requireNonNull(seen.get(host)))
+                    .toList();
+            Optional<String> objection = SyncPlan.objection(
+                    gap,
+                    members.stream()
+                            .flatMap(member -> member.membership().stream())
+                            .toList(),
+                    gaps.unasked(cluster));
+            if (gap.differs() && objection.isPresent()) {
+                plans.add(SyncPlan.refused(cluster.name(), "nothing is changed: " + objection.get()));
+                continue;
+            }
+            try {
+                List<Discovered.Member> found =
+                        gap.missing().isEmpty() ? List.of() : discover(sessions, members.getLast(), notices);
+                plans.add(SyncPlan.of(cluster.name(), gap, loaded, found, keys));
+            } catch (NodeException e) {
+                isIncomplete = true;
+                plans.add(SyncPlan.refused(cluster.name(), "its host keys could not be read: " + e.why()));
+            }
+        }
+        reportUnread(scan, gaps, notices);
+        return plans;
+    }
+
+    /** An unread host leaves the result open only if it may belong to a cluster that was not read at all. */
+    private void reportUnread(Scan.Result scan, InventoryGaps gaps, Notices notices) {
+        for (Scan.Seen node : scan.seen()) {
+            String name = node.assignment().target().name();
+            if (node.membership() instanceof Reading.Unknown<Membership>(var why)) {
+                notices.accept("%s could not be read: %s".formatted(name, why));
+                isIncomplete |= !gaps.isInGroupOfCluster(name);
+            }
+        }
+        if (scan.clusters().isEmpty() && !isIncomplete) {
+            terminal.out().println("no selected host is a cluster member");
+        }
+    }
+
+    private List<Discovered.Member> discover(Sessions sessions, Scan.Seen member, Notices notices)
+            throws NodeException, InterruptedException {
+        Discovered found = new Discovery(
+                        sessions,
+                        sessions.connector().scanner().orElseThrow(),
+                        forks.reads(),
+                        Progress.NONE,
+                        addresses.byNode())
+                .run(member.assignment().target());
+        addresses.reportUnused(found, notices);
+        return found.members();
+    }
+
+    /** Returns whether every change was made. */
+    private boolean apply(List<SyncPlan> plans, Inventory loaded, HostKeyFile keys, SyncView view) {
+        MemberEditor editor = new MemberEditor(inventory::load);
+        boolean isComplete = true;
+        for (SyncPlan plan : plans) {
+            for (Discovered.Member member : plan.added()) {
+                Map<String, String> variables = plan.variables(member);
+                view.keys(member, keys.add(member.keyLines()), keys.output().file());
+                try {
+                    editor.add(member.name(), variables, plan.siblings());
+                    view.added(member);
+                } catch (EditException e) {
+                    isComplete = false;
+                    view.toAdd(member, variables, plan.siblings().getLast(), e.why());
+                }
+            }
+            for (InventoryGap.Former former : plan.removed()) {
+                Host host = loaded.host(former.host()).orElseThrow();
+                try {
+                    editor.remove(host);
+                    view.removed(host);
+                } catch (EditException e) {
+                    isComplete = false;
+                    view.toRemove(host, e.why());
+                }
+            }
+        }
+        view.next();
+        return isComplete;
+    }
+}

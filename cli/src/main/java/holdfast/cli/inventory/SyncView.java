@@ -1,0 +1,79 @@
+package holdfast.cli.inventory;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.cli.console.Terminal;
+import holdfast.cli.console.Text;
+import holdfast.cli.options.RunOptions;
+import holdfast.inventory.Host;
+import holdfast.inventory.discovery.Discovered;
+import holdfast.remote.node.HostKey;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Prints the plan and the outcome of {@code inventory sync}. */
+record SyncView(Terminal terminal) {
+
+    void plan(SyncPlan plan) {
+        print(
+                "",
+                "cluster %s%s"
+                        .formatted(
+                                plan.cluster(),
+                                plan.hasChanges() || !plan.left().isEmpty()
+                                        ? ":"
+                                        : ": the inventory has a host for every member"));
+        plan.added()
+                .forEach(member -> print(
+                        "  + ",
+                        "%s at %s; its host key matches the cluster's record: %s"
+                                .formatted(
+                                        member.name(),
+                                        member.host(),
+                                        Plural.list(
+                                                member.check().keys().stream()
+                                                        .map(HostKey::toString)
+                                                        .toList(),
+                                                3))));
+        plan.removed().forEach(former -> print("  - ", former.host() + ": " + former.why()));
+        plan.left().forEach(why -> print("  ! ", why));
+    }
+
+    void keys(Discovered.Member member, int count, Path file) {
+        if (count > 0) {
+            print("", "added %s of %s to %s".formatted(Plural.count(count, "host key"), member.name(), file));
+        }
+    }
+
+    void added(Discovered.Member member) {
+        print("", "added %s to the inventory".formatted(member.name()));
+    }
+
+    void toAdd(Discovered.Member member, Map<String, String> variables, Host sibling, String why) {
+        print("", "%s was not added: %s. Add it to the groups of %s:".formatted(member.name(), why, sibling.name()));
+        terminal.out().println("  " + Discovered.scalar(member.name()) + ":");
+        variables.forEach((name, value) -> terminal.out().println("    " + name + ": " + value));
+    }
+
+    void removed(Host host) {
+        print("", "removed %s from the inventory. holdfast does not remove:".formatted(host.name()));
+        print("  * ", "its directory in /etc/pve/nodes, which may still hold the configuration of guests");
+        print("  * ", "its name in HA rules, storages, and backup and replication jobs");
+        print("  * ", "its host keys, waivers and host_vars on this machine");
+    }
+
+    void toRemove(Host host, String why) {
+        print(
+                "",
+                "%s was not removed: %s. Delete its entries, beginning at %s"
+                        .formatted(host.name(), why, host.where()));
+    }
+
+    void next() {
+        terminal.out().println("next: %s fix".formatted(RunOptions.program()));
+    }
+
+    private void print(String prefix, String text) {
+        Text.wrap(prefix, Clean.line(text, 1500), terminal.columns()).forEach(terminal.out()::println);
+    }
+}

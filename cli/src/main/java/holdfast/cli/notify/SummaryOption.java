@@ -1,0 +1,31 @@
+package holdfast.cli.notify;
+
+import holdfast.cli.console.UsageError;
+import holdfast.cli.options.RunOptions;
+import holdfast.cli.settings.SettingKey;
+import holdfast.cli.settings.Settings;
+import picocli.CommandLine.Option;
+
+/** Whether a scan shows a quiet channel that scans are still running. */
+public final class SummaryOption {
+
+    @Option(
+            names = "--notify-summary",
+            description = "Send a summary to each channel that has received nothing for seven days")
+    private boolean isGiven;
+
+    public void validate(NotifyOptions notify) {
+        if (isGiven && !notify.isConfigured()) {
+            throw new UsageError("--notify-summary requires a notification channel: add --notify");
+        }
+    }
+
+    /** Whether a scan sends summaries. The setting applies only to scans of all hosts and checks. */
+    public boolean isWanted(String series) {
+        return isGiven
+                || Settings.ofProcess()
+                        .get(SettingKey.NOTIFY_SUMMARY)
+                        .filter(setting -> setting.isOn() && series.equals(RunOptions.fullSeriesOf(series)))
+                        .isPresent();
+    }
+}

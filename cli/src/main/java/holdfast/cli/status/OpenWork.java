@@ -1,0 +1,123 @@
+package holdfast.cli.status;
+
+import holdfast.model.access.TemporaryRole;
+import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.JournalDirectory;
+import holdfast.operation.journal.JournalException;
+import holdfast.operation.journal.Outcome;
+import holdfast.operation.journal.RecordedRun;
+import holdfast.operation.maintenance.MaintainedNode;
+import holdfast.operation.maintenance.MaintenanceState;
+import holdfast.operation.maintenance.Step;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** What the journals on this machine show as not yet ended. */
+record OpenWork(List<Unfinished> unfinished, List<TemporaryRole> grants) {
+
+    private static final Pattern ROLE = Pattern.compile("pveum role (?:add|delete) ([\\w.-]+)");
+
+    /**
+     * A fix or maintenance that has not reached all of its nodes.
+     *
+     * @param next the arguments of the command that continues it
+     */
+    record Unfinished(String run, String command, List<String> nodes, String next) {}
+
+    static OpenWork read(JournalDirectory runs, Instant now, Predicate<String> isInFleet, Consumer<String> notices)
+            throws JournalException {
+        List<RecordedRun.Summary> changes = runs.all(broken -> notices.accept(broken.why())).stream()
+                .filter(run -> !run.started().check())
+                .toList();
+        List<Unfinished> unfinished = new ArrayList<>();
+        for (RecordedRun.Summary summary : changes.reversed()) {
+            if (summary.started().command().equals(MaintenanceState.COMMAND)) {
+                RecordedRun run = runs.read(summary.id());
+                // A run that was declined or had nothing to do has no checkpoint.
+                if (run.entries().stream().anyMatch(Entry.Checkpoint.class::isInstance)) {
+                    maintenance(runs, run).ifPresent(unfinished::add);
+                    break;
+                }
+            }
+        }
+        fix(runs, changes, isInFleet).ifPresent(unfinished::add);
+        return new OpenWork(
+                unfinished,
+                grants(runs, changes).stream()
+                        .filter(role -> role.end().isAfter(now))
+                        .toList());
+    }
+
+    /** Finds the latest fix that began to change nodes, and left some that no later fix has covered. */
+    private static Optional<Unfinished> fix(
+            JournalDirectory runs, List<RecordedRun.Summary> changes, Predicate<String> isInFleet)
+            throws JournalException {
+        Set<String> covered = new HashSet<>();
+        for (RecordedRun.Summary run : changes.reversed()) {
+            if (run.started().command().equals("fix")
+                    && run.outcome() != Outcome.NOT_TOUCHED
+                    && run.outcome() != Outcome.REFUSED) {
+                List<String> left = run.failedNodes().stream()
+                        .filter(node -> isInFleet.test(node) && !covered.contains(node))
+                        .toList();
+                if (!left.isEmpty() && runs.undone(runs.read(run.id())).isEmpty()) {
+                    return Optional.of(new Unfinished(run.id(), "fix", left, "fix --resume " + run.id()));
+                }
+                covered.addAll(run.started().nodes());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Unfinished> maintenance(JournalDirectory runs, RecordedRun run) throws JournalException {
+        MaintenanceState state = MaintenanceState.read(runs, run);
+        List<String> nodes = state.nodes().stream()
+                .filter(node -> state.step(node) != Step.DONE)
+                .map(MaintainedNode::name)
+                .toList();
+        boolean isClosed = state.wasAborted()
+                && run.ended().filter(end -> end.exitCode() == 0).isPresent();
+        return nodes.isEmpty() || isClosed
+                ? Optional.empty()
+                : Optional.of(new Unfinished(
+                        run.id(),
+                        MaintenanceState.COMMAND,
+                        nodes,
+                        "maintain %s %s".formatted(state.wasAborted() ? "--abort" : "--resume", run.id())));
+    }
+
+    /** Replays the steps that created and deleted the roles of grants. */
+    private static Set<TemporaryRole> grants(JournalDirectory runs, List<RecordedRun.Summary> changes)
+            throws JournalException {
+        Set<TemporaryRole> roles = new TreeSet<>(Comparator.comparing(TemporaryRole::name));
+        for (RecordedRun.Summary summary : changes) {
+            if (!summary.started().command().matches("access (grant|revoke)|undo")) {
+                continue;
+            }
+            RecordedRun run = runs.read(summary.id());
+            run.planned().values().stream()
+                    .filter(plan -> run.stateOf(plan.target()).equals(Optional.of(Entry.State.APPLIED)))
+                    .flatMap(plan -> plan.commands().stream())
+                    .forEach(step -> ROLE.matcher(step.command())
+                            .results()
+                            .flatMap(name -> TemporaryRole.parse(name.group(1)).stream())
+                            .forEach(role -> {
+                                if (step.purpose().startsWith("end the grant")) {
+                                    roles.remove(role);
+                                } else if (step.command().contains("pveum role add ")) {
+                                    roles.add(role);
+                                }
+                            }));
+        }
+        return roles;
+    }
+}

@@ -1,0 +1,156 @@
+package holdfast.cli.status;
+
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.NodeResult;
+import holdfast.audit.result.Run;
+import holdfast.audit.result.TrendPoint;
+import holdfast.audit.result.WaiverReview;
+import holdfast.cli.schedule.TimerState;
+import holdfast.model.policy.Waiver;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The state of a fleet as this machine knows it.
+ *
+ * @param run the latest run with results for the entire fleet
+ * @param trend oldest first
+ */
+record Status(
+        Instant now, String series, Optional<Run> run, List<TrendPoint> trend, OpenWork work, List<TimerState> timers) {
+
+    /** A nightly scan that is older than this has missed a night. */
+    private static final Duration STALE = Duration.ofHours(50);
+
+    private static final int SOON_DAYS = 30;
+
+    /**
+     * The open results of a cluster with its members, or of a node in no known cluster.
+     *
+     * @param failed the checks that fail, most severe first
+     * @param unknown the checks with unknown results, on the nodes that were read
+     */
+    record Group(
+            String name,
+            boolean isCluster,
+            int nodes,
+            int failures,
+            int unknownResults,
+            List<String> failed,
+            List<String> unknown,
+            List<String> unread) {
+
+        private static Group of(String name, boolean isCluster, List<NodeResult> nodes, List<Finding> own) {
+            List<Finding> all = Stream.concat(
+                            own.stream(),
+                            nodes.stream().filter(Group::wasRead).flatMap(node -> node.findings().stream()))
+                    .sorted(Comparator.comparing(Finding::severity).reversed())
+                    .toList();
+            List<String> failed = checks(all, Finding.Status.FAIL);
+            List<String> unknown = checks(all, Finding.Status.UNKNOWN);
+            return new Group(
+                    name,
+                    isCluster,
+                    nodes.size(),
+                    failed.size(),
+                    unknown.size(),
+                    failed.stream().distinct().toList(),
+                    unknown.stream().distinct().toList(),
+                    nodes.stream()
+                            .filter(node -> !wasRead(node))
+                            .map(NodeResult::name)
+                            .toList());
+        }
+
+        private static boolean wasRead(NodeResult node) {
+            return node.state() == NodeResult.State.OK;
+        }
+
+        private static List<String> checks(List<Finding> findings, Finding.Status status) {
+            return findings.stream()
+                    .filter(finding -> finding.status() == status)
+                    .map(Finding::check)
+                    .toList();
+        }
+
+        boolean isClean() {
+            return failures + unknownResults == 0 && unread.isEmpty();
+        }
+    }
+
+    List<Group> groups() {
+        List<Group> groups = new ArrayList<>();
+        run.ifPresent(last -> {
+            Map<String, NodeResult> left = new LinkedHashMap<>();
+            last.nodes().forEach(node -> left.put(node.name(), node));
+            for (ClusterResult cluster : last.clusters()) {
+                List<NodeResult> members = cluster.members().stream()
+                        .flatMap(name -> Stream.ofNullable(left.remove(name)))
+                        .toList();
+                groups.add(Group.of(cluster.name(), true, members, cluster.findings()));
+            }
+            left.values().forEach(node -> groups.add(Group.of(node.name(), false, List.of(node), List.of())));
+        });
+        return groups;
+    }
+
+    Optional<Duration> age() {
+        return run.map(last -> Duration.between(last.finishedAt(), now));
+    }
+
+    boolean isStale() {
+        return age().filter(age -> age.compareTo(STALE) > 0).isPresent();
+    }
+
+    LocalDate today() {
+        return LocalDate.ofInstant(now, ZoneOffset.UTC);
+    }
+
+    /** Returns the waivers that have expired or expire soon, earliest first. */
+    List<Waiver> endingWaivers() {
+        return run.stream()
+                .flatMap(last -> last.waivers().stream())
+                .filter(review -> review.state() != WaiverReview.State.UNNEEDED)
+                .map(WaiverReview::waiver)
+                .filter(waiver -> waiver.expiredOn(today().plusDays(SOON_DAYS)))
+                .sorted(Comparator.comparing(Waiver::expires))
+                .toList();
+    }
+
+    /** Returns the arguments of the most urgent command; empty if there is nothing to do. */
+    Optional<String> next() {
+        if (!work.unfinished().isEmpty()) {
+            return Optional.of(work.unfinished().getFirst().next());
+        }
+        Optional<String> timer = timers.stream()
+                .filter(one -> !one.isActive() || one.hasFailed() || isStale())
+                .map(one -> "schedule status" + (one.isUserUnit() ? " --user-unit" : ""))
+                .findFirst();
+        if (run.isEmpty() || isStale()) {
+            return timer.or(() -> Optional.of("scan"));
+        }
+        if (groups().stream().anyMatch(group -> group.failed().contains("cluster.inventory"))) {
+            return Optional.of("inventory sync");
+        }
+        if (run.get().findings().anyMatch(Finding::fixable)) {
+            return Optional.of("fix");
+        }
+        if (!groups().stream().allMatch(Group::isClean)) {
+            return Optional.of("report show " + run.get().id());
+        }
+        if (endingWaivers().stream().anyMatch(waiver -> waiver.expiredOn(today()))) {
+            return Optional.of("scan");
+        }
+        return timers.isEmpty() ? Optional.of("schedule install") : timer;
+    }
+}

@@ -1,0 +1,187 @@
+package holdfast.cli.status;
+
+import holdfast.audit.result.NodeResult;
+import holdfast.audit.result.Run;
+import holdfast.audit.result.TrendPoint;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Shell;
+import holdfast.cli.console.Environment;
+import holdfast.cli.console.Notices;
+import holdfast.cli.console.UsageError;
+import holdfast.cli.options.FormatOption;
+import holdfast.cli.options.RunOptions;
+import holdfast.cli.options.StoreOptions;
+import holdfast.cli.schedule.TimerState;
+import holdfast.cli.settings.Setting;
+import holdfast.cli.settings.SettingKey;
+import holdfast.cli.settings.Settings;
+import holdfast.operation.journal.JournalException;
+import holdfast.output.store.RunFilter;
+import holdfast.output.store.Store;
+import holdfast.output.store.StoreException;
+import holdfast.output.store.StoredRun;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Shows the state of a fleet on one screen, without contacting a node. */
+@Command(
+        name = "status",
+        sortOptions = false,
+        description = "Show the last scan's open results, unfinished work and the timer, without contacting a node.",
+        exitCodeList = {"0:the status was shown, whatever it is", "2:usage error, or the history cannot be read"},
+        footer = {
+            "",
+            "Grants and unfinished runs come from this machine's journals. For those of other machines, use 'access grants' and 'history --from-nodes'.",
+            "",
+            "Examples:",
+            "  holdfast status",
+            "  holdfast status -i fleet.yml --format json | jq .lastScan.ageSeconds"
+        })
+public final class StatusCommand implements Callable<Integer> {
+
+    private static final int TREND = 14;
+
+    @Option(
+            names = {"-i", "--inventory"},
+            paramLabel = "SOURCE",
+            description =
+                    "Show the scans of this inventory (default: the inventory setting, or that of the latest scan)")
+    private List<String> sources = new ArrayList<>();
+
+    @Option(
+            names = "--series",
+            paramLabel = "SERIES",
+            description = "Show this series, as listed by 'holdfast history'")
+    private @Nullable String series;
+
+    @Mixin
+    private FormatOption format = new FormatOption();
+
+    @Mixin
+    private StoreOptions store;
+
+    private final Environment environment;
+
+    StatusCommand(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+
+        Status status;
+        try {
+
+            List<TimerState> timers = TimerState.all(environment);
+            if (store.address().exists()) {
+                try (Store history = store.open()) {
+                    status = read(history, timers);
+                }
+            } else {
+                status = new Status(
+                        environment.now(),
+                        wanted().orElse(""),
+                        Optional.empty(),
+                        List.of(),
+                        work(Optional.empty()),
+                        timers);
+            }
+        } catch (JournalException e) {
+            throw new UsageError(e.why());
+        } catch (StoreException e) {
+            throw new UsageError(e.why());
+        }
+        Optional<String> next = next(status);
+        if (format.json()) {
+            environment.terminal().out().println(StatusJson.of(status, next));
+        } else {
+            new StatusView(environment.terminal(), status).show(next);
+        }
+        return 0;
+    }
+
+    private Optional<String> wanted() {
+        List<String> inventory = !sources.isEmpty()
+                ? sources
+                : Settings.ofProcess()
+                        .get(SettingKey.INVENTORY)
+                        .map(Setting::sources)
+                        .orElse(List.of());
+        return Optional.ofNullable(series)
+                .or(() -> Optional.of(inventory).filter(list -> !list.isEmpty()).map(RunOptions::seriesOf));
+    }
+
+    /** A fix ends with a scan, so its results replace those of an earlier one. */
+    private Status read(Store history, List<TimerState> timers) throws StoreException, JournalException {
+        String name = wanted().orElse("");
+        if (name.isEmpty()) {
+            name = history.list(RunFilter.ALL.ofCommand("scan").newest(1)).stream()
+                    .map(StoredRun::series)
+                    .findFirst()
+                    .orElse("");
+        }
+        List<StoredRun> scans = new ArrayList<>();
+        for (String command : List.of("scan", "fix")) {
+            scans.addAll(
+                    history.list(RunFilter.ALL.ofSeries(name).ofCommand(command).newest(TREND)));
+        }
+        List<TrendPoint> trend = scans.stream()
+                .sorted(Comparator.comparingLong(StoredRun::sequence))
+                .flatMap(run -> run.counts().map(counts -> new TrendPoint(run.id(), run.startedAt(), counts)).stream())
+                .toList();
+        Optional<Run> last = trend.isEmpty()
+                ? Optional.empty()
+                : Optional.of(history.read(trend.getLast().run()));
+        return new Status(
+                environment.now(),
+                name,
+                last,
+                trend.subList(Math.max(0, trend.size() - TREND), trend.size()),
+                work(last),
+                timers);
+    }
+
+    private OpenWork work(Optional<Run> last) throws JournalException {
+        Set<String> nodes = last.stream()
+                .flatMap(run -> run.nodes().stream())
+                .map(NodeResult::name)
+                .collect(Collectors.toSet());
+        return OpenWork.read(
+                environment.runs(),
+                environment.now(),
+                node -> last.isEmpty() || nodes.contains(node),
+                new Notices(environment, false));
+    }
+
+    /** Completes the suggested command with the options that select the same fleet. */
+    private Optional<String> next(Status status) {
+        if (status.series().isEmpty() && status.work().unfinished().isEmpty()) {
+            return Optional.of(RunOptions.program() + " init root@HOST");
+        }
+        boolean isConfigured = sources.isEmpty()
+                && Settings.ofProcess().get(SettingKey.INVENTORY).isPresent();
+        List<String> inventory = isConfigured
+                ? List.of()
+                : status.run()
+                        .filter(run -> sources.isEmpty())
+                        .map(run -> run.context().inventory())
+                        .orElse(sources);
+        String options = inventory.stream()
+                .map(source -> " -i " + Shell.word(Clean.line(source)))
+                .collect(Collectors.joining());
+        return status.next()
+                .map(command -> RunOptions.program() + " " + command
+                        + (command.matches("scan|fix|inventory sync") ? options : "")
+                        + (command.matches("scan|fix|report .*") ? store.typed() : ""));
+    }
+}

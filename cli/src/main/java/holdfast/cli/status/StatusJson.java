@@ -1,0 +1,89 @@
+package holdfast.cli.status;
+
+import holdfast.audit.result.Finding;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** A status as {@code holdfast.status/1}. */
+final class StatusJson {
+
+    private StatusJson() {}
+
+    static String of(Status status, Optional<String> next) {
+        ObjectNode root = JsonMapper.shared()
+                .createObjectNode()
+                .put("schema", "holdfast.status/1")
+                .put("series", status.series());
+        root.putNull("lastScan");
+        status.run()
+                .ifPresent(run -> root.putObject("lastScan")
+                        .put("run", run.id())
+                        .put("command", run.command())
+                        .put("finishedAt", run.finishedAt().toString())
+                        .put("ageSeconds", status.age().orElseThrow().toSeconds())
+                        .put("outdated", status.isStale()));
+        list(root, "groups", status.groups(), (json, group) -> {
+            json.put("name", group.name())
+                    .put("cluster", group.isCluster())
+                    .put("nodes", group.nodes())
+                    .put("failures", group.failures())
+                    .put("unknown", group.unknownResults());
+            group.failed().forEach(json.putArray("failedChecks")::add);
+            group.unknown().forEach(json.putArray("unknownChecks")::add);
+            group.unread().forEach(json.putArray("unreadNodes")::add);
+        });
+        list(
+                root,
+                "trend",
+                status.trend(),
+                (json, point) -> json.put("run", point.run())
+                        .put("at", point.at().toString())
+                        .put("failures", point.counts().of(Finding.Status.FAIL))
+                        .put("unknown", point.counts().of(Finding.Status.UNKNOWN)));
+        list(
+                root,
+                "waivers",
+                status.endingWaivers(),
+                (json, waiver) -> waiver.nodes()
+                        .forEach(json.put("check", waiver.check())
+                                .put("owner", waiver.owner())
+                                .put("expires", waiver.expires().toString())
+                                .putArray("nodes")::add));
+        list(
+                root,
+                "grants",
+                status.work().grants(),
+                (json, role) -> json.put("id", role.id())
+                        .put("role", role.name())
+                        .put("endsAt", role.end().toString()));
+        list(
+                root,
+                "unfinished",
+                status.work().unfinished(),
+                (json, run) -> run.nodes()
+                        .forEach(json.put("run", run.run())
+                                .put("command", run.command())
+                                .putArray("nodes")::add));
+        list(
+                root,
+                "timers",
+                status.timers(),
+                (json, timer) -> json.put("name", timer.name())
+                        .put("userUnit", timer.isUserUnit())
+                        .put("active", timer.isActive())
+                        .put("failed", timer.hasFailed())
+                        .put("nextRun", timer.nextRun())
+                        .put("lastRun", timer.lastRun())
+                        .put("reason", timer.reason().orElse(null)));
+        return root.put("next", next.orElse(null)).toPrettyString();
+    }
+
+    private static <T> void list(ObjectNode root, String name, List<T> items, BiConsumer<ObjectNode, T> writer) {
+        ArrayNode array = root.putArray(name);
+        items.forEach(item -> writer.accept(array.addObject(), item));
+    }
+}

@@ -1,0 +1,142 @@
+package holdfast.cli.status;
+
+import holdfast.audit.result.Finding;
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.cli.console.Sparkline;
+import holdfast.cli.console.Terminal;
+import holdfast.cli.console.Text;
+import holdfast.cli.schedule.TimerState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Prints a status on one screen: long lists are cut, and clean clusters are only counted. */
+record StatusView(Terminal terminal, Status status) {
+
+    private static final int ROWS = 5;
+    private static final int NAMES = 3;
+
+    void show(Optional<String> next) {
+        rows(
+                "last scan",
+                List.of(status.run()
+                        .map(run -> "%s ago%s: %s of %s"
+                                .formatted(
+                                        Plural.duration(status.age().orElseThrow()),
+                                        status.isStale() ? " (OUTDATED)" : "",
+                                        run.command() + " " + run.id(),
+                                        Plural.count(run.nodes().size(), "node")))
+                        .orElse("none" + (status.series().isEmpty() ? "" : " in series " + status.series()))));
+        results();
+        trend();
+        rows(
+                "waivers",
+                status.endingWaivers().stream()
+                        .map(waiver -> "%s on %s %s %s (%s)"
+                                .formatted(
+                                        waiver.check(),
+                                        Plural.list(waiver.nodes(), NAMES),
+                                        waiver.expiredOn(status.today()) ? "EXPIRED after" : "ends after",
+                                        waiver.expires(),
+                                        waiver.owner()))
+                        .toList());
+        rows(
+                "grants",
+                status.work().grants().stream()
+                        .map(role -> "%s (%s) ends in %s"
+                                .formatted(
+                                        role.id(),
+                                        role.label(),
+                                        Plural.duration(Duration.between(status.now(), role.end()))))
+                        .toList());
+        rows(
+                "unfinished",
+                status.work().unfinished().stream()
+                        .map(run -> "%s %s on %s".formatted(run.command(), run.run(), Plural.list(run.nodes(), NAMES)))
+                        .toList());
+        rows(
+                "timer",
+                status.timers().isEmpty()
+                        ? List.of("none on this machine")
+                        : status.timers().stream().map(StatusView::timer).toList());
+        terminal.out().println(Text.pad("next", 12) + next.orElse("nothing to do"));
+    }
+
+    private void results() {
+        List<Status.Group> groups = status.groups();
+        List<Status.Group> open =
+                groups.stream().filter(group -> !group.isClean()).toList();
+        rows("open", open.stream().map(StatusView::result).toList());
+        List<String> clean = groups.stream()
+                .filter(Status.Group::isClean)
+                .map(StatusView::name)
+                .toList();
+        rows("clean", clean.isEmpty() ? List.of() : List.of(Plural.list(clean, ROWS)));
+    }
+
+    private static String name(Status.Group group) {
+        return (group.isCluster() ? "cluster " : "") + group.name();
+    }
+
+    private static String result(Status.Group group) {
+        List<String> parts = new ArrayList<>();
+        if (!group.unread().isEmpty()) {
+            parts.add("could not be read");
+        }
+        if (group.failures() > 0) {
+            parts.add(
+                    "%s (%s)".formatted(Plural.count(group.failures(), "failure"), Plural.list(group.failed(), NAMES)));
+        }
+        if (group.unknownResults() > 0) {
+            parts.add("%s (%s)"
+                    .formatted(
+                            Plural.count(group.unknownResults(), "unknown result"),
+                            Plural.list(group.unknown(), NAMES)));
+        }
+        return name(group) + ": " + String.join(", ", parts);
+    }
+
+    private void trend() {
+        List<Integer> failures = status.trend().stream()
+                .map(point -> point.counts().of(Finding.Status.FAIL))
+                .toList();
+        if (failures.size() > 1) {
+            rows(
+                    "trend",
+                    List.of("%s from %d to %s in the last %d runs"
+                            .formatted(
+                                    Sparkline.of(
+                                            failures.stream()
+                                                    .map(Integer::doubleValue)
+                                                    .toList(),
+                                            0,
+                                            Collections.max(failures),
+                                            terminal.unicode()),
+                                    failures.getFirst(),
+                                    Plural.count(failures.getLast(), "failure"),
+                                    failures.size())));
+        }
+    }
+
+    private static String timer(TimerState timer) {
+        return "%s: %s; last run: %s%s"
+                .formatted(
+                        timer.name(),
+                        timer.isActive() ? "next run " + timer.nextRun() : "NOT ACTIVE",
+                        timer.lastRun().replaceFirst("^.* to ", ""),
+                        timer.reason().map(why -> ": " + why).orElse(""));
+    }
+
+    private void rows(String label, List<String> rows) {
+        for (int i = 0; i < Math.min(ROWS + 1, rows.size()); i++) {
+            String row = i < ROWS
+                    ? Clean.line(rows.get(i), 600)
+                    : "and %d more; use --format json to list them".formatted(rows.size() - ROWS);
+            Text.wrap(Text.pad(i == 0 ? label : "", 12), row, terminal.columns())
+                    .forEach(terminal.out()::println);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package holdfast.cli.inventory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.Invocation;
+import holdfast.cli.OwnState;
+import holdfast.lab.embedded.SimulatedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("integration")
+final class SyncTest extends OwnState {
+
+    private Invocation run(SimulatedCluster cluster, int code, String line) {
+        List<String> words = new ArrayList<>(List.of(line.split(" ")));
+        words.addAll(
+                List.of("-i", inventory().toString(), "-F", cluster.sshConfig().toString(), "-T", "3"));
+        if (line.startsWith("inventory")) {
+            words.addAll(List.of("--known-hosts", directory.resolve("keys").toString()));
+        }
+        Invocation run = program().run(words);
+        assertThat(run.code()).as(run.out() + run.err()).isEqualTo(code);
+        return run;
+    }
+
+    private Path inventory() {
+        return directory.resolve("hosts.yml");
+    }
+
+    /** Writes an inventory, and returns its text. */
+    private String hosts(String variables, int... numbers) throws IOException {
+        StringBuilder text = new StringBuilder("# edited by hand\npractice:\n  hosts:\n");
+        for (int number : numbers) {
+            text.append("    pve%d: { ansible_host: 192.0.2.1%d%s }\n"
+                    .formatted(number, number, variables.replace("N", "" + number)));
+        }
+        return Files.readString(Files.writeString(inventory(), text));
+    }
+
+    @Test
+    void newMemberIsReportedAndAddedWithoutALogin() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            String before = hosts("", 1, 2);
+            String scan = "scan --checks cluster.inventory";
+            assertThat(run(cluster, 1, scan).out()).contains("pve3", "inventory sync");
+            run(cluster, 1, "inventory sync --check");
+            assertThat(inventory()).hasContent(before);
+
+            run(cluster, 0, "inventory sync --yes");
+
+            assertThat(cluster.node(3).commands()).isEmpty();
+            assertThat(Files.readString(inventory())).startsWith(before).contains("pve3: { ansible_host: 192.0.2.13");
+            assertThat(directory.resolve("keys")).content().contains("pve3").doesNotContain("pve1");
+            run(cluster, 0, scan);
+            run(cluster, 0, scan + " -l pve1");
+            String after = Files.readString(inventory());
+            run(cluster, 0, "inventory sync --yes");
+            assertThat(inventory()).hasContent(after);
+        }
+    }
+
+    @Test
+    void memberIsNotAddedWithoutQuorumOrAgainstAKnownKey() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            String before = hosts("", 1, 2);
+            run(cluster, 0, "inventory sync --yes");
+            Path keys = directory.resolve("keys");
+            String other = Files.readString(keys)
+                    .replaceFirst(
+                            " AAAA\\S+", " " + cluster.node(1).knownHostsLine().split(" ", -1)[2]);
+            Files.writeString(keys, other);
+            hosts("", 1, 2);
+
+            assertThat(run(cluster, 1, "inventory sync --yes").out()).contains("ssh-keygen");
+            assertThat(keys).hasContent(other);
+            Files.delete(keys);
+            cluster.partition(cluster.node(1));
+            assertThat(run(cluster, 1, "inventory sync --yes").out()).contains("quorum");
+            assertThat(inventory()).hasContent(before);
+        }
+    }
+
+    @Test
+    void onlyAHostThatHasLeftIsRemoved() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(4)) {
+            String before = hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3, 4);
+            cluster.node(4).refuse();
+            run(cluster, 0, "inventory sync --yes");
+            assertThat(inventory()).hasContent(before);
+
+            cluster.remove(cluster.node(4));
+            assertThat(run(cluster, 3, "scan --checks cluster.inventory --format json")
+                            .with("fail"))
+                    .hasSize(1);
+            run(cluster, 0, "inventory sync --yes");
+            assertThat(Files.readString(inventory())).isEqualTo(hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3));
+
+            String unproven = hosts("", 1, 2, 3, 4);
+            run(cluster, 1, "inventory sync --yes");
+            assertThat(inventory()).hasContent(unproven);
+        }
+    }
+
+    @Test
+    void unreadHostWithAnotherNameIsNeitherMissingNorRemoved() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            String before = hosts("", 1, 2)
+                    + "    rack-c: { ansible_host: 127.0.0.1, ansible_port: %d }\n"
+                            .formatted(cluster.node(3).port());
+            Files.writeString(inventory(), before);
+            String scan = "scan --checks cluster.inventory --format json";
+            assertThat(run(cluster, 0, scan).with("pass")).hasSize(1);
+            assertThat(run(cluster, 0, scan + " -l pve1").with("skip")).hasSize(1);
+            cluster.node(3).refuse();
+            assertThat(run(cluster, 3, scan).with("fail")).isEmpty();
+            run(cluster, 1, "inventory sync --yes");
+            assertThat(inventory()).hasContent(before);
+        }
+    }
+
+    @Test
+    void hostsOfAnotherGroupAreNeverFormerMembers() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            String text = hosts("", 1, 2, 3)
+                    + "remote:\n  hosts:\n    far1: { ansible_host: 127.0.0.1, ansible_port: 1, ring0_addr: 198.51.100.1 }\n";
+            Files.writeString(inventory(), text);
+
+            assertThat(run(cluster, 3, "scan --checks cluster.inventory --format json")
+                            .with("pass"))
+                    .hasSize(1);
+            run(cluster, 3, "inventory sync --yes");
+            assertThat(inventory()).hasContent(text);
+        }
+    }
+
+    @Test
+    void oneSelectedMemberCannotChangeTheInventory() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            String before = hosts("", 1, 2);
+            run(cluster, 1, "inventory sync --yes -l pve1");
+            assertThat(inventory()).hasContent(before);
+        }
+    }
+
+    @Test
+    void memberIsVerifiedAtTheGivenAddress() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            String before = hosts("", 1, 2);
+            assertThat(run(cluster, 1, "inventory sync --yes --address pve3=pve2")
+                            .out())
+                    .contains("MISMATCH");
+            assertThat(inventory()).hasContent(before);
+
+            run(cluster, 0, "inventory sync --yes --address pve3=pve3");
+            assertThat(inventory()).content().contains("ansible_host: pve3, ring0_addr: 192.0.2.13");
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package holdfast.audit.scan;
+
+import holdfast.audit.check.InventoryGap;
+import holdfast.audit.result.ClusterResult;
+import holdfast.inventory.Host;
+import holdfast.inventory.discovery.Comparison;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Compares the entire inventory with the clusters of a scan, and divides the differences by cluster. */
+public final class InventoryGaps {
+
+    private final Map<String, Host> hosts = new LinkedHashMap<>();
+    private final Map<String, Comparison.Candidate> candidates = new HashMap<>();
+    private final List<ClusterResult> clusters;
+    private final Comparison comparison;
+    private final Set<String> listed;
+    private final List<Host> unidentified;
+
+    public InventoryGaps(List<Host> inventory, Scan.Result result) {
+        List<Comparison.Candidate> all = Candidates.of(inventory, result);
+        inventory.forEach(host -> hosts.put(host.name(), host));
+        all.forEach(candidate -> candidates.put(candidate.name(), candidate));
+        clusters = result.clusters();
+        comparison = Comparison.of(all);
+        listed = listed(inventory.stream());
+        unidentified = inventory.stream()
+                .filter(host -> status(host) instanceof Comparison.Unreachable && !isIdentified(host))
+                .toList();
+    }
+
+    public InventoryGap of(ClusterResult cluster) {
+        List<String> missing = comparison.missing().stream()
+                .filter(member -> member.reportedBy().stream().anyMatch(cluster.members()::contains))
+                .map(Comparison.NotInInventory::member)
+                .toList();
+        List<InventoryGap.Former> former = comparison.notInCluster().stream()
+                .filter(found -> hasLeft(found, cluster, !missing.isEmpty()))
+                .map(found -> new InventoryGap.Former(found.host(), found.message(), isRemovable(found)))
+                .toList();
+        Set<String> left = former.stream().map(InventoryGap.Former::host).collect(Collectors.toSet());
+        Set<String> groups = groups(cluster);
+        return new InventoryGap(
+                cluster.members().stream().filter(host -> !left.contains(host)).toList(),
+                missing,
+                former,
+                missing.isEmpty()
+                        ? List.of()
+                        : names(host -> status(host) instanceof Comparison.NotSelected
+                                && (groups.contains(host.groups().getLast())
+                                        || host.groups().stream().skip(1).anyMatch(groups::contains))
+                                && host.ringAddresses().isEmpty()
+                                && !isIdentified(host)),
+                unidentified.stream()
+                        .filter(host -> groups.contains(host.groups().getLast()) && !left.contains(host.name()))
+                        .map(Host::name)
+                        .toList());
+    }
+
+    /** Returns the hosts of a cluster's members that were not selected, or whose member list could not be read. */
+    public List<String> unasked(ClusterResult cluster) {
+        Set<String> groups = groups(cluster);
+        Set<String> own = listed(cluster.members().stream().map(this::host));
+        return names(host -> (status(host) instanceof Comparison.NotSelected
+                        || status(host) instanceof Comparison.Unclear)
+                && groups.contains(host.groups().getLast())
+                && Stream.concat(Stream.of(shortName(host)), addresses(host)).anyMatch(own::contains));
+    }
+
+    /** Whether a host's most specific group has a member of a cluster that was read. */
+    public boolean isInGroupOfCluster(String name) {
+        return clusters.stream()
+                .anyMatch(
+                        cluster -> groups(cluster).contains(host(name).groups().getLast()));
+    }
+
+    private Host host(String name) {
+        return Objects.requireNonNull(hosts.get(name));
+    }
+
+    private Comparison.MembershipStatus status(Host host) {
+        return Objects.requireNonNull(candidates.get(host.name())).status();
+    }
+
+    private List<String> names(Predicate<Host> wanted) {
+        return hosts.values().stream().filter(wanted).map(Host::name).toList();
+    }
+
+    /** Groups may hold several clusters and other machines, so only the cluster's own group says what is expected. */
+    private boolean hasLeft(Comparison.NotInCluster found, ClusterResult cluster, boolean lacksHost) {
+        Host host = host(found.host());
+        if (found.reason() == Comparison.Reason.REMOVED) {
+            return cluster.members().contains(found.host());
+        }
+        String name = cluster.name().replaceAll("\\W", "_");
+        boolean isExpected = found.cluster().equals(cluster.name())
+                && !cluster.members().contains(found.host())
+                && groups(cluster).contains(host.groups().getLast())
+                && Stream.of(name, "cluster_" + name, name + "_cluster").anyMatch(host.groups()::contains);
+        return isExpected
+                && (found.reason() != Comparison.Reason.UNLISTED
+                        || (addresses(host).noneMatch(listed::contains)
+                                && !(lacksHost && host.ringAddresses().isEmpty())));
+    }
+
+    private boolean isRemovable(Comparison.NotInCluster found) {
+        return found.reason() == Comparison.Reason.REMOVED
+                || (found.reason() != Comparison.Reason.OTHER_CLUSTER
+                        && !host(found.host()).ringAddresses().isEmpty());
+    }
+
+    /** Discovery names a host like its node, so under another name its address may have passed to a new member. */
+    private boolean isIdentified(Host host) {
+        return listed.contains(shortName(host))
+                || (host.ringAddresses().isEmpty() && addresses(host).anyMatch(listed::contains));
+    }
+
+    private static String shortName(Host host) {
+        return host.name().replaceFirst("\\..*", "");
+    }
+
+    private static Stream<String> addresses(Host host) {
+        return Stream.concat(Stream.of(host.access().host().orElse(host.name())), host.ringAddresses().stream());
+    }
+
+    /** Returns the names and addresses of the members that these hosts list. */
+    private Set<String> listed(Stream<Host> reporters) {
+        Set<String> all = new HashSet<>();
+        reporters.forEach(host -> {
+            if (status(host) instanceof Comparison.Inside inside) {
+                all.addAll(inside.members().keySet());
+                inside.members().values().forEach(all::addAll);
+            }
+        });
+        return all;
+    }
+
+    private Set<String> groups(ClusterResult cluster) {
+        return cluster.members().stream()
+                .flatMap(name -> host(name).groups().stream())
+                .collect(Collectors.toSet());
+    }
+}
