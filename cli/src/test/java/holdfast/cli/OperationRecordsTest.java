@@ -182,6 +182,7 @@ final class OperationRecordsTest {
                         .replaceAll("\\d{8}T\\d{6}Z-[0-9a-f]{6}", "<run>")
                         .replaceAll("[0-9a-f]{64}|SHA256:\\S{43}", "<sha-256>")
                         .replaceAll("(holdfast-grant|holdfast-until-\\S+)-[0-9a-f]{8}", "<grant>")
+                        .replaceAll("(?<=access revoke )[0-9a-f]{8}", "<grant>")
                         .replaceAll("\"(operator|controller|version|directory)\":\"[^\"]+\"", "<$1>")
                         .replaceAll(
                                 "(by |(?:run|touched|applied) )" + Pattern.quote(Operator.name()) + "\\b",

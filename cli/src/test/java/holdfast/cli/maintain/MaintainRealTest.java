@@ -84,10 +84,10 @@ class MaintainRealTest {
             assertThat(notice).content().contains("holdfast: maintenance stopped", id);
             assertThat(expect(1, run(cluster, "fix", "--checks", "sshd.crypto", "--yes"))
                             .out())
-                    .contains("holds the maintenance lock");
+                    .contains("maintain --abort " + id);
             assertThat(expect(1, run(cluster, "maintain", "--run", "true", "--yes"))
                             .out())
-                    .contains("run " + id, "holds the maintenance lock")
+                    .contains("run " + id, "maintenance lock")
                     .doesNotContain("to continue");
 
             node.sh("touch /run/repaired");

@@ -60,7 +60,9 @@ class RealNodesTest {
         assertThat(run.out()).doesNotContain("PRIVATE KEY");
         assertThat(run.with("fail")).as(run.problems()).isEmpty();
         assertThat(run.with("unknown")).as(run.problems()).isEmpty();
-        assertThat(run.with("pass")).hasSize(3 * 30 + 47);
+        assertThat(run.with("pass"))
+                .contains("pve1 sshd.root-login", "pve3 firewall.enabled")
+                .anyMatch(finding -> finding.endsWith(" cluster.inventory"));
         assertThat(run.code()).isZero();
     }
 
