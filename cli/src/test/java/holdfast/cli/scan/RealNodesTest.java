@@ -241,7 +241,7 @@ class RealNodesTest {
     @Tag("exhaustive")
     void hungClusterFileSystemAffectsOnlyDependentChecks() {
         node(2).hangClusterFiles();
-        Invocation run = scan("ops");
+        Invocation run = scan("ops", "--time-factor", "2");
         assertThat(run.with("unknown"))
                 .as(run.problems())
                 .contains("pve2 firewall.enabled", "pve2 certificate.expiry", "pve2 certificate.served");
@@ -370,7 +370,7 @@ class RealNodesTest {
                 NFT
                 """);
         node(3).sh("systemd-run -q --collect --unit=cut sh /root/cut");
-        Invocation run = scan("ops", "--time-factor", "3");
+        Invocation run = scan("ops");
         assertThat(node(3).sh("nft list tables")).contains("table ip cut");
         assertThat(run.code()).isEqualTo(3);
         assertThat(run.with("unknown"))

@@ -18,10 +18,7 @@ record RealScan(RealCluster cluster, Path directory) {
         return under("", user, more);
     }
 
-    /**
-     * Like {@link #as}, for nodes on which nothing hangs. Probes have limits of a few seconds, which a node can exceed while
-     * other tests use all cores. So they get longer limits.
-     */
+    /** Like {@link #as}, with even longer time limits, for nodes on which nothing hangs. */
     Invocation withoutTimeouts(String user) {
         return as(user, "-v", "--time-factor", "5");
     }
@@ -48,6 +45,8 @@ record RealScan(RealCluster cluster, Path directory) {
                     "--format",
                     "json"));
             words.addAll(List.of(more));
+            // Probes have limits of a few seconds, which a node can exceed while other tests use all cores.
+            if (!words.contains("--time-factor")) words.addAll(List.of("--time-factor", "3"));
             return Program.in(directory.resolve("state")).run(words);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
