@@ -175,13 +175,12 @@ public final class FarNodes {
         return nodes;
     }
 
-    /** Adds the recorded facts in the directory {@code -Dfacts}. No two nodes get identical output. */
+    /** Adds the recorded probe output in the directory {@code -Dfacts}. No two nodes get identical output. */
     private static void addFacts(Map<String, byte[]> outputs, String node) throws IOException {
         if (System.getProperty("facts", "").isEmpty()) {
             return;
         }
-        try (DirectoryStream<Path> files =
-                Files.newDirectoryStream(Path.of(System.getProperty("facts")), "fact.*.out")) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(Path.of(System.getProperty("facts")), "*.out")) {
             for (Path file : files) {
                 String probe = file.getFileName().toString().replace(".out", "");
                 Path errors = file.resolveSibling(probe + ".err");

@@ -5,6 +5,7 @@ import holdfast.audit.check.CheckRegistry;
 import holdfast.checks.access.Administrators;
 import holdfast.checks.access.ApprovedList;
 import holdfast.checks.access.Consistency;
+import holdfast.checks.access.DeniedCalls;
 import holdfast.checks.access.DestructiveReach;
 import holdfast.checks.access.DroppedLines;
 import holdfast.checks.access.EnforcedTokenPolicy;
@@ -47,6 +48,7 @@ import holdfast.checks.backup.Guests;
 import holdfast.checks.backup.Jobs;
 import holdfast.checks.backup.PmxcfsLog;
 import holdfast.checks.backup.Script;
+import holdfast.checks.ceph.Authentication;
 import holdfast.checks.ceph.Health;
 import holdfast.checks.certificate.Expiry;
 import holdfast.checks.certificate.Names;
@@ -55,6 +57,7 @@ import holdfast.checks.certificate.Served;
 import holdfast.checks.cluster.Config;
 import holdfast.checks.cluster.Encryption;
 import holdfast.checks.cluster.InventoryMatch;
+import holdfast.checks.cluster.Latency;
 import holdfast.checks.cluster.Links;
 import holdfast.checks.cluster.Margin;
 import holdfast.checks.cluster.MemberLogin;
@@ -83,7 +86,9 @@ import holdfast.checks.host.RootPassword;
 import holdfast.checks.logging.AuthFailures;
 import holdfast.checks.logging.Forwarding;
 import holdfast.checks.logging.Retention;
+import holdfast.checks.network.Bonds;
 import holdfast.checks.network.GuestSeparation;
+import holdfast.checks.network.Mtu;
 import holdfast.checks.notify.Delivery;
 import holdfast.checks.pveproxy.Listening;
 import holdfast.checks.pveproxy.Tls;
@@ -96,8 +101,10 @@ import holdfast.checks.sshd.PasswordAuthentication;
 import holdfast.checks.sshd.RootLogin;
 import holdfast.checks.storage.Redundancy;
 import holdfast.checks.storage.Replication;
+import holdfast.checks.storage.Wear;
 import holdfast.checks.time.Skew;
 import holdfast.checks.time.Synchronized;
+import holdfast.checks.updates.MajorUpgrade;
 import holdfast.checks.updates.Possible;
 import holdfast.checks.updates.Running;
 import holdfast.checks.updates.Security;
@@ -112,6 +119,7 @@ public final class Catalogue {
             new Administrators(),
             new ApprovedList(),
             new Consistency(),
+            new DeniedCalls(),
             new DestructiveReach(),
             new DroppedLines(),
             new ExpiredGrants(),
@@ -155,6 +163,7 @@ public final class Catalogue {
             new Jobs(),
             new PmxcfsLog(),
             new Script(),
+            new Authentication(),
             new Health(),
             new Expiry(),
             new Names(),
@@ -163,6 +172,7 @@ public final class Catalogue {
             new Config(),
             new Encryption(),
             new InventoryMatch(),
+            new Latency(),
             new Links(),
             new Margin(),
             new MemberLogin(),
@@ -192,7 +202,9 @@ public final class Catalogue {
             new AuthFailures(),
             new Forwarding(),
             new Retention(),
+            new Bonds(),
             new GuestSeparation(),
+            new Mtu(),
             new Delivery(),
             new Listening(),
             new Tls(),
@@ -204,8 +216,10 @@ public final class Catalogue {
             new RootLogin(),
             new Redundancy(),
             new Replication(),
+            new Wear(),
             new Skew(),
             new Synchronized(),
+            new MajorUpgrade(),
             new Possible(),
             new Running(),
             new Security(),

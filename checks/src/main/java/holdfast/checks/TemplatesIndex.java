@@ -45,6 +45,7 @@ public final class TemplatesIndex {
             new Snippet("host/fail2ban-jail.conf", Fail2ban.JAIL, new BruteForce().id(), Fail2ban.Jail.class),
             new Snippet("logging/collector-ca.pem", Rsyslog.CA, new Forwarding().id(), Rsyslog.Authorities.class),
             new Snippet("logging/forward.conf", Rsyslog.DROP_IN, new Forwarding().id(), Rsyslog.DropIn.class),
+            new Snippet("logging/inputs.conf", Rsyslog.INPUTS, new Forwarding().id(), Rsyslog.Inputs.class),
             new Snippet("logging/journald.conf", Journal.DROP_IN, new Retention().id(), Journal.DropIn.class),
             new Snippet("sshd/crypto.conf", Crypto.DROP_IN, new Crypto().id(), Crypto.DropIn.class),
             new Snippet(

@@ -53,7 +53,7 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
 
     private static final Pattern MONITORS = Pattern.compile("([1-9]\\d{0,3}) (none|running|stopped)");
 
-    private static final Probe<Optional<Facts>> PROBE = Probe.command(
+    static final Probe<Optional<Facts>> PROBE = Probe.command(
             "ceph.state",
             Perl.command(ClusterFiles.COMMON + ScriptFile.beside(Health.class, "health.pl")),
             Duration.ofSeconds(8),
@@ -135,7 +135,7 @@ public final class Health implements Check.OfCluster<Optional<Health.Facts>> {
                         "%s: %s".formatted(check.code(), check.message()),
                         isFlag && check.code().equals("OSDMAP_FLAGS")
                                 ? "when the maintenance is done: ceph osd unset noout"
-                                : "see the details on a member: ceph health detail");
+                                : Authentication.advice(check.code()));
             }
         }
         for (CephStatus.Pool pool : report.status().pools()) {

@@ -8,6 +8,7 @@ import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -115,7 +116,8 @@ record Startup(
     static final Probe<Startup> PROBE = ExpectedLines.of(
             Probe.command(
                     "host.startup",
-                    Perl.command(ScriptFile.beside(Startup.class, "startup.pl")),
+                    Perl.command(SourceReader.code(SourceReader.INTERFACES)
+                            + ScriptFile.beside(Startup.class, "startup.pl")),
                     Duration.ofSeconds(10),
                     output -> of(Sections.parse(output.stdout()).finished())),
             "host.startup",

@@ -91,34 +91,6 @@ sub grub_menu {
     return $rows;
 }
 
-# The lines of an interfaces(5) file and of those that it includes. Only the options that are evaluated keep their values: others may be secret.
-sub interfaces {
-    my ($file, $depth) = @_;
-    my $rows = "";
-    for (split /\n/, needed($file) =~ s/\\\n/ /gr) {
-        my ($key, @values) = split;
-        next if !defined $key || $key =~ /^#/;
-        $key =~ tr/_/-/;
-        if ($key =~ /^source(-directory)?$/ && $depth < 8) {
-            my $suffix = $1 ? "/*" : "";
-            $rows .= interfaces($_, $depth + 1) for grep { -f } map { matching((m{^/} ? "" : $file =~ s{[^/]*$}{}r) . $_ . $suffix) } @values;
-        }
-        elsif ($key =~ /^(?:auto|allow-\w+|iface|address|bridge-ports|(?:bond-)?slaves|bond-master|ovs-(?:ports|bonds|type)|vlan-raw-device)$/) { $rows .= "$key @values\n" =~ s/ #.*//r }
-        elsif ($key =~ /^(?:pre-|post-)?up$/ && "@values" =~ m{\bip (?:-[46] )?a\w* add ([0-9a-fA-F.:/]+)}) { $rows .= "address $1\n" }
-        else { $rows .= substr($key, 0, 40) . "\n" }
-    }
-    return $rows;
-}
-
-# The files that match a pattern. The usual patterns need no module.
-sub matching {
-    my ($directory, $pattern) = $_[0] =~ m{^(.*)/([^/]*)$};
-    if ($directory =~ /[*?\[]/ || $pattern =~ /[?\[]/) { require File::Glob; return File::Glob::bsd_glob($_[0]) }
-    opendir(my $all, $directory) or return;
-    $pattern = join ".*", map { quotemeta } split /\*/, $pattern, -1;
-    return map { "$directory/$_" } sort grep { /^(?!\.)$pattern$/ } readdir $all;
-}
-
 contents("container", "/run/systemd/container");
 section("proxmox", "", -e "/usr/bin/pmxcfs" ? 0 : 1);
 my ($me) = first_line("/proc/sys/kernel/hostname") =~ /^([^.\s]+)/ or give_up("the node has no host name");

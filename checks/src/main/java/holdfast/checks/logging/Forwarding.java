@@ -11,6 +11,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.model.access.LogPath;
 import holdfast.model.access.LogPath.Gap;
+import holdfast.model.policy.LogTransport;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.ExpectedLines;
 import holdfast.remote.probe.Perl;
@@ -70,7 +71,7 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
             SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(Forwarding.class, "forwarding.pl");
 
     private static final String LINES =
-            "rsyslog [a-z-]+ [a-z-]+( [a-z-]+)?|linked|driver|through-syslog|drop-in (current|other)"
+            "rsyslog [a-z-]+ [a-z-]+( [a-z-]+)?|linked|driver|inputs|through-syslog|drop-in (current|other)"
                     + "|module im(file|journal)|running \\S+\\.service|unread /\\S+|marker (sent|pending)( \\S+)?"
                     + "|connection \\S+:\\d+ (sending|idle|plain|stalled) \\S+\\.service( [a-z-]+)?";
 
@@ -85,6 +86,7 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
         Probe<State> forwarder = forwarder(
                 collector.map(Collector::host).orElse(""),
                 collector.map(one -> Integer.toString(one.port())).orElse(""),
+                policy.logging().transport(),
                 command.isPresent());
         Probe<Reading<Integer>> lookup = command.isEmpty()
                 ? new Probe.Several<>(List.of(), source -> Reading.unknown("not set"))
@@ -96,11 +98,11 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
                 forwarder, lookup, (state, status) -> new Facts(Optional.of(state), command.map(set -> status)));
     }
 
-    static Probe<State> forwarder(String host, String port, boolean alwaysMark) {
+    static Probe<State> forwarder(String host, String port, LogTransport transport, boolean alwaysMark) {
         Probe<Map.Entry<Rows, String>> forwarder = ExpectedLines.of(
                 Probe.any(
                         "logging.forwarder",
-                        Perl.command(SCRIPT, host, port, alwaysMark ? "1" : ""),
+                        Perl.command(SCRIPT, host, port, transport.label(), alwaysMark ? "1" : ""),
                         Duration.ofSeconds(25),
                         output -> output.ok()
                                 ? parse(output.stdout())
@@ -117,6 +119,22 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
+        Verdict verdict = evaluateWithLookup(facts, policy);
+        if (!(verdict instanceof Verdict.Pass passed) || Collector.of(policy).isEmpty()) {
+            return verdict;
+        }
+        return switch (policy.logging().transport()) {
+            case TLS -> passed;
+            case TCP -> passed.and("; plain TCP is not encrypted");
+            case UDP ->
+                passed.and("; UDP is not encrypted"
+                        + (facts.lookup().isEmpty()
+                                ? ", and its delivery cannot be verified without logging.verify_command"
+                                : ""));
+        };
+    }
+
+    private Verdict evaluateWithLookup(Facts facts, Policy policy) {
         Verdict onNode = evaluateFixed(facts, policy);
         if (facts.lookup().isEmpty() || facts.state().isEmpty() || onNode instanceof Verdict.Unknown) {
             return onNode;
@@ -172,7 +190,7 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
         }
         if (rows.has("drop-in") && policy.logging().collector().isPresent() && !Rsyslog.matches(state, policy)) {
             return fixable(
-                    fail("%s has another collector or other CAs than the policy", Rsyslog.DROP_IN)
+                    fail("%s has another collector, transport or CA than the policy", Rsyslog.DROP_IN)
                             .comparedOn("other-collector"),
                     state,
                     policy);
@@ -182,7 +200,7 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
                 connections.stream().filter(one -> one.get(1).equals("sending")).findFirst();
         if (sending.isEmpty()) {
             // A forwarder that receives nothing opens no connection.
-            Verdict.Fail failed = notSending(connections, target)
+            Verdict.Fail failed = notSending(connections, target, policy)
                     .comparedOn("not-sending")
                     .expected("a connection that delivers the logs")
                     .actual("none")
@@ -208,7 +226,7 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
         if (!unread.isEmpty()) {
             Verdict.Fail failed = fail("no log forwarder reads %s", String.join(" or ", unread))
                     .comparedOn("unread", unread);
-            return Collector.of(policy).isPresent() && !rows.has("module")
+            return Collector.of(policy).isPresent() && !rows.values("module").contains("imjournal")
                     ? fixable(failed, state, policy)
                     : described(failed)
                             .advice(unread.stream()
@@ -223,10 +241,19 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
             return fixable(fail("%s does not start at boot", unit).comparedOn("disabled", unit), state, policy);
         }
         String peer = sending.get().getFirst();
+        boolean byUdp = isUdp(policy) && rows.has("drop-in");
         return state.gap()
                 .map(Forwarding::lost)
                 .orElseGet(() -> pass("%s sends the logs to %s", unit, peer)
-                        .evidence("%s is connected to %s".formatted(unit, peer), "ss -tip"));
+                        .evidence(
+                                "%s %s %s"
+                                        .formatted(
+                                                unit, byUdp ? "has sent the marked line to" : "is connected to", peer),
+                                byUdp ? "/var/spool/rsyslog/holdfast-sent" : "ss -tip"));
+    }
+
+    private static boolean isUdp(Policy policy) {
+        return policy.logging().collector().isPresent() && policy.logging().transport() == LogTransport.UDP;
     }
 
     private static Verdict lost(Gap gap) {
@@ -243,9 +270,13 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
                 : "add %s to the inputs of the forwarder".formatted(file);
     }
 
-    private static Verdict.Fail notSending(List<List<String>> connections, String target) {
+    private static Verdict.Fail notSending(List<List<String>> connections, String target, Policy policy) {
         if (connections.isEmpty()) {
-            return fail("no log forwarder has a TCP connection to %s", target);
+            return isUdp(policy)
+                    ? fail(
+                            "holdfast's rsyslog drop-in does not send to %s, and another UDP sender needs logging.verify_command",
+                            target)
+                    : fail("no log forwarder has a TCP connection to %s", target);
         }
         String peer = connections.getFirst().getFirst();
         return switch (connections.getFirst().get(1)) {

@@ -4,6 +4,7 @@ import holdfast.base.text.HostName;
 import holdfast.base.text.Names;
 import holdfast.base.text.Pem;
 import holdfast.model.fact.linux.PackageFact;
+import holdfast.model.policy.LogTransport;
 import holdfast.model.policy.Policy;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
@@ -21,6 +22,9 @@ public final class Rsyslog {
     /** Read first, so that no other rule discards a line or receives the journal twice. */
     public static final String DROP_IN = "/etc/rsyslog.d/00-holdfast-forward.conf";
 
+    /** Read last, after the file that loads {@code imfile}, which can be loaded only once. */
+    public static final String INPUTS = "/etc/rsyslog.d/zz-holdfast-inputs.conf";
+
     public static final String CA = "/etc/rsyslog.d/holdfast-ca.pem";
 
     private static final int QUEUE_MEGABYTES = 256;
@@ -35,7 +39,7 @@ public final class Rsyslog {
                 sleep 1
                 if grep -qs "$marker" /var/spool/rsyslog/holdfast-sent; then exit 0; fi
             done
-            echo "the marked line was not sent: check the collector, its certificate and logging.collector_ca"
+            echo "the marked line was not sent: check the collector, logging.transport, and for TLS its certificate and logging.collector_ca"
             journalctl -q -u rsyslog --since -30s -o cat | grep -i 'error\\|cannot\\|not authorized' | head -n 3
             exit 1
             """;
@@ -53,8 +57,19 @@ public final class Rsyslog {
      * @param host the collector, which its certificate must name
      * @param ownCa whether the policy names the CAs
      * @param megabytes the size limit of the disk queue
+     * @param tls whether the connection is encrypted
+     * @param udp whether the logs are sent over UDP instead of TCP
+     * @param readsFiles whether it has the inputs for the API access log and the task index
      */
-    public record DropIn(HostName host, int port, boolean ownCa, int megabytes) {}
+    public record DropIn(
+            HostName host, int port, boolean ownCa, int megabytes, boolean tls, boolean udp, boolean readsFiles) {}
+
+    /**
+     * The model of the file with these inputs, on a node whose own configuration uses {@code imfile}.
+     *
+     * @param loadsModule whether that configuration no longer loads it
+     */
+    public record Inputs(boolean loadsModule) {}
 
     /** The model of the CA file. */
     public record Authorities(List<Pem> certificates) {
@@ -73,7 +88,9 @@ public final class Rsyslog {
     }
 
     private static List<Pem> certificates(Policy policy) {
-        return policy.logging().collectorCa().asPem();
+        return policy.logging().transport() == LogTransport.TLS
+                ? policy.logging().collectorCa().asPem()
+                : List.of();
     }
 
     static Remedy remedy(Rows rows, Policy policy) {
@@ -82,12 +99,11 @@ public final class Rsyslog {
         if (collector.isEmpty()) {
             return Remedy.refused(
                     "the policy names no valid log collector",
-                    "set logging.collector to the host and port of a syslog server that accepts TLS");
+                    "set logging.collector to the host and port of a syslog server");
         }
-        if (rows.has("module")) {
+        if (rows.values("module").contains("imjournal")) {
             return Remedy.refused(
-                    "rsyslog's configuration already loads %s, which can be loaded only once"
-                            .formatted(String.join(" and ", rows.values("module"))),
+                    "rsyslog's configuration already loads imjournal, which can be loaded only once",
                     "add the forwarding to that configuration; this shows an example: holdfast templates logging/forward.conf");
         }
         List<String> words = rows.all("rsyslog").getFirst();
@@ -97,21 +113,10 @@ public final class Rsyslog {
                 words.get(1),
                 words.size() > 2 ? words.get(2) : "",
                 rows.has("linked"));
-        List<Pem> certificates = certificates(policy);
-        List<Change> changes = new ArrayList<>();
-        if (!certificates.isEmpty()) {
-            changes.add(new Change.WriteFile(CA, "logging/collector-ca.pem", new Authorities(certificates)));
-        }
-        changes.add(new Change.WriteFile(
-                DROP_IN,
-                "logging/forward.conf",
-                new DropIn(
-                        new HostName(collector.get().host()),
-                        collector.get().port(),
-                        !certificates.isEmpty(),
-                        QUEUE_MEGABYTES)));
+        LogTransport transport = policy.logging().transport();
+        List<Change> changes = files(collector.get(), rows, policy);
         if (!rows.has("driver")) {
-            changes.addAll(PackageFact.installation("rsyslog-openssl"));
+            changes.addAll(PackageFact.installation(transport == LogTransport.TLS ? "rsyslog-openssl" : "rsyslog"));
         }
         // Commands are undone in reverse order, so the state is removed after rsyslog has last written it.
         changes.add(new Change.Run(
@@ -121,16 +126,48 @@ public final class Rsyslog {
                 List.of(),
                 LIMIT));
         changes.add(restart(unit));
-        changes.add(new Change.Run(SEND_MARKER, "verify that a marked line is sent over TLS", "", List.of(), LIMIT)
+        changes.add(new Change.Run(
+                        SEND_MARKER, "verify that a marked line is sent over " + transport.name(), "", List.of(), LIMIT)
                 .manual("rm -f /run/holdfast-log-marker"));
-        Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new))
-                .noting(
+        Remedy.Steps steps = Remedy.steps(changes.toArray(Change[]::new));
+        steps = transport == LogTransport.UDP
+                ? steps.noting("delivery over UDP cannot be verified, and lines are lost while the collector is down")
+                : steps.noting(
                         "while the collector is down, up to %d MB of lines wait in /var/spool/rsyslog; further lines are not forwarded",
                         QUEUE_MEGABYTES);
+        if (transport != LogTransport.TLS) {
+            steps = steps.noting("the logs are sent over plain %s, which is not encrypted", transport.name());
+        }
         return unit.isActive()
                 ? steps
                 : steps.noting(
                         "rsyslog also writes local files such as /var/log/syslog, which an undo does not delete");
+    }
+
+    private static List<Change> files(Collector collector, Rows rows, Policy policy) {
+        LogTransport transport = policy.logging().transport();
+        List<Pem> certificates = certificates(policy);
+        boolean hasModule = rows.values("module").contains("imfile");
+        boolean separateInputs = hasModule || rows.has("inputs");
+        List<Change> changes = new ArrayList<>();
+        if (!certificates.isEmpty()) {
+            changes.add(new Change.WriteFile(CA, "logging/collector-ca.pem", new Authorities(certificates)));
+        }
+        changes.add(new Change.WriteFile(
+                DROP_IN,
+                "logging/forward.conf",
+                new DropIn(
+                        new HostName(collector.host()),
+                        collector.port(),
+                        !certificates.isEmpty(),
+                        QUEUE_MEGABYTES,
+                        transport == LogTransport.TLS,
+                        transport == LogTransport.UDP,
+                        !separateInputs)));
+        if (separateInputs) {
+            changes.add(new Change.WriteFile(INPUTS, "logging/inputs.conf", new Inputs(!hasModule)));
+        }
+        return changes;
     }
 
     /** The undo also stops the socket that would start rsyslog again. */

@@ -1,9 +1,10 @@
 # Reads whether a forwarder sends logs to another host. Arguments: the collector's host and port, or two empty words;
-# and whether to write the marked line even if no known forwarder runs.
+# the transport; and whether to write the marked line even if no known forwarder runs.
 # Only states and peer addresses leave the node: a forwarder's configuration can contain credentials. Requires sections.pl.
-my ($host, $port, $always) = @ARGV;
+my ($host, $port, $transport, $always) = @ARGV;
 my $stamp = "/run/holdfast-log-marker";
 my $drop_in = "/etc/rsyslog.d/00-holdfast-forward.conf";
+my $inputs = "/etc/rsyslog.d/zz-holdfast-inputs.conf";
 my $ca = "/etc/rsyslog.d/holdfast-ca.pem";
 local $time_limit = 5;
 
@@ -42,7 +43,9 @@ sub sources {
 }
 
 my $config = active_lines($drop_in);
+my $configured = $config =~ /\bprotocol="udp"/i ? "udp" : $config =~ /\bstreamDriverMode="1"/i ? "tls" : "tcp";
 my $named = $host ne "" && $config =~ /\btarget="\Q$host\E"/ && $config =~ /\bport="$port"/;
+my $is_current = $named && $configured eq $transport;
 my %collector = $host eq "" || $named || !@running ? () : map { $_ => 1 } $host, (output("getent", "ahosts", $host))[0] =~ /^(\S+)/mg;
 
 my $written = (stat $stamp)[9] // 0;
@@ -61,6 +64,8 @@ my ($marker) = needed($stamp) =~ /^(holdfast-marker-\d+-\d+)/;
 # The kernel's counters show whether the peer acknowledges data, for any forwarder.
 my %acknowledged;
 sub connections {
+    # UDP has no connection. Only the record of the marked line shows that rsyslog sends.
+    return map { "connection $host:$port sending $_->{Id} $_->{UnitFileState}\n" } grep { $_ == $units[0] } @running if $is_current && $transport eq "udp";
     my %open = open_files();
     my ($sockets, $status) = output("ss", "-tineH", "state", "established", $port ? ("dport", "=", ":$port") : ());
     give_up("ss failed: $sockets") if $status;
@@ -74,7 +79,7 @@ sub connections {
         my $bytes = $counter{bytes_acked} // 0;
         my $state = "sending";
         $state = "idle" if $bytes < 2 || time - ($counter{lastsnd} // 0) / 1000 < $written - 1;
-        $state = "plain" if $host ne "" && !$counter{bytes_received};
+        $state = "plain" if $host ne "" && $transport eq "tls" && !$counter{bytes_received};
         $state = "stalled" if $queued && $bytes == ($acknowledged{$counter{ino}} //= $bytes);
         push @found, "connection $peer $state $unit->{Id} $unit->{UnitFileState}\n";
     }
@@ -94,15 +99,17 @@ sub observe {
 my ($links, $has_sent) = observe();
 
 sub modules {
-    my $others = join "", map { active_lines($_) } "/etc/rsyslog.conf", grep { /[.]conf$/ && $_ ne $drop_in } entries("/etc/rsyslog.d");
+    my $others = join "", map { active_lines($_) } "/etc/rsyslog.conf", grep { /[.]conf$/ && $_ ne $drop_in && $_ ne $inputs } entries("/etc/rsyslog.d");
     return grep { $others =~ /(?:load\s*=\s*"|ModLoad\s+)$_\b/i } qw(imfile imjournal);
 }
-sub driver { return (grep { -e "$_/rsyslog/lmnsd_ossl.so" } entries("/usr/lib")) ? "driver\n" : () }
+my $library = $transport eq "tls" ? "lmnsd_ossl.so" : "imfile.so";
+sub driver { return (grep { -e "$_/rsyslog/$library" } entries("/usr/lib")) ? "driver\n" : () }
 section("state", join "",
     "rsyslog @{$units[0]}{qw(LoadState ActiveState UnitFileState)}\n",
     -l "/etc/systemd/system/multi-user.target.wants/rsyslog.service" ? "linked\n" : (),
     driver(),
-    $config eq "" ? () : $named ? "drop-in current\n" : "drop-in other\n",
+    -e $inputs ? "inputs\n" : (),
+    $config eq "" ? () : $is_current ? "drop-in current\n" : "drop-in other\n",
     (map { "module $_\n" } modules()),
     (map { "running $_->{Id}\n" } @running),
     sources($links),

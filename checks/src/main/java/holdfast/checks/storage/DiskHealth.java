@@ -48,10 +48,12 @@ record DiskHealth(int healthy, int unreported, Health smart, List<String> pools,
     private static final Pattern ERRORS = Pattern.compile(
             "(?m)^errors: (?!No known data errors).*|^\\s+\\S+ +(?:ONLINE +(?!0 +0 +0\\b)\\d.*|(?:DEGRADED|FAULTED|OFFLINE|REMOVED|UNAVAIL)\\b.*)");
 
+    static final String LOCAL_DISKS = ScriptFile.beside(DiskHealth.class, "local-disks.pl");
+
     static final Probe<DiskHealth> PROBE = Probe.recalling(
             Probe.command(
                     "storage.disks",
-                    Perl.command(ScriptFile.beside(DiskHealth.class, "disks.pl")),
+                    Perl.command(LOCAL_DISKS + ScriptFile.beside(DiskHealth.class, "disks.pl")),
                     Duration.ofSeconds(30),
                     output -> of(output.stdout())),
             new CacheMode.Daily(output -> of(output).isFaultless()));

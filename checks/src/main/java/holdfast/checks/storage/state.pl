@@ -40,5 +40,5 @@ sub storage_rows {
 # In a child process, because pmxcfs can hang.
 my ($storages, $status) = -e "/usr/bin/pmxcfs" ? output(\&storage_rows) : ("", 0);
 section("storages", $storages, $status);
-command_section("space", "df", "-Pk", grep({ -d } "/", "/boot", "/var", "/var/log", "/var/tmp"), $storages =~ m{^\S+ directory (/.*)$}mg);
+command_section("space", "df", "-Pk", grep({ -d } "/", "/boot", "/var", "/var/log", "/var/log/pveproxy", "/var/tmp"), $storages =~ m{^\S+ directory (/.*)$}mg);
 section("finished");

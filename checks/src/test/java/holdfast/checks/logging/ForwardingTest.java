@@ -3,8 +3,10 @@ package holdfast.checks.logging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.model.access.LogPath;
+import holdfast.model.policy.LogTransport;
 import holdfast.model.policy.Policies;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.LogPathOutput;
@@ -64,7 +66,26 @@ final class ForwardingTest {
         String stock = "rsyslog not-found inactive \nmarker pending\n";
         bench(stock, COLLECTOR).fails("no log forwarder is running").advising("apt-get install rsyslog-openssl");
         bench(stock, REQUIRED).refusesToFix("no valid log collector");
-        bench(stock + "module imfile\n", COLLECTOR).refusesToFix("already loads imfile");
+        bench(stock + "module imjournal\n", COLLECTOR).refusesToFix("already loads imjournal");
+    }
+
+    @Test
+    void plainTransportsNeedNoTlsDriverAndSayWhatTheyLack() {
+        String tcp = "logging: { collector: '192.0.2.9:6514', transport: tcp }";
+        bench("rsyslog not-found inactive \nmarker pending\n", tcp).fails("").notAdvising("rsyslog-openssl");
+        bench(FIXED, tcp).passes("plain TCP is not encrypted");
+        bench(FIXED, tcp.replace("tcp", "udp")).passes("its delivery cannot be verified");
+    }
+
+    @Test
+    void fixAddsItsInputsAfterAnExistingImfile() {
+        bench(
+                        "rsyslog loaded active enabled\ndriver\nmodule imfile\nrunning rsyslog.service\nmarker pending\n",
+                        COLLECTOR)
+                .fails("")
+                .fixedBy(steps -> assertThat(steps.changes())
+                        .contains(new Change.WriteFile(
+                                Rsyslog.INPUTS, "logging/inputs.conf", new Rsyslog.Inputs(false))));
     }
 
     @Test
@@ -121,7 +142,7 @@ final class ForwardingTest {
         lookedUp(FIXED.replace(CONNECTION, ""), 0).fails("TCP connection");
         lookedUp("rsyslog not-found inactive\nmarker pending holdfast-marker-1-2\n", 0)
                 .passes("only the journal");
-        assertThat(new Forwarding.State(Rows.parse("marker sent $(id)"), "", new LogPath(Map.of(), "recorded", false))
+        assertThat(new Forwarding.State(Rows.parse("marker sent $(id)"), "", new LogPath(Map.of(), "recorded", "kept"))
                         .marker())
                 .isEmpty();
     }
@@ -133,7 +154,7 @@ final class ForwardingTest {
                 .moving("proc|var|usr")
                 .file(Rsyslog.DROP_IN, "action(target=\"logs\" port=\"6514\" queue.fullDelayMark=\"5000\")\n")
                 .program("systemctl", "printf 'Id=rsyslog.service\\nLoadState=loaded\\nActiveState=inactive\\n'")
-                .run(Forwarding.forwarder("logs", port, false)
+                .run(Forwarding.forwarder("logs", port, LogTransport.TCP, false)
                         .commands()
                         .findFirst()
                         .orElseThrow());
@@ -158,7 +179,7 @@ final class ForwardingTest {
                                 + " 127.0.0.1:514 41 192.0.2.8:22 40 '[2001:db8::9]:514' 42");
         Files.createSymbolicLink(root.resolve("proc/7/fd/4"), Path.of("socket:[41]"));
         Files.createSymbolicLink(root.resolve("proc/7/fd/5"), Path.of("socket:[42]"));
-        Probe<?> probe = Forwarding.forwarder("", "", false);
+        Probe<?> probe = Forwarding.forwarder("", "", LogTransport.TLS, false);
 
         CheckBench.bench(new Forwarding(), node.read(probe)).under(REQUIRED).fails("/var/log/journal");
         node.file("/proc/7/task/9/children", "12 ").file("/proc/12/comm", "journalctl\n");

@@ -124,6 +124,8 @@ public final class CheckSelection {
         }
         List<Check<?>> selected = all.stream()
                 .filter(check -> included.isEmpty() || included.stream().anyMatch(glob -> matches(glob, check)))
+                .filter(check -> check.runsByDefault()
+                        || included.stream().map(String::strip).anyMatch(check.id()::equals))
                 .filter(check -> excluded.stream().noneMatch(glob -> matches(glob, check)))
                 .filter(check ->
                         tags.isEmpty() || everything || tagsOf(check).stream().anyMatch(tags::contains))

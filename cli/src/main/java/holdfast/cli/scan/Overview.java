@@ -147,7 +147,10 @@ final class Overview {
         notProxmox(run);
         if (isClean(run, reasons)) {
             out.println("  " + symbols.of(Finding.Status.PASS) + " " + terminal.bold("no problems found")
-                    + (run.checks().size() < registry.ids().size()
+                    + (run.checks().size()
+                                    < registry.all().stream()
+                                            .filter(Check::runsByDefault)
+                                            .count()
                             ? " (%s selected)"
                                     .formatted(Plural.count(run.checks().size(), "check"))
                             : ""));

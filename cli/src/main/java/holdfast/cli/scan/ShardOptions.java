@@ -68,7 +68,13 @@ public final class ShardOptions {
      * shards hold for the entire cluster.
      */
     static final Set<String> OF_EACH_MEMBER = Set.of(
-            "cluster.encryption", "cluster.links", "cluster.margin", "cluster.quorum", "cluster.votes", "ha.fencing");
+            "cluster.encryption",
+            "cluster.latency",
+            "cluster.links",
+            "cluster.margin",
+            "cluster.quorum",
+            "cluster.votes",
+            "ha.fencing");
 
     /**
      * Returns what merging needs to know about the checks. Users and permissions are stored in files that all members

@@ -22,6 +22,11 @@ public sealed interface Check<F> {
         return true;
     }
 
+    /** False if it runs only when its exact id is selected. */
+    default boolean runsByDefault() {
+        return true;
+    }
+
     /** A check that is evaluated on each node separately. */
     non-sealed interface OfNode<F> extends Check<F> {
         Verdict evaluate(F facts, Policy policy);

@@ -7,6 +7,7 @@ import holdfast.audit.scan.NodeReader;
 import holdfast.audit.scan.Progress;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.Policy;
+import holdfast.model.proxmox.LinkStatistics;
 import holdfast.model.proxmox.MemberLoad;
 import holdfast.model.proxmox.Membership;
 import holdfast.model.proxmox.RunningCorosync;
@@ -78,7 +79,10 @@ public final class QuorumPoll {
         this.forks = forks;
         this.passwordLogin = passwordLogin;
         this.commands = Stream.of(
-                        MemberState.PROBE.commands(), Machine.PROBE.commands(), MemberLoad.WITH_MIGRATION.commands())
+                        MemberState.PROBE.commands(),
+                        Machine.PROBE.commands(),
+                        MemberLoad.WITH_MIGRATION.commands(),
+                        LinkStatistics.PROBE.commands())
                 .flatMap(of -> of)
                 .distinct()
                 .toList();
@@ -108,15 +112,18 @@ public final class QuorumPoll {
      * @param policy the policy of its first member
      * @param state what its members report
      * @param loads the load of each queried member, by ID
+     * @param links the link statistics of the members that report them, by ID
      */
     public record Polled(
             String name,
             Optional<String> id,
             Policy policy,
             ClusterState state,
-            Map<Integer, Reading<MemberLoad>> loads) {
+            Map<Integer, Reading<MemberLoad>> loads,
+            Map<Integer, LinkStatistics> links) {
         public Polled {
             loads = Map.copyOf(loads);
+            links = Map.copyOf(links);
         }
     }
 
@@ -132,6 +139,7 @@ public final class QuorumPoll {
             Assignment assignment,
             Reading<MemberState> state,
             Reading<MemberLoad> load,
+            Reading<LinkStatistics> links,
             Optional<Machine> machine,
             QueryFailure failure)
             implements Placement.Queried {
@@ -141,6 +149,7 @@ public final class QuorumPoll {
                     reading.assignment(),
                     reading.data().then(done -> MemberState.PROBE.read(done.readings())),
                     reading.data().then(done -> MemberLoad.WITH_MIGRATION.read(done.readings())),
+                    reading.data().then(done -> LinkStatistics.PROBE.read(done.readings())),
                     Machine.of(reading.assignment().target(), reading.data()),
                     reading.loginHung()
                             ? QueryFailure.LOGIN_HANGS
@@ -227,14 +236,20 @@ public final class QuorumPoll {
                         .orElseGet(() -> node.view().withAliases(placement.aliasesOf(node.name()))))
                 .toList());
         Map<Integer, Reading<MemberLoad>> loads = new HashMap<>();
-        cluster.nodes().forEach(node -> state.idOf(node.name()).ifPresent(id -> loads.put(id, node.load())));
+        Map<Integer, LinkStatistics> links = new HashMap<>();
+        cluster.nodes()
+                .forEach(node -> state.idOf(node.name()).ifPresent(id -> {
+                    loads.put(id, node.load());
+                    node.links().ifKnown(known -> links.put(id, known));
+                }));
         Clusters.Group<QueriedNode> group = cluster.group();
         return new Polled(
                 group.name(),
                 group.id(),
                 group.members().getFirst().assignment().policy(),
                 state,
-                loads);
+                loads,
+                links);
     }
 
     private List<QueriedNode> results(List<Assignment> assignments) throws InterruptedException {
@@ -331,6 +346,7 @@ public final class QuorumPoll {
                         assignment.target().name(),
                         new QueriedNode(
                                 assignment,
+                                Reading.unknown("no response yet"),
                                 Reading.unknown("no response yet"),
                                 Reading.unknown("no response yet"),
                                 Optional.empty(),

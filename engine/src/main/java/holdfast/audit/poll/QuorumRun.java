@@ -236,12 +236,13 @@ public record QuorumRun(
 
     private static ClusterQuorum decision(QuorumPoll.Polled cluster, Set<Integer> lost, Request request) {
         QuorumDecision votes = QuorumAssessment.on(
-                cluster.state(),
-                new QuorumQuery(
-                        lost,
-                        request.allPresent(),
-                        cluster.policy().cluster().minMargin(),
-                        cluster.policy().time().maxSkewMs()));
+                        cluster.state(),
+                        new QuorumQuery(
+                                lost,
+                                request.allPresent(),
+                                cluster.policy().cluster().minMargin(),
+                                cluster.policy().time().maxSkewMs()))
+                .noting(slowLinks(cluster));
         Optional<Headroom> headroom =
                 lost.isEmpty() ? Optional.empty() : Optional.of(headroom(cluster, lost, Optional.empty()));
         QuorumDecision decision = headroom.map(guests -> request.guests()
@@ -261,6 +262,19 @@ public record QuorumRun(
                 request.plan() ? Optional.of(MaintenanceOrder.of(cluster.state())) : Optional.empty(),
                 headroom,
                 Optional.empty());
+    }
+
+    /** A slow link is only a note: the votes are present. */
+    private static List<String> slowLinks(QuorumPoll.Polled cluster) {
+        int limit = cluster.policy().cluster().maxLatencyMs();
+        return cluster.links().values().stream()
+                .flatMap(statistics -> statistics.slowerThan(limit).stream())
+                .map(link -> link.number())
+                .distinct()
+                .sorted()
+                .map(link -> "link %d has an average latency above %d ms: holdfast scan --checks cluster.latency"
+                        .formatted(link, limit))
+                .toList();
     }
 
     /** An order based on votes does not account for Ceph's recovery after each member returns. */

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * AnyEvent.pm; Proxmox VE retains about a week). The log lines never leave the node.
  *
  * @param uses one row per user or token, address and day; the name {@code -} covers unauthenticated requests
+ * @param denied the same rows, with only the calls that were denied for lack of permissions (status 403)
  * @param logins the password logins of users who did not use the web interface that day
  * @param days the days that appear in the log
  * @param since the first day from which the log is complete
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
  */
 public record AccessLog(
         List<Use> uses,
+        List<Use> denied,
         List<Login> logins,
         SortedSet<LocalDate> days,
         Optional<LocalDate> since,
@@ -91,16 +93,18 @@ public record AccessLog(
             new CacheMode.Continued(LogCount::end, LogCount::merge));
 
     public static final Probe<AccessLog> PROBE = ExpectedLines.of(
-            COUNT, "access.log", "(?:at|continued|day|use|login|browser)\t.*|whole|partly|cut|bad|end");
+            COUNT, "access.log", "(?:at|continued|day|use|denied|login|browser)\t.*|whole|partly|cut|bad|end");
 
     public AccessLog {
         uses = List.copyOf(uses);
+        denied = List.copyOf(denied);
         logins = List.copyOf(logins);
         days = Collections.unmodifiableSortedSet(new TreeSet<>(days));
     }
 
     static Reading<AccessLog> parse(String text) {
         List<Use> uses = new ArrayList<>();
+        List<Use> denied = new ArrayList<>();
         List<Login> logins = new ArrayList<>();
         Set<List<String>> browsers = new HashSet<>();
         NavigableSet<LocalDate> days = new TreeSet<>();
@@ -120,6 +124,10 @@ public record AccessLog(
                                     day,
                                     Long.parseLong(field[4]),
                                     Long.parseLong(field[5]))));
+                case "denied" ->
+                    day(field[3])
+                            .ifPresent(day -> denied.add(
+                                    new Use(Spelling.likely(field[1]), field[2], day, Long.parseLong(field[4]), 0)));
                 case "login" ->
                     day(field[3])
                             .ifPresent(day -> logins.add(new Login(
@@ -148,6 +156,7 @@ public record AccessLog(
         return ended
                 ? Reading.known(new AccessLog(
                         uses,
+                        denied,
                         logins.stream()
                                 .filter(login -> !browsers.contains(List.of(
                                         login.who(),
@@ -204,11 +213,13 @@ public record AccessLog(
     /** Merges the logs of several members. */
     public static AccessLog merge(List<AccessLog> logs) {
         List<Use> uses = new ArrayList<>();
+        List<Use> denied = new ArrayList<>();
         List<Login> logins = new ArrayList<>();
         NavigableSet<LocalDate> days = new TreeSet<>();
         boolean truncated = false;
         for (AccessLog log : logs) {
             uses.addAll(log.uses());
+            denied.addAll(log.denied());
             logins.addAll(log.logins());
             days.addAll(log.days());
             truncated |= log.truncated();
@@ -221,7 +232,7 @@ public record AccessLog(
                 : limiting.stream().allMatch(log -> log.since().isPresent())
                         ? limiting.stream().flatMap(log -> log.since().stream()).max(LocalDate::compareTo)
                         : Optional.empty();
-        return new AccessLog(uses, logins, days, since, limiting.isEmpty(), truncated);
+        return new AccessLog(uses, denied, logins, days, since, limiting.isEmpty(), truncated);
     }
 
     /** The last day with an authenticated request, for each user and token. */

@@ -93,7 +93,7 @@ final class LogCount {
         String[] field = row.split("\t", -1);
         return switch (field[0]) {
             case "day" -> field.length > 1 ? field[1] : "";
-            case "use", "login", "browser" -> field.length > 3 ? field[3] : "";
+            case "use", "denied", "login", "browser" -> field.length > 3 ? field[3] : "";
             default -> "";
         };
     }

@@ -19,8 +19,9 @@ import java.util.stream.Stream;
  *
  * @param rows journald's settings with their value and file, and the mounts that keep a log in memory
  * @param login whether the scan's own SSH login is in the journal: {@code recorded}, {@code missing} or {@code untested}
+ * @param accessLog the state of the API access log: {@code kept}, {@code discarded} or {@code unwritable}
  */
-public record LogPath(Map<String, List<String>> rows, String login, boolean discardsAccessLog) {
+public record LogPath(Map<String, List<String>> rows, String login, String accessLog) {
 
     /**
      * A place where log lines are lost.
@@ -60,7 +61,7 @@ public record LogPath(Map<String, List<String>> rows, String login, boolean disc
         String login = sections.required("login");
         String accessLog = sections.required("access-log");
         if (!login.matches("recorded|missing|untested")
-                || !accessLog.matches("kept|discarded")
+                || !accessLog.matches("kept|discarded|unwritable")
                 || sections.required("state").isBlank()) {
             throw new IllegalArgumentException("the state of the logs is not recognized");
         }
@@ -71,7 +72,7 @@ public record LogPath(Map<String, List<String>> rows, String login, boolean disc
                         .filter(words -> words.size() == 3)
                         .collect(Collectors.toMap(List::getFirst, words -> words.subList(1, 3), (a, b) -> b)),
                 login,
-                accessLog.equals("discarded"));
+                accessLog);
     }
 
     /** Returns the value of a journald setting. */
@@ -103,12 +104,20 @@ public record LogPath(Map<String, List<String>> rows, String login, boolean disc
     }
 
     public Optional<Gap> accessLogGap() {
+        if (accessLog.equals("unwritable")) {
+            return Optional.of(
+                    new Gap(
+                            "access-log-unwritable",
+                            ACCESS_LOG,
+                            "pveproxy cannot write " + ACCESS_LOG,
+                            "make its file system writable, and the file and its directory writable for www-data, then run: systemctl restart pveproxy"));
+        }
         return Optional.of(new Gap(
                         "access-log-discarded",
                         ACCESS_LOG,
                         "the API access log is discarded: %s is not a regular file".formatted(ACCESS_LOG),
                         "remove the link or mount at %s, then run: systemctl restart pveproxy".formatted(ACCESS_LOG)))
-                .filter(gap -> discardsAccessLog);
+                .filter(gap -> accessLog.equals("discarded"));
     }
 
     /** Returns the logs that a crash would lose. */

@@ -56,6 +56,13 @@ section("state", join "\n", @lines);
 
 my ($proxy) = -e $access ? () : needed("/run/pveproxy/pveproxy.pid") =~ /^(\d+)/;
 my $deleted = $proxy && grep { (readlink("/proc/$proxy/fd/$_") // "") eq "$access (deleted)" } names_in("/proc/$proxy/fd");
-section("access-log", $deleted || (-e $access && !-f $access) ? "discarded" : "kept");
+# pveproxy opens the log as www-data. The flags are O_WRONLY and O_APPEND, so the file is neither created nor changed.
+sub is_writable {
+    my ($uid, $gid) = needed("/etc/passwd") =~ /^www-data:[^:]*:(\d+):(\d+):/m or return 1;
+    local $) = "$gid $gid";
+    local $> = $uid;
+    return sysopen my $log, $access, 1 | 1024;
+}
+section("access-log", $deleted || (-e $access && !-f $access) ? "discarded" : -f $access && !is_writable() ? "unwritable" : "kept");
 section("login", own_login());
 section("finished");

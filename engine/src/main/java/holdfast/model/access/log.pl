@@ -127,6 +127,7 @@ for my $file (@newer ? reverse @newer : (@plain, @packed ? [@packed] : ())) {
         $use->[1]++;
         my $status = substr $_, 2 + rindex($_, '"'), 3;
         $use->[2]++ if $status eq "401";
+        $use->[5]++ if $status eq "403";
         watch($use, $_, $start, $status) if $use->[3];
     }
     if (!ref $file && $file eq $all[0]) {
@@ -143,6 +144,7 @@ print "day\t$_\n" for keys %days;
 print "browser\t$_\n" for keys %browser;
 for my $use (values %uses) {
     print join("\t", "use", @$use[0 .. 2]), "\n";
+    print join("\t", "denied", @$use[0, 5]), "\n" if $use->[5] && $use->[0] !~ /^-\t/;
     my @at = sort keys %{$use->[4]};
     next unless $use->[3] && @at;
     my $times = 0;

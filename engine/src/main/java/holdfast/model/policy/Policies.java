@@ -39,7 +39,7 @@ public final class Policies {
             PolicyKeys.PROFILES.stream().collect(Collectors.toUnmodifiableMap(name -> name, Policies::profile));
 
     private static final Pattern LATER_KEYS = Pattern.compile(
-            "host\\.(?:admin|root_password)|access\\.re(?:view|quire)_|vars:|frameworks:|checks_version:|updates\\.|guests\\.|logging\\.(?!max_failed_logins)");
+            "host\\.(?:admin|root_password)|access\\.re(?:view|quire)_|vars:|frameworks:|checks_version:|updates\\.|storage\\.|cluster\\.max_latency|access\\.max_denied|guests\\.|logging\\.(?!max_failed_logins)");
 
     private final Map<String, Setting> file;
     private final List<String> notices = new ArrayList<>();

@@ -34,6 +34,7 @@ public record Policy(
         List<String> frameworks,
         Updates updates,
         Guests guests,
+        Storage storage,
         String checksVersion) {
 
     public Policy {
@@ -76,6 +77,7 @@ public record Policy(
                 frameworks,
                 updates,
                 guests,
+                storage,
                 checksVersion);
     }
 
@@ -98,6 +100,7 @@ public record Policy(
                 frameworks,
                 updates,
                 guests,
+                storage,
                 checksVersion);
     }
 
@@ -237,6 +240,7 @@ public record Policy(
      * @param days how long the journal and the API access log must be kept
      * @param requireForwarding whether a node fails if the policy names no collector
      * @param collector the syslog server as {@code HOST:PORT}; empty if the policy sets none
+     * @param transport how the logs are sent to it
      * @param collectorCa the CAs that issue the collector's certificate
      * @param verifyCommand a command on the controller that looks up a marked line; empty if the policy sets none
      */
@@ -245,6 +249,7 @@ public record Policy(
             int days,
             boolean requireForwarding,
             Optional<String> collector,
+            LogTransport transport,
             CaFile collectorCa,
             Optional<String> verifyCommand) {}
 
@@ -284,8 +289,17 @@ public record Policy(
      * @param requireQuorum whether a cluster must be quorate
      * @param minMargin the number of votes that a cluster must be able to lose
      * @param minLinks the number of corosync links that each member must have
+     * @param maxLatencyMs the maximum average latency of a corosync link, in milliseconds
      */
-    public record Cluster(boolean requireQuorum, int minMargin, int minLinks) {}
+    public record Cluster(boolean requireQuorum, int minMargin, int minLinks, int maxLatencyMs) {}
+
+    /**
+     * The settings of ZFS and Ceph.
+     *
+     * @param scrubDays the maximum age of a ZFS pool's last scrub, in days
+     * @param cephEncryption whether Ceph's daemons must encrypt their connections
+     */
+    public record Storage(int scrubDays, boolean cephEncryption) {}
 
     /**
      * The backup settings.
@@ -329,6 +343,7 @@ public record Policy(
      * @param enforcedRealms the realms that must require a second factor for all users
      * @param minRecoveryKeys the minimum number of unused recovery keys for an administrator with a second factor
      * @param rootDays the maximum number of days in the access log on which {@code root@pam} was used
+     * @param maxDeniedCalls the maximum number of API calls per day that a user or token lacks the permission for
      * @param unusedDays the number of days without use after which a user or token counts as unused
      * @param reviewDays how long an approval counts as a review; 0 for no limit
      * @param requirePools whether every guest must be in a pool
@@ -348,6 +363,7 @@ public record Policy(
             List<String> enforcedRealms,
             int minRecoveryKeys,
             int rootDays,
+            int maxDeniedCalls,
             int unusedDays,
             int reviewDays,
             boolean requirePools,
@@ -384,6 +400,7 @@ public record Policy(
                     enforcedRealms,
                     minRecoveryKeys,
                     rootDays,
+                    maxDeniedCalls,
                     unusedDays,
                     reviewDays,
                     requirePools,

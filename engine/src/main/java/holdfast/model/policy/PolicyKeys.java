@@ -568,7 +568,12 @@ public final class PolicyKeys {
                     "logging.collector",
                     new Type.One(Item.COLLECTOR),
                     p -> p.logging().collector().orElse(""),
-                    "The syslog server that receives the logs over TLS."),
+                    "The syslog server that receives the logs."),
+            new Key(
+                    "logging.transport",
+                    new Type.Choice(List.of("tls", "tcp", "udp")),
+                    p -> p.logging().transport().label(),
+                    "How the logs are sent to logging.collector. With tcp and udp they are not encrypted, and with udp their delivery cannot be verified."),
             new Key(
                     "logging.collector_ca",
                     new Type.CaFilePath(),
@@ -635,6 +640,21 @@ public final class PolicyKeys {
                     p -> p.cluster().minLinks(),
                     "The minimum number of corosync links per member. Two independent networks are recommended."),
             new Key(
+                    "cluster.max_latency_ms",
+                    new Type.IntegerRange(1, 60_000),
+                    p -> p.cluster().maxLatencyMs(),
+                    "The maximum average latency of a corosync link, in milliseconds. Proxmox VE requires less than 5."),
+            new Key(
+                    "storage.scrub_days",
+                    new Type.IntegerRange(1, 3650),
+                    p -> p.storage().scrubDays(),
+                    "The maximum number of days since the last scrub of a ZFS pool."),
+            new Key(
+                    "storage.ceph_encryption",
+                    FLAG,
+                    p -> p.storage().cephEncryption(),
+                    "Whether Ceph's daemons must use the secure mode of msgr2, which encrypts their connections."),
+            new Key(
                     "access.administrators",
                     new Type.ListOf(Item.SUBJECT),
                     p -> p.access().administrators(),
@@ -679,6 +699,11 @@ public final class PolicyKeys {
                     DAYS,
                     p -> p.access().rootDays(),
                     "The maximum number of days on which root@pam may appear in the access log. Proxmox VE retains about a week of this log."),
+            new Key(
+                    "access.max_denied_calls",
+                    LIMIT,
+                    p -> p.access().maxDeniedCalls(),
+                    "The maximum number of API calls per day that are denied to one user or token for lack of permissions."),
             new Key(
                     "access.unused_days",
                     DAYS,

@@ -408,12 +408,14 @@ final class PolicyReader {
                         number(s, "logging.days"),
                         flag(s, "logging.require_forwarding"),
                         optional(s, "logging.collector"),
+                        LogTransport.valueOf(text(s, "logging.transport").toUpperCase(Locale.ROOT)),
                         (CaFile) get(s, "logging.collector_ca"),
                         optional(s, "logging.verify_command")),
                 new Policy.Cluster(
                         flag(s, "cluster.require_quorum"),
                         number(s, "cluster.min_margin"),
-                        number(s, "cluster.min_links")),
+                        number(s, "cluster.min_links"),
+                        number(s, "cluster.max_latency_ms")),
                 access(s),
                 new Policy.Backup(
                         BackupTarget.parse(text(s, "backup.to")),
@@ -442,6 +444,7 @@ final class PolicyReader {
                         flag(s, "guests.ip_filter"),
                         texts(s, "guests.without_firewall"),
                         flag(s, "guests.require_tenants")),
+                new Policy.Storage(number(s, "storage.scrub_days"), flag(s, "storage.ceph_encryption")),
                 text(s, "checks_version"));
     }
 
@@ -456,6 +459,7 @@ final class PolicyReader {
                 texts(s, "access.enforced_realms"),
                 number(s, "access.min_recovery_keys"),
                 number(s, "access.root_days"),
+                number(s, "access.max_denied_calls"),
                 number(s, "access.unused_days"),
                 number(s, "access.review_days"),
                 flag(s, "access.require_pools"),

@@ -7,6 +7,7 @@ import holdfast.remote.probe.Probe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Ceph's health and pools. Only monitors that have quorum respond to these queries.
@@ -31,6 +32,15 @@ public record CephStatus(String health, List<String> warnings, List<Pool> pools)
      * @param code such as {@code OSD_DOWN}
      */
     public record HealthCheck(String code, String message, boolean muted) {}
+
+    /** Ceph 19.2.6 and 20.2.4 report these until the keys are migrated, which needs all nodes upgraded first. */
+    public static final Set<String> KEY_MIGRATION = Set.of(
+            "AUTH_INSECURE_KEYS_ALLOWED",
+            "AUTH_INSECURE_KEYS_CREATABLE",
+            "AUTH_INSECURE_SERVICE_TICKETS",
+            "AUTH_INSECURE_CLIENT_KEY_TYPE",
+            "AUTH_INSECURE_SERVICE_KEY_TYPE",
+            "AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE");
 
     private static final Duration LIMIT = Duration.ofSeconds(15);
 

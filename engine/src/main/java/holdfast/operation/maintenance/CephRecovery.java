@@ -1,6 +1,7 @@
 package holdfast.operation.maintenance;
 
 import holdfast.base.text.Plural;
+import holdfast.model.proxmox.CephStatus;
 import holdfast.remote.probe.Output;
 import holdfast.remote.probe.Probe;
 import java.time.Duration;
@@ -26,15 +27,6 @@ record CephRecovery(List<String> faults, Set<String> noout) {
     /** The states that do not reduce redundancy or availability (Ceph, "Placement Group States"). */
     private static final Set<String> HARMLESS =
             Set.of("active", "clean", "scrubbing", "deep", "snaptrim", "snaptrim_wait");
-
-    /** Ceph 19.2.6 and 20.2.4 report these until the keys are migrated, which needs all nodes upgraded first. */
-    static final Set<String> KEY_MIGRATION = Set.of(
-            "AUTH_INSECURE_KEYS_ALLOWED",
-            "AUTH_INSECURE_KEYS_CREATABLE",
-            "AUTH_INSECURE_SERVICE_TICKETS",
-            "AUTH_INSECURE_CLIENT_KEY_TYPE",
-            "AUTH_INSECURE_SERVICE_KEY_TYPE",
-            "AUTH_INSECURE_ROTATING_SERVICE_KEY_TYPE");
 
     /** A destroyed OSD has no UUID after its state (Ceph, OSDMap.cc). */
     static final String OSD_COLUMNS = "awk '/^osd\\./ { print $1, $2, $3, ($NF ~ /exists/ ? $NF : $(NF - 1)) }'";
@@ -67,8 +59,9 @@ record CephRecovery(List<String> faults, Set<String> noout) {
                         && !check.getValue().path("muted").asBoolean(false))
                 .map(Map.Entry::getKey)
                 .toList();
-        List<String> others =
-                errors.stream().filter(code -> !KEY_MIGRATION.contains(code)).toList();
+        List<String> others = errors.stream()
+                .filter(code -> !CephStatus.KEY_MIGRATION.contains(code))
+                .toList();
         boolean isExpected = health.equals("HEALTH_ERR") && !errors.isEmpty() && others.isEmpty();
         if (!health.equals("HEALTH_OK") && !health.equals("HEALTH_WARN") && !isExpected) {
             faults.add("Ceph reports " + health + (others.isEmpty() ? "" : ": " + Plural.list(others, 6))

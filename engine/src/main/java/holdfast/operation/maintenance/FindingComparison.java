@@ -2,6 +2,7 @@ package holdfast.operation.maintenance;
 
 import holdfast.base.text.Digests;
 import holdfast.base.text.Plural;
+import holdfast.model.proxmox.CephStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,8 +17,6 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
 
     /** How long a node may take after its return to pass its checks, such as to synchronize its clock. */
     private static final Duration SETTLING = Duration.ofMinutes(3);
-
-    private static final String CEPH = "ceph.health";
 
     /** Scans before the maintenance. A check that is unknown is repeated, because the node is still busy. */
     List<OpenFinding> before() throws StopException, InterruptedException {
@@ -75,6 +74,7 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
             List<String> codes = findings.stream()
                     .flatMap(finding -> finding.faults().stream().filter(fault -> isKeyMigration(finding, fault)))
                     .map(fault -> fault.replaceFirst(".*=", ""))
+                    .distinct()
                     .toList();
             if (!codes.isEmpty()) {
                 tracker.add(
@@ -87,7 +87,8 @@ record FindingComparison(MaintainedNode node, MaintenanceRequest request, Operat
     }
 
     private static boolean isKeyMigration(OpenFinding finding, String fault) {
-        return finding.check().equals(CEPH) && CephRecovery.KEY_MIGRATION.contains(fault.replaceFirst("^health=", ""));
+        return finding.check().startsWith("ceph.")
+                && CephStatus.KEY_MIGRATION.contains(fault.replaceFirst("^health=", ""));
     }
 
     /** A check that can no longer be evaluated has not passed. */

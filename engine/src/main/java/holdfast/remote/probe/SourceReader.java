@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 public enum SourceReader {
     ACCOUNT_FILES("lines", "account-files"),
     DATACENTER("datacenter"),
+    INTERFACES("interfaces"),
     LINES("lines"),
     PAM("lines", "pam"),
     SUDOERS("sudoers"),

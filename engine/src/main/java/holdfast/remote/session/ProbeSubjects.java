@@ -36,6 +36,7 @@ final class ProbeSubjects {
             Map.entry("host.plain-secrets", "files that may contain token secrets"),
             Map.entry("host.startup", "the boot configuration"),
             Map.entry("logging", "the logs and their configuration"),
+            Map.entry("network", "the network interfaces"),
             Map.entry("notify", "the notification settings"),
             Map.entry("proxmox.api-endpoint", "the API port"),
             Map.entry("proxmox.certificates", "certificates"),
@@ -45,6 +46,7 @@ final class ProbeSubjects {
             Map.entry("time", "the state of time synchronization"),
             Map.entry("token", "the use of API tokens"),
             Map.entry("updates", "repositories and updates"),
+            Map.entry("updates.major-upgrade", "the checklist of pve8to9"),
             Map.entry("updates.processes", "the libraries of running processes"));
 
     private ProbeSubjects() {}

@@ -37,6 +37,7 @@ logging:
   days: 7
   require_forwarding: false
   collector: ""
+  transport: tls
   collector_ca: ""
   verify_command: ""
 updates:
@@ -53,6 +54,10 @@ cluster:
   require_quorum: true
   min_margin: 1
   min_links: 1
+  max_latency_ms: 5
+storage:
+  scrub_days: 45
+  ceph_encryption: false
 access:
   administrators: []
   token_max_days: 365
@@ -63,6 +68,7 @@ access:
   enforced_realms: []
   min_recovery_keys: 3
   root_days: 3
+  max_denied_calls: 100
   unused_days: 90
   review_days: 0
   require_pools: false

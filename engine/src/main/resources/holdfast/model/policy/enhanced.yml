@@ -37,6 +37,7 @@ logging:
   days: 90
   require_forwarding: true
   collector: ""
+  transport: tls
   collector_ca: ""
   verify_command: ""
 updates:
@@ -53,6 +54,10 @@ cluster:
   require_quorum: true
   min_margin: 1
   min_links: 2
+  max_latency_ms: 5
+storage:
+  scrub_days: 45
+  ceph_encryption: true
 access:
   administrators: []
   token_max_days: 90
@@ -63,6 +68,7 @@ access:
   enforced_realms: []
   min_recovery_keys: 5
   root_days: 1
+  max_denied_calls: 20
   unused_days: 60
   review_days: 90
   require_pools: true

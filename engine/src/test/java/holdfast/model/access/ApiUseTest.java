@@ -29,6 +29,7 @@ final class ApiUseTest {
         return new AccessLog(
                 List.of(uses),
                 List.of(),
+                List.of(),
                 new TreeSet<>(Set.of(day(since))),
                 Optional.of(day(since)),
                 complete,
@@ -74,8 +75,8 @@ final class ApiUseTest {
     /** A log that starts again may have been truncated. */
     @Test
     void emptyLogsDoNotExtendCoverage() {
-        AccessLog empty =
-                new AccessLog(List.of(), List.of(), new TreeSet<>(), Optional.empty(), /* complete= */ true, false);
+        AccessLog empty = new AccessLog(
+                List.of(), List.of(), List.of(), new TreeSet<>(), Optional.empty(), /* complete= */ true, false);
         ApiUsageHistory memory = scan(scan(ApiUsageHistory.NONE, 1, empty), 30, empty);
         assertThat(scan(memory, 60, log(59, true)).coverage()).contains(new DateRange(day(59), day(60)));
     }

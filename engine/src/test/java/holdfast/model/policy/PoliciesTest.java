@@ -38,7 +38,7 @@ final class PoliciesTest {
         assertThat(policy.pveproxy().port()).isEqualTo(8006);
         assertThat(policy.firewall().inputPolicy()).isEqualTo(InputPolicy.DROP);
         assertThat(policy.certificates()).isEqualTo(new Policy.Certificates(30, 7, false, List.of(), CaFile.NONE));
-        assertThat(policy.cluster()).isEqualTo(new Policy.Cluster(true, 1, 1));
+        assertThat(policy.cluster()).isEqualTo(new Policy.Cluster(true, 1, 1, 5));
     }
 
     @Test

@@ -282,11 +282,15 @@ final class Corosync {
             Count count = count(id);
             node.file("/etc/pve/.members", members(id, count.quorate()));
             if (stopped.contains(id)) {
-                node.without("/state/quorum").without("/state/links").without("/state/cmap");
+                node.without("/state/quorum")
+                        .without("/state/links")
+                        .without("/state/cmap")
+                        .without("/state/statistics");
             } else {
                 node.file("/state/quorum", count.text());
                 node.file("/state/links", linkStates(id));
                 node.file("/state/cmap", map(id));
+                node.file("/state/statistics", statistics(id));
             }
             if (algorithm.isPresent() && deviceOf(id) != Device.STOPPED && !stopped.contains(id)) {
                 node.file("/state/qdevice", device(id));
@@ -454,6 +458,18 @@ final class Corosync {
             for (int other : listed(id)) {
                 String state = other == id ? "localhost" : connected(link, id, other) ? "connected" : "disconnected";
                 text.append("\t\tnodeid: %10d:\t%s\n".formatted(other, state));
+            }
+        }
+        return text.toString();
+    }
+
+    private String statistics(int id) {
+        StringBuilder text = new StringBuilder();
+        for (int other : listed(id)) {
+            for (int link = 0; link < links; link++) {
+                String prefix = "stats.knet.node%d.link%d.".formatted(other, link);
+                text.append("%sconnected (u8) = %d\n".formatted(prefix, connected(link, id, other) ? 1 : 0));
+                text.append(prefix + "down_count (u32) = 1\n" + prefix + "latency_ave (u32) = 240\n");
             }
         }
         return text.toString();

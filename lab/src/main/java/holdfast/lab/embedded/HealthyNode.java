@@ -36,6 +36,7 @@ final class HealthyNode {
                         "auto vmbr0\niface vmbr0 inet static\n\taddress 192.0.2.%d/24\n\tbridge-ports eno1\n"
                                 .formatted(10 + number))
                 .file("/sys/class/net/eno1/ifindex", "2\n")
+                .file("/sys/class/net/vmbr0/mtu", "1500\n")
                 .file("/etc/corosync/authkey", "PLANTED-SECRET-corosync-".repeat(10))
                 .file("/proc/sys/kernel/osrelease", "6.8.12-11-pve\n")
                 .file(

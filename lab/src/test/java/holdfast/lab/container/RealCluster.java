@@ -527,8 +527,9 @@ public final class RealCluster implements AutoCloseable {
     /** Returns a YAML inventory with the nodes in group {@code lab}, for a login user. ops has passwordless sudo. */
     public String inventory(String user) {
         StringBuilder yaml = new StringBuilder("all:\n  children:\n    lab:\n      vars:\n");
-        yaml.append("        holdfast: { access: { administrators: [%s] }, updates: { supported_until: 2099-12-31 } }\n"
-                .formatted(HealthyAccess.ADMINISTRATOR));
+        yaml.append(
+                "        holdfast: { access: { administrators: [%s] }, cluster: { max_latency_ms: 60000 }, updates: { supported_until: 2099-12-31 } }\n"
+                        .formatted(HealthyAccess.ADMINISTRATOR));
         yaml.append("        ansible_user: ").append(user).append('\n');
         yaml.append("        ansible_ssh_private_key_file: ")
                 .append(keys.privateKey())

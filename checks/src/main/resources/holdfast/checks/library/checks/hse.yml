@@ -47,3 +47,99 @@
     - {unit: ksmtuned.service, active: false, enabled: false}
     - {file: /sys/kernel/mm/ksm/run, not_equals: 1, if_missing: pass}
   advice: confirm that the node has enough memory, then disable ksmtuned
+
+- id: hse.disk-encryption
+  title: The root file system is encrypted
+  problem: The root file system is not encrypted
+  severity: low
+  why: A stolen or returned disk would otherwise reveal the cluster's keys and password hashes.
+  require:
+    - command: 'source=$(findmnt -nvo SOURCE /) && case $source in /dev/*) lsblk -nlso TYPE "$source" ;; *) zfs get -Ho value encryption "$source" && zpool status -P "$(echo "$source" | cut -d/ -f1)" | grep -o "/dev/[^ ]*" | xargs lsblk -nlso TYPE ;; esac'
+      matches: {pattern: '^(crypt|aes-\S+)$', meaning: a dm-crypt device or ZFS encryption}
+  advice: reinstall the node on LUKS or an encrypted ZFS dataset, and plan how it is unlocked after a reboot
+
+- id: hse.firmware-repository
+  title: Debian's firmware repository is enabled
+  problem: The component non-free-firmware is not enabled
+  severity: low
+  why: It contains the updates of CPU microcode.
+  require:
+    - command: 'apt-get indextargets --format "\$(COMPONENT)" "Identifier: Packages"'
+      matches: {pattern: '^non-free-firmware$', meaning: the component non-free-firmware}
+  advice: "add non-free-firmware to the components of Debian's repositories, then run: apt-get update"
+
+- id: hse.secure-boot
+  title: The node has booted with Secure Boot
+  problem: Secure Boot is not enabled
+  severity: low
+  why: Secure Boot refuses a boot loader or kernel that is not signed.
+  require:
+    - command: 'set -- /sys/firmware/efi/efivars/SecureBoot-8be4df61-93ca-11d2-aa0d-00e098032b8c; if [ -e "$1" ]; then od -An -tu1 "$1"; else echo no Secure Boot variable; fi'
+      matches: {pattern: '\s1$', meaning: the value 1 of the UEFI variable SecureBoot}
+  advice: follow Secure Boot Setup in the Proxmox VE wiki, and enable it in the firmware
+
+- id: hse.subscription
+  title: The node has an active subscription
+  problem: The node has no active subscription
+  severity: low
+  why: A subscription gives access to the enterprise repository and to support.
+  applies_to: {proxmox: true}
+  require:
+    - command: 'pvesubscription get | grep ^status:'
+      timeout: 20s
+      matches: {pattern: '(?i)^status: active$', meaning: the status active}
+  advice: "buy a subscription, and enter its key: pvesubscription set KEY"
+
+- id: hse.forward-policy
+  title: The firewall drops forwarded traffic by default
+  problem: The firewall does not drop forwarded traffic by default
+  severity: low
+  why: Guests and routed networks can otherwise reach each other without a rule. Only the nftables firewall applies this policy.
+  applies_to: {proxmox: true}
+  require:
+    - command: 'pvesh get /cluster/firewall/options --output-format json'
+      timeout: 20s
+      matches: {pattern: '"policy_forward":"DROP"', meaning: the option policy_forward DROP}
+    - command: 'pvesh get /cluster/firewall/options --output-format json'
+      timeout: 20s
+      matches: {pattern: '"enable":"?[1-9]', meaning: the option enable}
+    - command: 'pvesh get /nodes/localhost/firewall/options --output-format json'
+      timeout: 20s
+      matches: {pattern: '"nftables":"?1', meaning: the option nftables}
+      not_matches: {pattern: '"enable":"?0', meaning: a disabled host firewall}
+    - {unit: proxmox-firewall.service, active: true}
+  advice: switch the node to the nftables firewall, add rules for the forwarded traffic that you need, and then set the datacenter's forward policy to DROP
+
+- id: hse.osd-encryption
+  title: Ceph's OSDs are encrypted
+  problem: A Ceph OSD is not encrypted
+  severity: low
+  why: A stolen or returned disk would otherwise reveal the guests' data.
+  applies_to:
+    when: [{file: /var/lib/ceph/osd/ceph-*/whoami, type: file}]
+  require:
+    - command: 'lsblk -ndo TYPE /var/lib/ceph/osd/ceph-*/block'
+      matches: {pattern: '\A(crypt\s*)+\z', meaning: a dm-crypt device for every OSD}
+  advice: destroy and create one OSD at a time with the option --encrypted, and wait until Ceph is healthy in between
+
+- id: hse.backup-encryption
+  title: Configuration backups are encrypted
+  problem: No encrypted configuration backup was found
+  severity: low
+  why: A configuration backup contains the cluster's keys and the passwords of its storages.
+  require:
+    - any:
+        - {command: 'grep -qs "^recipients [^ ]" /var/lib/holdfast-backup/last', exit_code: 0}
+        - {command: 'grep -qs "^[^#]*--keyfile" /etc/systemd/system/pbc-host-backup.service', exit_code: 0}
+  advice: "set backup.to and backup.recipients in the policy, then run: holdfast fix --checks backup.cluster-config"
+
+- id: hse.audit-rules
+  title: auditd records changes in /etc/pve
+  problem: auditd does not record changes in /etc/pve
+  severity: low
+  why: The audit log shows which user and program on this node changed the cluster's configuration.
+  require:
+    - {unit: auditd.service, active: true, enabled: true}
+    - {command: auditctl -l, matches: {pattern: '(-w |-F dir=)/etc/pve/? (-p |-F perm=)r?wx?a', meaning: a rule for writes and attribute changes in /etc/pve}}
+    - {file: /etc/audit/audit.rules, matches: {pattern: '^[^#\n]*(-w |dir=)/etc/pve/?\s', meaning: a rule for /etc/pve}}
+  advice: "install auditd, write the rule '-w /etc/pve -p wa' to a file in /etc/audit/rules.d, then run: augenrules --load"

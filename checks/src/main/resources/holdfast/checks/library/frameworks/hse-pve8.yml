@@ -27,33 +27,24 @@ controls:
     reason: The SSH client configuration is not checked.
     checks: [sshd.crypto]
   "1.1.5":
-    status: not-covered
-    title: Disk encryption
-    reason: holdfast has no check for it.
+    status: partly-covered
+    reason: Only the root file system is checked.
+    checks: [hse.disk-encryption]
   "1.1.6": [hse.local-storage]
-  "1.1.7":
-    status: not-covered
-    title: Firmware repository
-    reason: holdfast has no check for it.
+  "1.1.7": [hse.firmware-repository]
   "1.1.8": [hse.microcode]
-  "1.2.1.1":
-    status: not-covered
-    title: Secure Boot
-    reason: holdfast has no check for it.
+  "1.2.1.1": [hse.secure-boot]
   "1.2.1.2": [hse.lockdown]
   "1.2.2":
     status: partly-covered
     reason: Switches and management controllers cannot be read from a node.
     checks: [network.guest-separation]
-  "1.2.3":
-    status: not-covered
-    title: Subscription
-    reason: holdfast has no check for it.
+  "1.2.3": [hse.subscription]
   "1.2.4": [firewall.enabled, firewall.exposure]
   "1.2.5":
-    status: not-covered
-    title: Default policy for forwarded traffic
-    reason: holdfast has no check for it.
+    status: partly-covered
+    reason: The guests' own firewall settings are not checked.
+    checks: [hse.forward-policy]
   "1.2.6": [hse.ksm]
   "1.2.7":
     status: manual
@@ -132,23 +123,17 @@ controls:
     status: partly-covered
     reason: The failure domains of the CRUSH rules are not checked.
     checks: [ceph.health]
-  "3.4":
-    status: not-covered
-    title: Encrypted OSDs
-    reason: holdfast has no check for it.
+  "3.4": [hse.osd-encryption]
   "3.5":
-    status: not-covered
-    title: Encrypted Ceph traffic
-    reason: holdfast has no check for it.
+    status: partly-covered
+    reason: The check requires encryption only if storage.ceph_encryption does.
+    checks: [ceph.authentication]
   "4.1":
     status: partly-covered
     reason: The number and kinds of media are not checked.
     checks: [backup.guests]
   "4.2.1": [backup.cluster-config]
-  "4.2.2":
-    status: not-covered
-    title: Encrypted configuration backups
-    reason: holdfast has no check for it.
+  "4.2.2": [hse.backup-encryption]
   "4.3": [backup.guests, backup.jobs]
   "4.4":
     status: partly-covered
@@ -163,10 +148,7 @@ controls:
     title: Restore tests
     reason: Test restores regularly, and record the results.
   "5.1.1": [logging.forwarding]
-  "5.1.2":
-    status: not-covered
-    title: Audit rules for /etc/pve
-    reason: holdfast has no check for it.
+  "5.1.2": [hse.audit-rules]
   "5.2.1":
     status: manual
     title: Central metrics

@@ -1,0 +1,114 @@
+package holdfast.checks.network;
+
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
+import holdfast.model.proxmox.ClusterFiles;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import holdfast.remote.probe.SourceReader;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A node's addresses and bonds.
+ *
+ * @param networks the configured networks by purpose, such as {@code migration} or {@code ceph-public}
+ */
+record Devices(List<Address> addresses, List<Bond> bonds, Reading<Map<String, List<Cidr>>> networks) {
+
+    /**
+     * An address of the node.
+     *
+     * @param devices the device that has it, and then those below that one
+     */
+    record Address(InetAddress address, int mtu, List<String> devices) {}
+
+    /**
+     * A bond of the kernel or of Open vSwitch.
+     *
+     * @param configured how many members {@code /etc/network/interfaces} names
+     * @param mode the kernel's name, {@code ovs}, or {@code missing} if the bond does not exist
+     * @param members the state of each present member: {@code up}, {@code down} or {@code unaggregated}
+     */
+    record Bond(String name, int configured, String mode, SortedMap<String, String> members) {
+
+        int expected() {
+            return Math.max(configured, members.size());
+        }
+
+        int working() {
+            return Collections.frequency(members.values(), "up");
+        }
+    }
+
+    private static final String BOND =
+            "\\S+ \\d{1,4} (?:balance-(?:rr|xor|tlb|alb)|active-backup|broadcast|802\\.3ad|ovs|missing)"
+                    + "(?: [^\\s=]+=(?:up|down|unaggregated))*+";
+
+    static final Probe<Devices> PROBE = Probe.command(
+            "network.devices",
+            Perl.command(ClusterFiles.COMMON
+                    + SourceReader.code(SourceReader.LINES, SourceReader.DATACENTER, SourceReader.INTERFACES)
+                    + ScriptFile.beside(Devices.class, "devices.pl")),
+            Duration.ofSeconds(10),
+            output -> parse(output.stdout()));
+
+    static Devices parse(String text) {
+        Sections sections = Sections.parse(text).finished();
+        return new Devices(
+                rows(sections.required("addresses"), "\\S+ \\d{1,6}(?: \\S+)++")
+                        .map(row -> new Address(
+                                Cidr.address(row.get(0)).orElseThrow(() -> unrecognized(row.get(0))),
+                                Integer.parseInt(row.get(1)),
+                                row.subList(2, row.size())))
+                        .toList(),
+                rows(sections.required("bonds"), BOND).map(Devices::bond).toList(),
+                sections.text("networks")
+                        .map(lines -> rows(lines, "(?:migration|replication|ceph-public|ceph-cluster) \\S+")
+                                .collect(Collectors.groupingBy(
+                                        List::getFirst,
+                                        Collectors.mapping(
+                                                row -> Cidr.enclosing(row.get(1))
+                                                        .orElseThrow(() -> unrecognized(row.get(1))),
+                                                Collectors.toList())))));
+    }
+
+    private static Stream<List<String>> rows(String text, String form) {
+        return text.lines().map(line -> {
+            if (!line.matches(form)) {
+                throw unrecognized(line);
+            }
+            return List.of(line.split(" "));
+        });
+    }
+
+    private static IllegalArgumentException unrecognized(String text) {
+        return new IllegalArgumentException("'%s' is not recognized".formatted(Clean.line(text, 100)));
+    }
+
+    private static Bond bond(List<String> row) {
+        SortedMap<String, String> members = new TreeMap<>();
+        row.stream().skip(3).map(member -> member.split("=", 2)).forEach(member -> members.put(member[0], member[1]));
+        return new Bond(row.get(0), Integer.parseInt(row.get(1)), row.get(2), members);
+    }
+
+    /** Returns the entry of one of the node's own addresses. */
+    Reading<Address> find(String address) {
+        return addresses.stream()
+                .filter(one -> Cidr.address(address).equals(Optional.of(one.address())))
+                .findFirst()
+                .map(Reading::known)
+                .orElseGet(() -> Reading.unknown("no interface has the address %s", address));
+    }
+}

@@ -1,0 +1,187 @@
+package holdfast.checks.storage;
+
+import holdfast.audit.check.Check;
+import holdfast.audit.check.CheckInfo;
+import holdfast.audit.check.FaultId;
+import holdfast.audit.check.Faults;
+import holdfast.audit.check.Severity;
+import holdfast.audit.check.Verdict;
+import holdfast.base.text.Plural;
+import holdfast.base.text.Shell;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.CacheMode;
+import holdfast.remote.probe.Partial;
+import holdfast.remote.probe.Perl;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.probe.Sections;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Checks that ZFS pools are scrubbed regularly, and that no SSD is near the end of its rated endurance. */
+@CheckInfo(
+        id = "storage.wear",
+        since = 3,
+        title = "ZFS pools are scrubbed, and SSDs are not worn out",
+        problem = "A ZFS pool is overdue for a scrub, or an SSD is worn out",
+        severity = Severity.MEDIUM,
+        proxmoxOnly = false,
+        tags = {"availability"},
+        references = {"zpool-scrub(8), smartctl(8)", "Proxmox VE Administration Guide, Disk Health Monitoring"})
+public final class Wear implements Check.OfNode<Wear.Facts> {
+
+    /**
+     * A ZFS pool.
+     *
+     * @param scanned the time of its last scrub or resilver, or else of its creation
+     * @param scan what happened then, such as {@code scrub canceled}; empty if it was never scanned
+     */
+    record Pool(String name, Instant created, Instant scanned, String scan) {
+
+        boolean isScrubbed() {
+            return scan.matches("scrub (repaired|in progress)");
+        }
+    }
+
+    /**
+     * The SSDs and pools.
+     *
+     * @param used the percentage of each SSD's endurance that is used; empty if it reports none
+     */
+    record State(Map<String, Optional<Integer>> used, List<Pool> pools, List<String> unrecognized) implements Partial {}
+
+    record Facts(State state, Instant now) {}
+
+    private static final int WORN = 90;
+
+    private static final Pattern DISK = Pattern.compile("(\\S+) (?:(\\d{1,3})|none)");
+    private static final Pattern POOL = Pattern.compile(
+            "([^\\t]+)\\t(\\d{1,11})\\t(?:none requested|"
+                    + "(scrub (?:repaired|in progress|paused|canceled)|resilver(?:ed)?)\\b(?:.*)? (?:on|since) \\w{3} (\\w{3} +\\d+ [\\d:]{8} \\d{4}))");
+    private static final DateTimeFormatter CTIME =
+            DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss uuuu", Locale.ENGLISH).withZone(ZoneOffset.UTC);
+
+    private static final Probe<Facts> PROBE = Probe.both(
+            Probe.recalling(
+                    Probe.command(
+                            "storage.wear",
+                            Perl.command(DiskHealth.LOCAL_DISKS + ScriptFile.beside(Wear.class, "wear.pl")),
+                            Duration.ofSeconds(30),
+                            output -> parse(output.stdout())),
+                    new CacheMode.Daily(output -> parse(output).unrecognized().isEmpty())),
+            new Probe.Now(),
+            Facts::new);
+
+    static State parse(String text) {
+        Sections sections = Sections.parse(text).finished();
+        Map<String, Optional<Integer>> used = new TreeMap<>();
+        List<Pool> pools = new ArrayList<>();
+        List<String> unrecognized = new ArrayList<>();
+        for (String line : sections.required("disks").lines().toList()) {
+            Matcher disk = DISK.matcher(line);
+            if (disk.matches()) {
+                used.put(disk.group(1), Optional.ofNullable(disk.group(2)).map(Integer::valueOf));
+            } else {
+                unrecognized.add("smartctl: "
+                        + line.replace(" status 124", " timed out")
+                                .replace(" status 127", " was not checked: install smartmontools"));
+            }
+        }
+        for (String line : sections.required("pools").lines().toList()) {
+            Matcher pool = POOL.matcher(line);
+            if (pool.matches()) {
+                Instant created = Instant.ofEpochSecond(Long.parseLong(pool.group(2)));
+                pools.add(
+                        pool.group(3) == null
+                                ? new Pool(pool.group(1), created, created, "")
+                                : new Pool(
+                                        pool.group(1),
+                                        created,
+                                        CTIME.parse(pool.group(4), Instant::from),
+                                        pool.group(3)));
+            } else {
+                unrecognized.add("zpool status: " + line);
+            }
+        }
+        return new State(used, pools, unrecognized);
+    }
+
+    @Override
+    public Probe<Facts> probe(Policy policy) {
+        return PROBE;
+    }
+
+    @Override
+    public Verdict evaluate(Facts facts, Policy policy) {
+        State state = facts.state();
+        int days = policy.storage().scrubDays();
+        Instant limit = facts.now().minus(Duration.ofDays(days));
+        Faults faults = new Faults();
+        state.used()
+                .forEach((disk, used) -> used.filter(percent -> percent >= WORN)
+                        .ifPresent(percent -> faults.add(
+                                FaultId.of("ssd-worn", disk),
+                                "SSD %s has used %d%% of its rated endurance".formatted(disk, percent),
+                                "plan the replacement of the disk; its SMART data: smartctl -a "
+                                        + Shell.word("/dev/" + disk))));
+        List<Pool> due = state.pools().stream()
+                .filter(pool -> pool.created().isBefore(limit))
+                .toList();
+        due.stream()
+                .filter(pool -> pool.scanned().isBefore(limit))
+                .forEach(pool -> faults.add(
+                        FaultId.of("scrub-overdue", pool.name()),
+                        "ZFS pool %s has not been scrubbed since %s".formatted(pool.name(), day(pool)),
+                        "start a scrub: zpool scrub " + Shell.word(pool.name())));
+        return faults.failure("a scrub within %s, and less than %d%% wear".formatted(Plural.count(days, "day"), WORN))
+                .or(() -> due.stream()
+                        .filter(pool -> !pool.isScrubbed())
+                        .findFirst()
+                        .map(pool -> Verdict.unknown(
+                                "the last complete scrub of ZFS pool %s is unknown, because ZFS records only its latest scan (%s): zpool scrub %s",
+                                pool.name(), pool.scan(), Shell.word(pool.name()))))
+                .orElseGet(() -> passed(state, days));
+    }
+
+    private static LocalDate day(Pool pool) {
+        return LocalDate.ofInstant(pool.scanned(), ZoneOffset.UTC);
+    }
+
+    private static Verdict passed(State state, int days) {
+        List<String> disks = new ArrayList<>();
+        state.used().forEach((disk, used) -> used.ifPresent(percent -> disks.add("%s %d%%".formatted(disk, percent))));
+        if (disks.isEmpty() && state.pools().isEmpty()) {
+            return Verdict.notApplicable("the node has no ZFS pool, and no SSD that reports its wear");
+        }
+        return Verdict.pass(
+                        "%s; %s",
+                        state.pools().isEmpty()
+                                ? "no ZFS pool"
+                                : "every ZFS pool was scrubbed or created within " + Plural.count(days, "day"),
+                        state.used().isEmpty()
+                                ? "no SSD"
+                                : "%d of %s report their wear, and none has reached %d%%"
+                                        .formatted(
+                                                disks.size(),
+                                                Plural.count(state.used().size(), "SSD"),
+                                                WORN))
+                .evidence("wear", disks, "smartctl -A -l ssd DISK")
+                .evidence(
+                        "last scrub or creation",
+                        state.pools().stream()
+                                .map(pool -> pool.name() + " " + day(pool))
+                                .toList(),
+                        "zpool status");
+    }
+}
