@@ -60,8 +60,8 @@ final class RecordedFactsTest {
         for (Check<?> check : CHECKS) {
             String result = result(Evaluator.node((Check.OfNode<?>) check, node, FactBench.POLICY));
             results.put(check.id(), result);
-            // The nodes were containers, which have no kernel of their own.
-            if (!check.definition().tags().contains("kernel")) {
+            // The nodes were containers, which have no kernel or disk of their own.
+            if (!check.definition().tags().contains("kernel") && !check.id().equals("hse.disk-encryption")) {
                 assertThat(result).as(check.id()).isNotIn("unknown", name.endsWith("fixed") ? "fixable" : "");
             }
         }

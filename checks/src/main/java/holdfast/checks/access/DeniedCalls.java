@@ -7,6 +7,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.model.access.AccessLog;
+import holdfast.model.access.LogPath;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
@@ -33,9 +34,21 @@ import java.util.stream.Collectors;
         })
 public final class DeniedCalls implements AccessCheck {
 
+    private static final Probe<Access.Facts> PROBE = Probe.both(
+            Access.FILES_AND_LOG,
+            new Probe.Excerpt<>(LogPath.PROBE, LogPath::accessLogGap),
+            (facts, gap) -> gap.map(lost -> new Access.Facts(
+                            facts.files(),
+                            facts.membership(),
+                            facts.now(),
+                            new Reading.Unknown<>(lost.text()),
+                            facts.memory(),
+                            facts.certificates()))
+                    .orElse(facts));
+
     @Override
     public Probe<Access.Facts> probe(Policy policy) {
-        return Access.FILES_AND_LOG;
+        return PROBE;
     }
 
     @Override
@@ -86,10 +99,12 @@ public final class DeniedCalls implements AccessCheck {
         }
         return access.log() instanceof Reading.Unknown<AccessLog>(var why)
                 ? access.unknown(why)
-                : Verdict.pass("no user or token had more than %d denied calls, today or yesterday", limit);
+                : Verdict.pass(
+                        "no user or token had more than %d denied calls, today or yesterday; the log does not show denials in the web interface",
+                        limit);
     }
 
-    /** A call for another member is logged twice: with the client's address, and there with the forwarding member's. */
+    /** A call that another member denies is logged twice: with the client's address, and there with the forwarding member's. */
     private static long count(Access access, List<AccessLog.Use> uses) {
         return Collections.max(uses.stream()
                 .collect(Collectors.partitioningBy(

@@ -71,7 +71,7 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
             SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(Forwarding.class, "forwarding.pl");
 
     private static final String LINES =
-            "rsyslog [a-z-]+ [a-z-]+( [a-z-]+)?|linked|driver|inputs|through-syslog|drop-in (current|other)"
+            "rsyslog [a-z-]+ [a-z-]+( [a-z-]+)?|linked|driver|inputs|late-module|own-input /\\S+|through-syslog|drop-in (current|other)"
                     + "|module im(file|journal)|running \\S+\\.service|unread /\\S+|marker (sent|pending)( \\S+)?"
                     + "|connection \\S+:\\d+ (sending|idle|plain|stalled) \\S+\\.service( [a-z-]+)?";
 
@@ -192,6 +192,15 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
             return fixable(
                     fail("%s has another collector, transport or CA than the policy", Rsyslog.DROP_IN)
                             .comparedOn("other-collector"),
+                    state,
+                    policy);
+        }
+        if (rows.has("drop-in") && rows.has("own-input")) {
+            return fixable(
+                    fail(
+                                    "another input of rsyslog takes the lines of %s",
+                                    String.join(" and ", rows.values("own-input")))
+                            .comparedOn("own-input", rows.values("own-input")),
                     state,
                     policy);
         }

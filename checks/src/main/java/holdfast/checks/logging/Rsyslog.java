@@ -22,7 +22,7 @@ public final class Rsyslog {
     /** Read first, so that no other rule discards a line or receives the journal twice. */
     public static final String DROP_IN = "/etc/rsyslog.d/00-holdfast-forward.conf";
 
-    /** Read last, after the file that loads {@code imfile}, which can be loaded only once. */
+    /** Read after the file that loads {@code imfile}, which can be loaded only once. */
     public static final String INPUTS = "/etc/rsyslog.d/zz-holdfast-inputs.conf";
 
     public static final String CA = "/etc/rsyslog.d/holdfast-ca.pem";
@@ -105,6 +105,17 @@ public final class Rsyslog {
             return Remedy.refused(
                     "rsyslog's configuration already loads imjournal, which can be loaded only once",
                     "add the forwarding to that configuration; this shows an example: holdfast templates logging/forward.conf");
+        }
+        if (rows.has("own-input")) {
+            return Remedy.refused(
+                    "rsyslog's configuration already reads %s, and passes a file to only one input"
+                            .formatted(String.join(" and ", rows.values("own-input"))),
+                    "remove that input, which holdfast's drop-in replaces, or add the forwarding to it");
+        }
+        if (rows.has("late-module")) {
+            return Remedy.refused(
+                    "/etc/rsyslog.conf loads imfile only after the drop-ins, which need it",
+                    "move that line above the line that includes /etc/rsyslog.d");
         }
         List<String> words = rows.all("rsyslog").getFirst();
         ServiceUnit unit = new ServiceUnit(

@@ -98,9 +98,14 @@ sub observe {
 }
 my ($links, $has_sent) = observe();
 
-sub modules {
-    my $others = join "", map { active_lines($_) } "/etc/rsyslog.conf", grep { /[.]conf$/ && $_ ne $drop_in && $_ ne $inputs } entries("/etc/rsyslog.d");
-    return grep { $others =~ /(?:load\s*=\s*"|ModLoad\s+)$_\b/i } qw(imfile imjournal);
+# Rows for the operator's own inputs. A module can be loaded only once, before its inputs, and a file feeds only one input.
+sub own_inputs {
+    my $main = active_lines("/etc/rsyslog.conf");
+    my $all = join "", $main, map { active_lines($_) } grep { /[.]conf$/ && $_ ne $drop_in && $_ ne $inputs } entries("/etc/rsyslog.d");
+    my $load = qr/(?:load\s*=\s*"|ModLoad\s+)/i;
+    my @read = $all =~ m{\b(?:file\s*=\s*"|InputFileName\s+)(/var/log/(?:pveproxy/(?:access[.]log|[*][.log]*)|pve/tasks/(?:index|[*])))["\s]}gi;
+    return (map { "module $_\n" } grep { $all =~ /$load$_\b/ } qw(imfile imjournal)), (map { "own-input $_\n" } @read),
+        $main =~ /(?:IncludeConfig|include\s*[(]).*${load}imfile\b/si ? "late-module\n" : ();
 }
 my $library = $transport eq "tls" ? "lmnsd_ossl.so" : "imfile.so";
 sub driver { return (grep { -e "$_/rsyslog/$library" } entries("/usr/lib")) ? "driver\n" : () }
@@ -110,7 +115,7 @@ section("state", join "",
     driver(),
     -e $inputs ? "inputs\n" : (),
     $config eq "" ? () : $is_current ? "drop-in current\n" : "drop-in other\n",
-    (map { "module $_\n" } modules()),
+    own_inputs(),
     (map { "running $_->{Id}\n" } @running),
     sources($links),
     $links,

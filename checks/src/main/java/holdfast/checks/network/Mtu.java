@@ -20,7 +20,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Checks that all members use the same MTU on the networks of corosync, migration and Ceph. */
@@ -89,9 +91,13 @@ public final class Mtu implements Check.OfCluster<Mtu.Facts> {
         // For each network, the members that use each MTU.
         Map<String, Map<Integer, List<String>>> networks = new TreeMap<>();
         List<String> unread = new ArrayList<>();
+        Set<String> routed = new TreeSet<>();
         Member.known(members)
                 .forEach((node, facts) -> facts.networks().forEach((name, reading) -> {
                     switch (reading) {
+                        // In a routed mesh, the packets leave by other devices than the one with the address.
+                        case Reading.Known<Devices.Address>(var address)
+                        when address.devices().getFirst().matches("lo|dummy.*") -> routed.add(name);
                         case Reading.Known<Devices.Address>(var address) ->
                             networks.computeIfAbsent(name, key -> new TreeMap<>())
                                     .computeIfAbsent(address.mtu(), key -> new ArrayList<>())
@@ -115,18 +121,26 @@ public final class Mtu implements Check.OfCluster<Mtu.Facts> {
         return faults.failure("one MTU for each network")
                 .or(() -> Member.unread(members))
                 .or(() -> unread.stream().findFirst().map(why -> Verdict.unknown("the MTU of %s", why)))
-                .orElseGet(() -> members.size() == 1
-                        ? Verdict.notApplicable("only one member was scanned")
-                        : Verdict.pass("%d members use the same MTUs", members.size())
-                                .evidence(
-                                        "MTU",
-                                        networks.entrySet().stream()
-                                                .map(network -> "%d on %s"
-                                                        .formatted(
-                                                                Collections.min(network.getValue()
-                                                                        .keySet()),
-                                                                network.getKey()))
-                                                .toList(),
-                                        "ip link"));
+                .orElseGet(() -> passed(members.size(), networks, routed));
+    }
+
+    private static Verdict passed(int members, Map<String, Map<Integer, List<String>>> networks, Set<String> routed) {
+        if (members == 1 || networks.isEmpty()) {
+            return Verdict.notApplicable(
+                    "%s", members == 1 ? "only one member was scanned" : "all networks are routed");
+        }
+        return Verdict.pass(
+                        "%d members use the same MTUs%s",
+                        members, routed.isEmpty() ? "" : "; routed and not compared: " + Plural.list(routed, 4))
+                .evidence(
+                        "MTU",
+                        networks.entrySet().stream()
+                                .map(network -> "%d on %s"
+                                        .formatted(
+                                                Collections.min(
+                                                        network.getValue().keySet()),
+                                                network.getKey()))
+                                .toList(),
+                        "ip link");
     }
 }

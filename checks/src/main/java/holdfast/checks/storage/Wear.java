@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -54,14 +55,18 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
         }
     }
 
-    /**
-     * The SSDs and pools.
-     *
-     * @param used the percentage of each SSD's endurance that is used; empty if it reports none
-     */
-    record State(Map<String, Optional<Integer>> used, List<Pool> pools, List<String> unrecognized) implements Partial {}
+    /** The percentage of each SSD's endurance that is used; empty if it reports none. */
+    record Ssds(Map<String, Optional<Integer>> used, List<String> unrecognized) implements Partial {
 
-    record Facts(State state, Instant now) {}
+        boolean isFaultless() {
+            return unrecognized.isEmpty()
+                    && used.values().stream().flatMap(Optional::stream).allMatch(percent -> percent < WORN);
+        }
+    }
+
+    record Pools(List<Pool> all, List<String> unrecognized) implements Partial {}
+
+    record Facts(Map<String, Optional<Integer>> used, List<Pool> pools, Instant now) {}
 
     private static final int WORN = 90;
 
@@ -73,22 +78,28 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
             DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss uuuu", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
     private static final Probe<Facts> PROBE = Probe.both(
-            Probe.recalling(
-                    Probe.command(
-                            "storage.wear",
-                            Perl.command(DiskHealth.LOCAL_DISKS + ScriptFile.beside(Wear.class, "wear.pl")),
-                            Duration.ofSeconds(30),
-                            output -> parse(output.stdout())),
-                    new CacheMode.Daily(output -> parse(output).unrecognized().isEmpty())),
+            Probe.both(
+                    Probe.recalling(
+                            probe("wear", Wear::ssds),
+                            new CacheMode.Daily(output -> ssds(output).isFaultless())),
+                    probe("scrubs", Wear::pools),
+                    Map::entry),
             new Probe.Now(),
-            Facts::new);
+            (read, now) -> new Facts(read.getKey().used(), read.getValue().all(), now));
 
-    static State parse(String text) {
-        Sections sections = Sections.parse(text).finished();
+    private static <T> Probe<T> probe(String name, Function<String, T> parser) {
+        return Probe.command(
+                "storage." + name,
+                Perl.command(DiskHealth.LOCAL_DISKS + ScriptFile.beside(Wear.class, name + ".pl")),
+                Duration.ofSeconds(30),
+                output -> parser.apply(output.stdout()));
+    }
+
+    private static Ssds ssds(String text) {
         Map<String, Optional<Integer>> used = new TreeMap<>();
-        List<Pool> pools = new ArrayList<>();
         List<String> unrecognized = new ArrayList<>();
-        for (String line : sections.required("disks").lines().toList()) {
+        for (String line :
+                Sections.parse(text).finished().required("disks").lines().toList()) {
             Matcher disk = DISK.matcher(line);
             if (disk.matches()) {
                 used.put(disk.group(1), Optional.ofNullable(disk.group(2)).map(Integer::valueOf));
@@ -98,7 +109,14 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
                                 .replace(" status 127", " was not checked: install smartmontools"));
             }
         }
-        for (String line : sections.required("pools").lines().toList()) {
+        return new Ssds(used, unrecognized);
+    }
+
+    private static Pools pools(String text) {
+        List<Pool> pools = new ArrayList<>();
+        List<String> unrecognized = new ArrayList<>();
+        for (String line :
+                Sections.parse(text).finished().required("pools").lines().toList()) {
             Matcher pool = POOL.matcher(line);
             if (pool.matches()) {
                 Instant created = Instant.ofEpochSecond(Long.parseLong(pool.group(2)));
@@ -114,7 +132,7 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
                 unrecognized.add("zpool status: " + line);
             }
         }
-        return new State(used, pools, unrecognized);
+        return new Pools(pools, unrecognized);
     }
 
     @Override
@@ -123,19 +141,23 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
     }
 
     @Override
+    public boolean failsOnCachedOutput() {
+        return false;
+    }
+
+    @Override
     public Verdict evaluate(Facts facts, Policy policy) {
-        State state = facts.state();
         int days = policy.storage().scrubDays();
         Instant limit = facts.now().minus(Duration.ofDays(days));
         Faults faults = new Faults();
-        state.used()
+        facts.used()
                 .forEach((disk, used) -> used.filter(percent -> percent >= WORN)
                         .ifPresent(percent -> faults.add(
                                 FaultId.of("ssd-worn", disk),
                                 "SSD %s has used %d%% of its rated endurance".formatted(disk, percent),
                                 "plan the replacement of the disk; its SMART data: smartctl -a "
                                         + Shell.word("/dev/" + disk))));
-        List<Pool> due = state.pools().stream()
+        List<Pool> due = facts.pools().stream()
                 .filter(pool -> pool.created().isBefore(limit))
                 .toList();
         due.stream()
@@ -151,35 +173,35 @@ public final class Wear implements Check.OfNode<Wear.Facts> {
                         .map(pool -> Verdict.unknown(
                                 "the last complete scrub of ZFS pool %s is unknown, because ZFS records only its latest scan (%s): zpool scrub %s",
                                 pool.name(), pool.scan(), Shell.word(pool.name()))))
-                .orElseGet(() -> passed(state, days));
+                .orElseGet(() -> passed(facts, days));
     }
 
     private static LocalDate day(Pool pool) {
         return LocalDate.ofInstant(pool.scanned(), ZoneOffset.UTC);
     }
 
-    private static Verdict passed(State state, int days) {
+    private static Verdict passed(Facts facts, int days) {
         List<String> disks = new ArrayList<>();
-        state.used().forEach((disk, used) -> used.ifPresent(percent -> disks.add("%s %d%%".formatted(disk, percent))));
-        if (disks.isEmpty() && state.pools().isEmpty()) {
+        facts.used().forEach((disk, used) -> used.ifPresent(percent -> disks.add("%s %d%%".formatted(disk, percent))));
+        if (disks.isEmpty() && facts.pools().isEmpty()) {
             return Verdict.notApplicable("the node has no ZFS pool, and no SSD that reports its wear");
         }
         return Verdict.pass(
                         "%s; %s",
-                        state.pools().isEmpty()
+                        facts.pools().isEmpty()
                                 ? "no ZFS pool"
                                 : "every ZFS pool was scrubbed or created within " + Plural.count(days, "day"),
-                        state.used().isEmpty()
+                        facts.used().isEmpty()
                                 ? "no SSD"
                                 : "%d of %s report their wear, and none has reached %d%%"
                                         .formatted(
                                                 disks.size(),
-                                                Plural.count(state.used().size(), "SSD"),
+                                                Plural.count(facts.used().size(), "SSD"),
                                                 WORN))
                 .evidence("wear", disks, "smartctl -A -l ssd DISK")
                 .evidence(
                         "last scrub or creation",
-                        state.pools().stream()
+                        facts.pools().stream()
                                 .map(pool -> pool.name() + " " + day(pool))
                                 .toList(),
                         "zpool status");

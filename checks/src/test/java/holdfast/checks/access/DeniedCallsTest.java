@@ -1,11 +1,15 @@
 package holdfast.checks.access;
 
+import static holdfast.checks.access.AccessFixture.log;
 import static holdfast.testkit.CheckBench.bench;
 
 import holdfast.testkit.CheckBench;
+import holdfast.testkit.LogPathOutput;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class DeniedCallsTest {
 
@@ -14,11 +18,22 @@ final class DeniedCallsTest {
         String lines = Stream.of(rows)
                 .map(row -> "denied\tcarol@pve\t%s\t2026-11-%s\t%s\n".formatted((Object[]) row.split(" ")))
                 .collect(Collectors.joining());
+        return with(lines, LogPathOutput.HEALTHY);
+    }
+
+    private static CheckBench with(String lines, String path) {
         return bench(
                 new DeniedCalls(),
                 AccessFixture.compliant()
-                        .log(AccessFixture.log("carol@pve").replace("end\n", lines + "end\n"))
-                        .source());
+                        .log(log("carol@pve").replace("end\n", lines + "end\n"))
+                        .source()
+                        .outputs(LogPathOutput.NAME, path));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"discarded, is discarded", "unwritable, cannot write"})
+    void logWithoutNewLinesIsUnknown(String state, String why) {
+        with("", LogPathOutput.HEALTHY.replace("kept", state)).isUnknown(why);
     }
 
     @Test

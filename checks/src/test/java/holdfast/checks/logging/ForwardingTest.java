@@ -6,6 +6,7 @@ import holdfast.model.access.LogPath;
 import holdfast.model.policy.LogTransport;
 import holdfast.model.policy.Policies;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.ProbeCommand;
 import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
@@ -86,6 +87,32 @@ final class ForwardingTest {
                 .fixedBy(steps -> assertThat(steps.changes())
                         .contains(new Change.WriteFile(
                                 Rsyslog.INPUTS, "logging/inputs.conf", new Rsyslog.Inputs(false))));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            input(type="imfile" File="/var/log/pveproxy/access.log" Tag="a") | already reads /var/log/pveproxy/access.log
+            $InputFileName /var/log/pve/tasks/index                          | already reads /var/log/pve/tasks/index
+            input(type="imfile" file="/var/log/pveproxy/*.log" tag="a")      | already reads /var/log/pveproxy/*.log
+            module(load="imfile")                                            | only after the drop-ins
+            """)
+    void fixIsRefusedIfItsInputsWouldGetNoLines(String line, String why, @TempDir Path root) {
+        ScriptNode node = new ScriptNode(root)
+                .file("/etc/rsyslog.conf", "$IncludeConfig /etc/rsyslog.d/*.conf\n" + line + "\n")
+                .program("systemctl", "printf 'Id=rsyslog.service\\nLoadState=loaded\\nActiveState=inactive\\n'");
+        ProbeCommand command = Forwarding.forwarder("logs", "514", LogTransport.TLS, false)
+                .commands()
+                .findFirst()
+                .orElseThrow();
+
+        CheckBench.bench(new Forwarding(), path(LogPathOutput.HEALTHY).gives(command.name(), node.run(command)))
+                .under(COLLECTOR)
+                .refusesToFix(why);
+    }
+
+    @Test
+    void inputAddedAfterTheFixFails() {
+        bench(FIXED + "own-input /var/log/pveproxy/access.log\n", COLLECTOR).fails("another input of rsyslog");
     }
 
     @Test

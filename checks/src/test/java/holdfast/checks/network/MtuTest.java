@@ -44,6 +44,16 @@ final class MtuTest {
     }
 
     @Test
+    void routedMeshIsNotCompared() {
+        String addresses = "192.0.2.1%d 1500 vmbr0\n10.9.0.%<d 65536 lo";
+        bench(
+                        new Mtu(),
+                        NetworkFixture.member(1, 1, addresses.formatted(1), "", "ceph-cluster 10.9.0.0/24"),
+                        NetworkFixture.member(2, 1, addresses.formatted(2), "", "ceph-cluster 10.9.0.0/24"))
+                .passes("routed and not compared: the Ceph cluster network");
+    }
+
+    @Test
     void memberWithoutCorosyncIsUnknownAndSingleMemberIsSkipped() {
         bench(
                         new Mtu(),

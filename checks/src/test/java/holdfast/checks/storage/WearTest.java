@@ -10,6 +10,7 @@ import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,8 @@ final class WearTest {
         return bench(
                 new Wear(),
                 new FakeSource()
-                        .outputs("storage.wear", section("disks", disks) + section("pools", pools) + finished()));
+                        .outputs("storage.wear", section("disks", disks) + finished())
+                        .outputs("storage.scrubs", section("pools", pools) + finished()));
     }
 
     @Test
@@ -75,6 +77,9 @@ final class WearTest {
             0x07  0x008  1              12  N--  Percentage Used Endurance Indicator                 | 12
             177 Wear_Leveling_Count     0x0013   007   007   000    Pre-fail  Always       -    1942 | 93
             173 Wear_Leveling_Count     0x0032   198   198   000    Old_age   Always       -    42   | none
+            230 Media_Wearout_Indicator 0x0032   002   002   ---    Old_age   Always       -    532  | none
+            233 Media_Wearout_Indicator 0x0000   000   000   000    Old_age   Offline      -    4410 | none
+            0x07  0x008  1             255  N--  Percentage Used Endurance Indicator                 | none
             SMART support is: Unavailable                                                            | none
             """)
     void scriptReadsWearOfSsdsOnly(String line, String used, @TempDir Path root) {
@@ -88,12 +93,11 @@ final class WearTest {
                 .program("zpool", "printf '  pool: rpool\\n state: ONLINE\\nconfig:\\n'")
                 .program("zfs", "echo 1700000000");
 
-        assertThat(node.run(new Wear()
-                                .probe(Policies.builtIn().base())
-                                .commands()
-                                .findFirst()
-                                .orElseThrow())
-                        .stdout())
+        assertThat(new Wear()
+                        .probe(Policies.builtIn().base())
+                        .commands()
+                        .map(command -> node.run(command).stdout())
+                        .collect(Collectors.joining()))
                 .contains("disks\nsda " + used + "\n\n", OLD + "none requested\n");
     }
 }

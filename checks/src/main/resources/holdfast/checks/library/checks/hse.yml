@@ -64,7 +64,7 @@
   severity: low
   why: It contains the updates of CPU microcode.
   require:
-    - command: 'apt-get indextargets --format "\$(COMPONENT)" "Identifier: Packages"'
+    - command: 'apt-get indextargets --format "\$(COMPONENT)" "Component: non-free-firmware"'
       matches: {pattern: '^non-free-firmware$', meaning: the component non-free-firmware}
   advice: "add non-free-firmware to the components of Debian's repositories, then run: apt-get update"
 
@@ -134,12 +134,14 @@
   advice: "set backup.to and backup.recipients in the policy, then run: holdfast fix --checks backup.cluster-config"
 
 - id: hse.audit-rules
-  title: auditd records changes in /etc/pve
-  problem: auditd does not record changes in /etc/pve
+  title: auditd has a rule for changes in /etc/pve
+  problem: auditd has no rule for changes in /etc/pve
   severity: low
   why: The audit log shows which user and program on this node changed the cluster's configuration.
   require:
     - {unit: auditd.service, active: true, enabled: true}
     - {command: auditctl -l, matches: {pattern: '(-w |-F dir=)/etc/pve/? (-p |-F perm=)r?wx?a', meaning: a rule for writes and attribute changes in /etc/pve}}
     - {file: /etc/audit/audit.rules, matches: {pattern: '^[^#\n]*(-w |dir=)/etc/pve/?\s', meaning: a rule for /etc/pve}}
-  advice: "install auditd, write the rule '-w /etc/pve -p wa' to a file in /etc/audit/rules.d, then run: augenrules --load"
+  advice:
+    - "install auditd, write the rule '-w /etc/pve -p wa' to a file in /etc/audit/rules.d, then run: augenrules --load"
+    - a rule does not cover a later mount, so also add ExecStartPost=-/sbin/augenrules --load to pve-cluster.service

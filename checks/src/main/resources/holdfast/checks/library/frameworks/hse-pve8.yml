@@ -148,7 +148,10 @@ controls:
     title: Restore tests
     reason: Test restores regularly, and record the results.
   "5.1.1": [logging.forwarding]
-  "5.1.2": [hse.audit-rules]
+  "5.1.2":
+    status: partly-covered
+    reason: Whether the rule was loaded after /etc/pve was mounted is not checked. It records nothing otherwise.
+    checks: [hse.audit-rules]
   "5.2.1":
     status: manual
     title: Central metrics
