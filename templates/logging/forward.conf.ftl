@@ -17,7 +17,7 @@ ruleset(name="holdfast" queue.type="LinkedList" queue.filename="holdfast-queue" 
     if $inputname == "imfile" and re_match($msg, "^[^/]*/[^?]*[?]") then {
         set $.line = re_extract($msg, "^([^/]*/[^?]*)[?]", 0, 1, "") & re_extract($msg, "^[^/]*/[^?]*[?][^ ]*(.*)", 0, 1, "");
     }
-    action(type="omfwd" target="${host}" port="${port}" protocol="<#if udp>udp<#else>tcp</#if>" template="holdfast" keepAlive="on"
+    action(type="omfwd" target="${host}" port="${port}" protocol="${protocol}" template="holdfast" keepAlive="on"
 <#if tls>
         streamDriver="ossl" streamDriverMode="1" streamDriverAuthMode="x509/name" streamDriverPermittedPeers="${host}"
         streamDriver.CAFile="<#if ownCa>/etc/rsyslog.d/holdfast-ca.pem<#else>/etc/ssl/certs/ca-certificates.crt</#if>"

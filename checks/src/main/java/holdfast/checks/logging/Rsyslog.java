@@ -58,11 +58,17 @@ public final class Rsyslog {
      * @param ownCa whether the policy names the CAs
      * @param megabytes the size limit of the disk queue
      * @param tls whether the connection is encrypted
-     * @param udp whether the logs are sent over UDP instead of TCP
+     * @param protocol {@code tcp}, also with TLS, or {@code udp}
      * @param readsFiles whether it has the inputs for the API access log and the task index
      */
     public record DropIn(
-            HostName host, int port, boolean ownCa, int megabytes, boolean tls, boolean udp, boolean readsFiles) {}
+            HostName host,
+            int port,
+            boolean ownCa,
+            int megabytes,
+            boolean tls,
+            LogTransport protocol,
+            boolean readsFiles) {}
 
     /**
      * The model of the file with these inputs, on a node whose own configuration uses {@code imfile}.
@@ -173,7 +179,7 @@ public final class Rsyslog {
                         !certificates.isEmpty(),
                         QUEUE_MEGABYTES,
                         transport == LogTransport.TLS,
-                        transport == LogTransport.UDP,
+                        transport == LogTransport.UDP ? transport : LogTransport.TCP,
                         !separateInputs)));
         if (separateInputs) {
             changes.add(new Change.WriteFile(INPUTS, "logging/inputs.conf", new Inputs(!hasModule)));

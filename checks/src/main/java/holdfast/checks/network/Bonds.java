@@ -41,10 +41,9 @@ public final class Bonds implements Check.OfNode<Bonds.Facts> {
             Devices.PROBE,
             Probe.both(
                     Probe.attempt(Membership.OF_COROSYNC),
-                    Probe.attempt(RunningCorosync.PROBE),
-                    (membership, corosync) -> membership.then(known -> known.clustered()
-                            ? corosync.then(RunningCorosync::links).map(Links::links)
-                            : Reading.known(List.<Links.Link>of()))),
+                    RunningCorosync.LINKS,
+                    (membership, corosync) -> membership.then(known ->
+                            known.clustered() ? corosync.map(Links::links) : Reading.known(List.<Links.Link>of()))),
             Facts::new);
 
     @Override

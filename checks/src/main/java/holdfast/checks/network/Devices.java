@@ -9,7 +9,6 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.probe.Sections;
 import holdfast.remote.probe.SourceReader;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -32,7 +31,7 @@ record Devices(List<Address> addresses, List<Bond> bonds, Reading<Map<String, Li
      *
      * @param devices the device that has it, and then those below that one
      */
-    record Address(InetAddress address, int mtu, List<String> devices) {}
+    record Address(Cidr address, int mtu, List<String> devices) {}
 
     /**
      * A bond of the kernel or of Open vSwitch.
@@ -69,7 +68,7 @@ record Devices(List<Address> addresses, List<Bond> bonds, Reading<Map<String, Li
         return new Devices(
                 rows(sections.required("addresses"), "\\S+ \\d{1,6}(?: \\S+)++")
                         .map(row -> new Address(
-                                Cidr.address(row.get(0)).orElseThrow(() -> unrecognized(row.get(0))),
+                                Cidr.parse(row.get(0)).orElseThrow(() -> unrecognized(row.get(0))),
                                 Integer.parseInt(row.get(1)),
                                 row.subList(2, row.size())))
                         .toList(),
@@ -106,7 +105,7 @@ record Devices(List<Address> addresses, List<Bond> bonds, Reading<Map<String, Li
     /** Returns the entry of one of the node's own addresses. */
     Reading<Address> find(String address) {
         return addresses.stream()
-                .filter(one -> Cidr.address(address).equals(Optional.of(one.address())))
+                .filter(one -> Cidr.parse(address).equals(Optional.of(one.address())))
                 .findFirst()
                 .map(Reading::known)
                 .orElseGet(() -> Reading.unknown("no interface has the address %s", address));

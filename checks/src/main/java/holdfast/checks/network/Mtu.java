@@ -41,9 +41,8 @@ public final class Mtu implements Check.OfCluster<Mtu.Facts> {
 
     private static final Probe<Facts> PROBE = Probe.both(
             Devices.PROBE,
-            Probe.both(Membership.PROBE, Probe.attempt(RunningCorosync.PROBE), Map::entry),
-            (devices, cluster) ->
-                    networks(devices, cluster.getKey(), cluster.getValue().then(RunningCorosync::links)));
+            Probe.both(Membership.PROBE, RunningCorosync.LINKS, Map::entry),
+            (devices, cluster) -> networks(devices, cluster.getKey(), cluster.getValue()));
 
     private static Facts networks(Devices devices, Membership membership, Reading<Links> links) {
         Map<String, Reading<Devices.Address>> networks = new TreeMap<>();
@@ -56,10 +55,10 @@ public final class Mtu implements Check.OfCluster<Mtu.Facts> {
         switch (devices.networks()) {
             case Reading.Known<Map<String, List<Cidr>>>(var configured) -> {
                 configured.forEach((purpose, ranges) -> ranges.forEach(range -> devices.addresses().stream()
-                        .filter(one -> range.contains(one.address()))
+                        .filter(one -> range.covers(one.address()))
                         .findFirst()
                         .ifPresent(one -> networks.put(
-                                "the %s network %s".formatted(purpose.replace("ceph-", "Ceph "), range),
+                                "the %s network %s".formatted(purpose.replace("ceph-", "Ceph "), range.shortest()),
                                 Reading.known(one)))));
                 // Without a network of its own, migration uses the address of the node's name.
                 if (!configured.containsKey("migration")) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.ScriptNode;
+import holdfast.testkit.SectionOutput;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,9 +22,17 @@ final class BondsTest {
     @Test
     void completeBondPassesAndNoBondIsSkipped() {
         bench(new Bonds(), node(1, "bond0 2 802.3ad eno1=up eno2=up"))
-                .passes("all members of 1 bond work")
+                .passesThoughUnread("all members of 1 bond work")
                 .detectsMutations();
         bench(new Bonds(), node(1, "bond0 0 balance-rr")).skips("no bond");
+    }
+
+    @Test
+    void stoppedCorosyncDoesNotMatterWithoutUnsuitableBond() {
+        String stopped = SectionOutput.section("map", "Failed to initialize the cmap API", 1)
+                + SectionOutput.section("links", "Could not initialize", 1)
+                + SectionOutput.finished();
+        bench(new Bonds(), node(1, "").outputs("cluster.corosync", stopped)).skips("no bond");
     }
 
     @ParameterizedTest

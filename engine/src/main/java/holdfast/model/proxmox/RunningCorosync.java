@@ -66,6 +66,10 @@ public record RunningCorosync(Reading<Settings> settings, Reading<Links> links, 
     public static final Probe<RunningCorosync> PROBE =
             ExpectedLines.of(STATE, "cluster.corosync", Map.of("map", CorosyncConf.MAP_LINES));
 
+    /** Only the links, for checks that need their addresses. A corosync that does not run makes just this value unknown. */
+    public static final Probe<Reading<Links>> LINKS =
+            new Probe.Excerpt<>(Probe.attempt(STATE), state -> state.then(RunningCorosync::links));
+
     static RunningCorosync of(Sections sections) {
         return new RunningCorosync(
                 parsed(sections.text("map"), Settings::parse),
