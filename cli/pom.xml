@@ -111,7 +111,7 @@
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
-                    <!-- See docs/adr/0002 for why the signatures are removed. -->
+                    <!-- See docs/internals/adr/0002 for why the signatures are removed. -->
                     <exclude>META-INF/*.SF</exclude>
                     <exclude>META-INF/*.DSA</exclude>
                     <exclude>META-INF/*.RSA</exclude>

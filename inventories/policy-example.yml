@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=schema/policy.schema.json
-# An example policy for `--policy`. Every key is optional; see docs/policy.md.
+# An example policy for `--policy`. Every key is optional; see docs/reference/policy.md.
 profile: enhanced
 
 sshd:

@@ -1,5 +1,5 @@
 # Job roles that are valid on Proxmox VE 8 and 9. This file is not a complete policy: copy the roles that you need into
-# `roles:` of your access list, and assign them in its `acl:`. See "Job roles" in docs/access.md.
+# `roles:` of your access list, and assign them in its `acl:`. See "Job roles" in docs/reference/access.md.
 roles:
   # On /. Reads the state of nodes, guests, storages and pools, but not the system log.
   - name: Monitoring

@@ -15,7 +15,7 @@ import org.objectweb.asm.Opcodes;
 
 /**
  * Adds stack maps to the classes in a JAR that were compiled for Java 5, such as picocli's. Without them the classes
- * are excluded from the JVM's cache, and JDK 25 crashes when writing one (docs/adr/0003).
+ * are excluded from the JVM's cache, and JDK 25 crashes when writing one (docs/internals/adr/0003).
  */
 final class StackMaps {
 

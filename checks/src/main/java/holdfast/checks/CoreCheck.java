@@ -47,15 +47,23 @@ final class CoreCheck implements Check.OfNode<Object> {
         return new CoreCheck(id, since);
     }
 
+    private DataCheck data() {
+        return read().stream()
+                .filter(one -> one.check().id().equals(id))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns the files and commands that it reads, as a Markdown list. */
+    String sources() {
+        return data().sources();
+    }
+
     @SuppressWarnings("unchecked") // the check evaluates only the values of its own probe
     private Parsed parsed() {
         Parsed known = parsed;
         if (known == null) {
-            Check.OfNode<Object> check = (Check.OfNode<Object>) read().stream()
-                    .map(DataCheck::check)
-                    .filter(one -> one.id().equals(id))
-                    .findFirst()
-                    .orElseThrow();
+            Check.OfNode<Object> check = (Check.OfNode<Object>) data().check();
             known = new Parsed(check, check.definition().since(since));
             parsed = known;
         }

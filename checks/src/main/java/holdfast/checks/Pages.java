@@ -4,12 +4,15 @@ import static java.util.stream.Collectors.joining;
 
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckRegistry;
-import holdfast.checks.updates.Vulnerabilities;
 import holdfast.model.policy.Policies;
+import holdfast.remote.probe.ProbeCommand;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Properties;
 import java.util.stream.Stream;
 
 /** Builds a check's page from its class and its Markdown file, for the docs and for {@code holdfast checks ID}. */
@@ -33,12 +36,7 @@ public final class Pages {
                         check.id(),
                         check.definition().severity().label(),
                         scope(check),
-                        Stream.concat(
-                                        Stream.of(check.id()
-                                                .substring(0, check.id().indexOf('.'))),
-                                        check.definition().tags().stream())
-                                .distinct()
-                                .collect(joining(", ")),
+                        tags(check),
                         registry.custom(check.id())
                                 .map(custom -> "Defined in " + custom.where())
                                 .orElseGet(() -> controls(registry, check)),
@@ -65,6 +63,14 @@ public final class Pages {
                 .collect(joining("\n"));
     }
 
+    /** The area is always a tag. */
+    private static String tags(Check<?> check) {
+        return Stream.concat(
+                        Stream.of(check.id().substring(0, check.id().indexOf('.'))), check.definition().tags().stream())
+                .distinct()
+                .collect(joining(", "));
+    }
+
     /** Returns the page of a built-in check as Markdown. */
     public static String text(Check<?> check) {
         return """
@@ -82,24 +88,43 @@ public final class Pages {
 
                 %s
                 """.formatted(
-                check.definition().title(),
-                check.id(),
-                check.definition().severity().label(),
-                scope(check),
-                String.join(", ", check.definition().tags()),
-                explanation(check).strip(),
-                check.probe(Policies.builtIn().base())
-                        .commands()
-                        .map(command -> "- `%s`, with a timeout of %d s on the node"
-                                .formatted(command.name(), command.limit().toSeconds()))
-                        .distinct()
-                        .collect(joining("\n"))
-                        .transform(lines -> !lines.isEmpty()
-                                ? lines
-                                : check instanceof Vulnerabilities
-                                        ? "- `updates.packages`, once its data is configured"
-                                        : "- the node's clock, while the other probes run"),
-                references(check));
+                        check.definition().title(),
+                        check.id(),
+                        check.definition().severity().label(),
+                        scope(check),
+                        tags(check),
+                        explanation(check).strip(),
+                        check instanceof CoreCheck core ? core.sources() : sources(check),
+                        references(check));
+    }
+
+    /** Returns the keys of a check in the table of sources: its probes, or its id if no profile gives it one. */
+    static List<String> sourceKeys(Check<?> check) {
+        List<String> probes = Stream.of("baseline", "enhanced")
+                .flatMap(
+                        profile -> check.probe(Policies.builtIn(profile).base()).commands())
+                .map(ProbeCommand::name)
+                .distinct()
+                .toList();
+        return probes.isEmpty() ? List.of(check.id()) : probes;
+    }
+
+    /** Returns the files and commands behind each probe. */
+    static Properties sourceTable() {
+        Properties table = new Properties();
+        try {
+            table.load(new StringReader(resource("sources.properties")));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return table;
+    }
+
+    private static String sources(Check<?> check) {
+        Properties table = sourceTable();
+        return sourceKeys(check).stream()
+                .map(key -> "- " + table.getProperty(key, key))
+                .collect(joining("\n"));
     }
 
     /** Returns the explanation of any check in the registry. */
@@ -111,10 +136,13 @@ public final class Pages {
      * Returns the Markdown file next to the check's class, with the sections "Why", "How to fix it" and "When not to".
      */
     public static String explanation(Check<?> check) {
-        String file = check.id().replace('.', '/') + ".md";
+        return resource(check.id().replace('.', '/') + ".md");
+    }
+
+    private static String resource(String file) {
         try (InputStream text = Pages.class.getResourceAsStream(file)) {
             if (text == null) {
-                throw new IllegalStateException(check.id() + " has no page " + file + " in the package of its area");
+                throw new IllegalStateException(file + " is missing from the package holdfast.checks");
             }
             return new String(text.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * A training run of the common commands, with output discarded, that records the classes for the launcher's cache
- * (docs/adr/0003). It covers scans in both output formats and a quorum query. Other commands are left out because every
- * cached class slows startup slightly.
+ * (docs/internals/adr/0003). It covers scans in both output formats and a quorum query. Other commands are left out
+ * because every cached class slows startup slightly.
  */
 public final class CacheTraining {
 

@@ -85,7 +85,7 @@ import picocli.CommandLine.Spec;
             "  holdfast fix    # show a plan, confirm, apply",
             "  holdfast schedule install    # scan every night",
             "",
-            "Tutorial: docs/tutorial.md. The docs directory is in the source tree, or under share/doc/holdfast once installed."
+            "Tutorial: docs/guides/tutorial.md. The docs directory is in the source tree, or under share/doc/holdfast once installed."
         })
 public final class Main implements Runnable {
 

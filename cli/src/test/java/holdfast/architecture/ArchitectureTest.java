@@ -325,7 +325,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static void layers_depend_only_on_the_layers_below(JavaClasses all) throws IOException {
-        String page = Files.readString(Path.of("../docs/architecture.md"));
+        String page = Files.readString(Path.of("../docs/internals/architecture.md"));
         // The table in the documentation is the rule.
         List<String> layers = page.substring(page.indexOf("## Layers"), page.indexOf("## Scan"))
                 .lines()

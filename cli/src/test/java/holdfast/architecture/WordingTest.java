@@ -129,6 +129,7 @@ final class WordingTest {
                 // The digests of released migrations are stored, so these files cannot change.
                 all.filter(Files::isRegularFile)
                         .filter(file -> !file.toString().endsWith(".sql"))
+                        .filter(file -> !file.toString().endsWith(".png"))
                         .forEach(files::add);
             }
         }

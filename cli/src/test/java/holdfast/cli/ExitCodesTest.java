@@ -12,10 +12,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** {@code docs/exit-codes.md} matches the commands' help; {@code -Dgolden.write=true} regenerates it. */
+/** {@code docs/reference/exit-codes.md} matches the commands' help; {@code -Dgolden.write=true} regenerates it. */
 final class ExitCodesTest {
 
-    private static final Path PAGE = Path.of("../docs/exit-codes.md");
+    private static final Path PAGE = Path.of("../docs/reference/exit-codes.md");
 
     private static void collect(CommandLine command, SortedMap<String, Map<String, String>> all) {
         Map<String, String> codes = command.getCommandSpec().usageMessage().exitCodeList();
@@ -33,14 +33,28 @@ final class ExitCodesTest {
                 <!-- Generated from the commands' help: edit that, then run the tests with -Dgolden.write=true. -->
                 # Exit codes
 
-                Commands that are not listed exit with 0, or with 2 for a usage error. Exit code 70 is an internal error: the last line of
-                the output names a file with details for a bug report.
+                | Code | Meaning |
+                | --- | --- |
+                | 0 | Success: passed, allowed or done |
+                | 1 | A finding or a negative result, or a change was refused |
+                | 2 | Usage error in the command line, the inventory or the policy |
+                | 3 | Unknown or incomplete, such as an unreachable node |
+                | 4 | A change failed: it was rolled back, or a maintenance stopped |
+                | 5 | The outcome is not confirmed: inspect the node |
+                | 6 | A maintenance is paused |
+                | 70 | Internal error or out of memory: see the last line of the output |
+                | 130 | Interrupted |
 
-                | Command | Code | Meaning |
-                | --- | --- | --- |
+                Commands that are not listed below exit with 0, or with 2 for a usage error.
                 """);
-        all.forEach((command, codes) -> codes.forEach((code, meaning) ->
-                page.append("| `%s` | %s | %s |%n".formatted(command, code.strip(), meaning.replace("|", "\\|")))));
+        String summary = page.toString();
+        all.forEach((command, codes) -> {
+            page.append("\n## %s\n\n| Code | Meaning |\n| --- | --- |\n".formatted(command));
+            codes.forEach((code, meaning) -> {
+                assertThat(summary).contains("| %s |".formatted(code.strip()));
+                page.append("| %s | %s |\n".formatted(code.strip(), meaning.replace("|", "\\|")));
+            });
+        });
         if (Boolean.getBoolean("golden.write")) {
             Files.writeString(PAGE, page);
         }

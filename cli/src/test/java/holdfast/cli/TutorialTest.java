@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/tutorial.md as an ordinary user, with a simulated node and a stand-in for systemctl. */
+/** Runs the commands of docs/guides/tutorial.md as an ordinary user, with a simulated node and a stand-in for systemctl. */
 @Tag("integration")
 final class TutorialTest {
 
@@ -103,7 +103,7 @@ final class TutorialTest {
     }
 
     private static List<String> commands() throws IOException {
-        return Files.readAllLines(Path.of("../docs/tutorial.md")).stream()
+        return Files.readAllLines(Path.of("../docs/guides/tutorial.md")).stream()
                 .filter(line -> line.startsWith("    holdfast "))
                 .map(line -> line.substring("    holdfast ".length()))
                 .toList();

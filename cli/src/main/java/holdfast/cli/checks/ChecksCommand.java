@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "  holdfast checks",
             "  holdfast checks sshd.root-login",
             "  holdfast checks --framework cis     # how each control is covered",
-            "  holdfast checks new site.crontab    # see docs/custom-checks.md"
+            "  holdfast checks new site.crontab    # see docs/guides/write-a-check.md"
         })
 public final class ChecksCommand implements Callable<Integer> {
 

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
         description = "Write a commented example of a check file.",
         footer = {
             "",
-            "Never overwrites a file. See docs/custom-checks.md for the format.",
+            "Never overwrites a file. See docs/reference/check-files.md for the format.",
             "",
             "Examples:",
             "  holdfast checks new site.crontab",

@@ -61,7 +61,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Before changing a node, holdfast arms a rollback timer on it. The timer is canceled only after a new login and the checks have verified the change. See docs/safety.md for details and manual recovery.",
+            "Before changing a node, holdfast arms a rollback timer on it. The timer is canceled only after a new login and the checks have verified the change. See docs/reference/fixes.md for details, and docs/guides/recover.md for manual recovery.",
             "",
             "Examples:",
             "  holdfast fix -i fleet.yml --check --diff",

@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "See docs/history.md for what this can and cannot detect.",
+            "See docs/reference/history.md for what this can and cannot detect.",
             "",
             "Examples:",
             "  holdfast history verify",

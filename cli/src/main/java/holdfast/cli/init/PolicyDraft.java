@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The policy that {@code init} writes. The keys are documented in docs/policy.md.
+ * The policy that {@code init} writes. The keys are documented in docs/reference/policy.md.
  *
  * @param keys the approved keys
  * @param adminKeys the public keys of {@code adminUser}
@@ -29,7 +29,7 @@ record PolicyDraft(
     /** Returns the file, with comments on what to edit next. */
     String text() {
         return """
-                # Policy for this fleet. List only what differs from the profile; see docs/policy.md for all keys.
+                # Policy for this fleet. List only what differs from the profile; see docs/reference/policy.md for all keys.
                 profile: %s
                 """.formatted(profile)
                 + section("sshd", list("break_glass", breakGlass), approvedKeys())

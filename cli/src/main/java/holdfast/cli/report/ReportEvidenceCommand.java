@@ -52,7 +52,7 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "The archive has a page, CSV tables and a manifest. It contains host and account names. See docs/audit.md.",
+            "The archive has a page, CSV tables and a manifest. It contains host and account names. See docs/guides/audit.md.",
             "",
             "Examples:",
             "  holdfast report evidence --from 2026-01-01 -o evidence.zip",

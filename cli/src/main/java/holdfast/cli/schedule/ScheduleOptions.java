@@ -403,7 +403,7 @@ final class ScheduleOptions {
                 && scan.has("approved")
                 && !scan.has("--store")) {
             notes.add(
-                    "the service compares each scan with the approved run in its own history (%s), and only the service's user can approve runs there; use a dedicated --user, or share a history with --store (see docs/schedule.md)"
+                    "the service compares each scan with the approved run in its own history (%s), and only the service's user can approve runs there; use a dedicated --user, or share a history with --store (see docs/reference/schedule.md)"
                             .formatted(Schedule.OWN_STATE));
         }
         return notes;

@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Debian's data does not cover the packages that Proxmox builds; add your own advisories for those. To include the check updates.vulnerabilities in scans, set vulnerability_download or vulnerability_data. See docs/vulnerabilities.md.",
+            "Debian's data does not cover the packages that Proxmox builds; add your own advisories for those. To include the check updates.vulnerabilities in scans, set vulnerability_download or vulnerability_data. See docs/guides/vulnerabilities.md.",
             "",
             "Examples:",
             "  holdfast vulnerabilities --download",

@@ -133,7 +133,7 @@ final class AuthoringTest {
 
     @Test
     void checkInTheDocumentationPassesItsCases() throws IOException {
-        String page = Files.readString(Path.of("../docs/custom-checks.md"));
+        String page = Files.readString(Path.of("../docs/guides/write-a-check.md"));
         int start = page.indexOf("```yaml\n") + "```yaml\n".length();
         Files.writeString(
                 file, page.substring(start, page.indexOf("```", start)).stripIndent());

@@ -109,7 +109,7 @@ class FixFaultsTest {
         return Objects.requireNonNull(before.get(node.name()));
     }
 
-    /** Undoes a confirmed change using only the node's own script, as described in docs/safety.md. */
+    /** Undoes a confirmed change using only the node's own script, as described in docs/reference/fixes.md. */
     private void undoOnNode(RealNode node, RealFix.Run run, String what) {
         assertThat(NodeState.leftovers(node)).as(what).isEmpty();
         assertThat(fix.canLogIn(node, "ops")).as(what).isTrue();

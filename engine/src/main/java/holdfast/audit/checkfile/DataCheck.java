@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /** A check from a YAML file. */
 public final class DataCheck {
@@ -100,6 +101,9 @@ public final class DataCheck {
                 .ifPresent(exception -> text.append("\nA failure is an accepted deviation if ")
                         .append(Clean.line(exception.reason()))
                         .append(".\n"));
+        if (defaults.unset().isEmpty()) {
+            text.append("\n## What it reads\n\n").append(sources()).append('\n');
+        }
         text.append("\n## How to fix it\n\n");
         defaults.warnings()
                 .forEach(warning -> text.append("After the fix, ")
@@ -114,6 +118,17 @@ public final class DataCheck {
             text.append(" A failure for which it cannot derive the steps is marked `manual fix`.");
         }
         return text.append('\n').toString();
+    }
+
+    /** The files and commands that show its requirements on a node, as a Markdown list. */
+    public String sources() {
+        return defaults.require()
+                .requirements()
+                .map(one -> "- `%s`"
+                        .formatted(Clean.line(one.fact().shownBy(one.query()), 1000)
+                                .replace('`', '\'')))
+                .distinct()
+                .collect(Collectors.joining("\n"));
     }
 
     /** Reports the values in a policy's {@code vars} that are invalid for this check. */

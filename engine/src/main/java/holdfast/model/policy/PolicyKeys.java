@@ -414,7 +414,7 @@ public final class PolicyKeys {
                     "checks_version",
                     new Type.Choice(CHECKS_VERSIONS),
                     Policy::checksVersion,
-                    "The [set of built-in checks](compliance.md#new-checks) that counts. Later checks are shown as new, and affect neither the exit code nor fixes."),
+                    "The [set of built-in checks](baselines.md#new-checks) that counts. Later checks are shown as new, and affect neither the exit code nor fixes."),
             new Key(
                     "sshd.root_login",
                     ROOT_LOGIN,

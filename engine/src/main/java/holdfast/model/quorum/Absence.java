@@ -115,7 +115,7 @@ record Absence(String name, Kind kind) {
                         quorate
                                 ? "if a member is permanently gone, remove it by running this on another member: pvecm delnode "
                                         + (members.size() == 1 ? names : "NAME")
-                                : "members cannot be removed without quorum; if they will never return, see docs/recovery.md");
+                                : "members cannot be removed without quorum; if they will never return, see docs/guides/recover.md");
             }
         });
         return remedies;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Renders a run as CSV: a header line, then one line per finding. New columns are only appended. See docs/reports.md
+ * Renders a run as CSV: a header line, then one line per finding. New columns are only appended. See docs/reference/reports.md
  * for the columns.
  */
 final class CsvReport {

@@ -23,7 +23,7 @@ import java.util.Optional;
 /**
  * Renders a run in the Prometheus text format 0.0.4, for the node_exporter textfile collector. Every time series has
  * the run's {@code series} label, so files for several fleets can share a directory. Labels are stable across runs. See
- * docs/reports.md for the metrics and alerting rules.
+ * docs/reference/reports.md for the metrics and alerting rules.
  *
  * <p>Cluster names are the only node output included. All names are sanitized, truncated and escaped.
  */

@@ -15,7 +15,7 @@ import java.util.Map;
 
 /**
  * Migrates the schema to the current version by applying numbered SQL files once each, in order, in one transaction.
- * See docs/adr/0004 for why no library is used.
+ * See docs/internals/adr/0004 for why no library is used.
  */
 final class Migrations {
 

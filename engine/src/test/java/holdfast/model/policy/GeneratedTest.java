@@ -21,7 +21,7 @@ final class GeneratedTest {
 
     @Test
     void referencePageIsUpToDate() throws IOException {
-        compare(Path.of("../docs/policy.md"), PolicyPages.markdown());
+        compare(Path.of("../docs/reference/policy.md"), PolicyPages.markdown());
     }
 
     private static String schema() {

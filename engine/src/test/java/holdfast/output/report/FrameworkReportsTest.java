@@ -134,7 +134,7 @@ final class FrameworkReportsTest {
                         tuple("pve2", "50", "false"),
                         tuple("down", "", "true"),
                         tuple("", "71", "true"));
-        String page = Files.readString(Path.of("..", "docs", "reports.md"));
+        String page = Files.readString(Path.of("..", "docs", "reference", "reports.md"));
         CsvControls.COLUMNS.forEach(column -> assertThat(page).contains("`" + column + "`"));
     }
 

@@ -14,10 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/reports.md and docs/alerts.yml list exactly the formats, columns and metrics that exist. */
+/** docs/reference/reports.md and docs/reference/alerts.yml list exactly the formats, columns and metrics that exist. */
 final class ReportsPageTest {
 
-    private static final Path DOCS = Path.of("..", "docs");
+    private static final Path DOCS = Path.of("..", "docs", "reference");
 
     @Test
     void everyFormatHasRow() throws IOException {
@@ -54,8 +54,9 @@ final class ReportsPageTest {
     }
 
     private static List<Path> pages() throws IOException {
-        try (Stream<Path> files = Files.list(DOCS)) {
-            return files.filter(Files::isRegularFile).toList();
+        try (Stream<Path> files = Files.walk(Path.of("..", "docs"))) {
+            return files.filter(file -> file.toString().matches("(?!.*internals).*\\.(md|yml)"))
+                    .toList();
         }
     }
 

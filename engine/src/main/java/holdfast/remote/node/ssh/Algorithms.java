@@ -27,7 +27,7 @@ final class Algorithms {
         CurveRegistrar.select();
     }
 
-    /** See docs/adr/0001-key-exchange.md. */
+    /** See docs/internals/adr/0001-key-exchange.md. */
     static final List<KeyExchangeFactory> KEX = List.copyOf(NamedFactory.setUpTransformedFactories(
             true,
             List.of(
