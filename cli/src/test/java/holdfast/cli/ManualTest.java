@@ -1,0 +1,187 @@
+package holdfast.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import holdfast.cli.console.Environment;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** The manual's commands, links and quoted messages match the program. No command is executed. */
+final class ManualTest {
+
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path DOCS = ROOT.resolve("docs");
+    private static final Pattern FENCED = Pattern.compile("(?ms)^```.*?^```");
+    private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
+
+    /** Group 1 has the arguments, up to a comment, a redirection or the next command. */
+    private static final Pattern COMMAND = Pattern.compile(
+            "(?m)(?:^ {4,}(?:- )?(?:sudo )?|^(?=holdfast .*  #)|`)holdfast ((?:'[^'\n]*'|[^`#>|&\n])+)");
+
+    static List<Path> guides() {
+        return files(DOCS.resolve("guides")).toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("guides")
+    void guideIsShortAndStartsWithCommands(Path guide) {
+        String text = read(guide);
+        assertThat(text.split("\\s+").length).as("words").isLessThanOrEqualTo(900);
+        assertThat(text.lines().limit(5)).anyMatch(line -> line.startsWith("    ") || line.startsWith("```"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("guides")
+    void commandsOfGuideAreValid(Path guide) {
+        List<String> commands = matches(COMMAND, read(guide).replace("\\\n", ""));
+        assertThat(commands).isNotEmpty();
+        for (String command : commands) {
+            String[] words = WORD.matcher(command)
+                    .results()
+                    .map(word -> word.group().replaceAll("^['\"]|['\"]$", ""))
+                    .toArray(String[]::new);
+            CommandLine line = Main.line(Environment.ofProcess(), words);
+            line.setCaseInsensitiveEnumValuesAllowed(true);
+            assertThat(line.parseArgs(words).errors()).as(command).isEmpty();
+        }
+    }
+
+    @Test
+    void linksLeadToExistingFilesAndHeadings() {
+        // The pages of checks under src/ are tested where they are published.
+        List<Path> pages = Stream.concat(
+                        Stream.of("README.md", "CONTRIBUTING.md", "SECURITY.md", "bench/README.md", "lab/README.md")
+                                .map(ROOT::resolve),
+                        Stream.of("docs", "deploy", "inventories", "packaging")
+                                .flatMap(directory -> files(ROOT.resolve(directory))))
+                .filter(file -> file.toString().endsWith(".md"))
+                .toList();
+        List<String> broken = new ArrayList<>();
+        for (Path page : pages) {
+            String prose = FENCED.matcher(read(page)).replaceAll("").replaceAll("`[^`\n]*`", "");
+            for (String link : matches(Pattern.compile("]\\((?!https?:)([^)\\s]+)\\)"), prose)) {
+                String[] parts = link.split("#", 2);
+                Path target = parts[0].isEmpty()
+                        ? page
+                        : page.resolveSibling(parts[0]).normalize();
+                if (!Files.exists(target)
+                        || (parts.length > 1 && !anchors(target).contains(parts[1]))
+                        || (isPackaged(page) && !isPackaged(target))
+                        || (page.startsWith(DOCS) && !target.startsWith(DOCS))) {
+                    broken.add(ROOT.relativize(page) + ": " + link);
+                }
+            }
+        }
+        assertThat(broken)
+                .as("links that are broken here, on the site or in a package")
+                .isEmpty();
+    }
+
+    @Test
+    void programNamesCurrentPages() {
+        assertThat(matches(Pattern.compile("(?<![\\w/])docs/([\\w/.-]+\\.md)"), sources()))
+                .isNotEmpty()
+                .allSatisfy(page -> assertThat(read(DOCS.resolve(page))).doesNotStartWith("This page has moved"));
+    }
+
+    /** Earlier versions have printed these addresses, or written them to files. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "access",
+                "access-changes",
+                "audit",
+                "compliance",
+                "custom-checks",
+                "facts",
+                "frameworks",
+                "history",
+                "nodes",
+                "policy",
+                "recovery",
+                "reports",
+                "safety",
+                "schedule",
+                "tutorial",
+                "vulnerabilities"
+            })
+    void formerAddressPointsToItsPage(String name) {
+        assertThat(read(DOCS.resolve(name + ".md"))).startsWith("This page has moved to [");
+    }
+
+    @Test
+    void troubleshootingQuotesRealMessages() {
+        String sources = sources();
+        assertThat(matches(Pattern.compile("(?m)^\\| `([^`]+)`"), read(DOCS.resolve("guides/troubleshooting.md"))))
+                .isNotEmpty()
+                .allMatch(sources::contains);
+    }
+
+    @Test
+    void navigationListsEveryGuideAndReferencePage() {
+        List<String> pages = files(DOCS)
+                .map(page -> DOCS.relativize(page).toString())
+                .filter(page -> page.matches("(guides|reference)/[^/]+\\.md"))
+                .toList();
+        assertThat(read(ROOT.resolve("mkdocs.yml"))).contains(pages);
+        assertThat(read(DOCS.resolve("index.md"))).contains(pages);
+    }
+
+    private static boolean isPackaged(Path file) {
+        return file.startsWith(DOCS)
+                && !file.startsWith(DOCS.resolve("internals"))
+                && !file.startsWith(DOCS.resolve("adr"));
+    }
+
+    private static List<String> anchors(Path page) {
+        String text = FENCED.matcher(read(page)).replaceAll("");
+        return Stream.concat(
+                        matches(Pattern.compile("(?m)^#+ (.*)"), text).stream()
+                                .map(heading -> heading.toLowerCase(Locale.ROOT)
+                                        .replaceAll("[^\\w -]", "")
+                                        .replace(' ', '-')),
+                        matches(Pattern.compile("<a id=\"([^\"]+)\""), text).stream())
+                .toList();
+    }
+
+    private static String sources() {
+        return Stream.of("engine/src/main", "checks/src/main", "cli/src/main", "inventories", "templates")
+                .flatMap(directory -> files(ROOT.resolve(directory)))
+                .filter(file -> file.toString().matches(".*\\.(java|md|yml|json|ftl)"))
+                .map(ManualTest::read)
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static List<String> matches(Pattern pattern, String text) {
+        return pattern.matcher(text).results().map(match -> match.group(1)).toList();
+    }
+
+    private static Stream<Path> files(Path directory) {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(Files::isRegularFile).sorted().toList().stream();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
