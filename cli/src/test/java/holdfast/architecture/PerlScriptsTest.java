@@ -56,7 +56,7 @@ final class PerlScriptsTest {
 
     /** The first script tests Proxmox VE's own modules, and the second computes digests. */
     private static final Pattern NEEDS_MODULES =
-            Pattern.compile("/(api-login|config-files)\\.pl:.*ProhibitEvilModules");
+            Pattern.compile("/(api-login|config-files|readers/interfaces)\\.pl:.*ProhibitEvilModules");
 
     @TempDir
     private Path directory;

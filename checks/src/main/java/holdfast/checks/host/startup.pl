@@ -123,7 +123,7 @@ for (split /\n/, needed("/etc/fstab")) {
 }
 section("fstab", $mounts);
 if (-e "/usr/bin/pmxcfs") {
-    my $interfaces = interfaces("/etc/network/interfaces", 0);
+    my $interfaces = interface_lines("/etc/network/interfaces", 0);
     section("interfaces", $interfaces);
     opendir(my $links, "/sys/class/net") or give_up("/sys/class/net: $!");
     my %named = map { ($_ => 1, s/[.:].*//r => 1) } split " ", $interfaces;

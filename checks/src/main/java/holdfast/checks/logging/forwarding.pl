@@ -103,7 +103,8 @@ sub own_inputs {
     my $main = active_lines("/etc/rsyslog.conf");
     my $all = join "", $main, map { active_lines($_) } grep { /[.]conf$/ && $_ ne $drop_in && $_ ne $inputs } entries("/etc/rsyslog.d");
     my $load = qr/(?:load\s*=\s*"|ModLoad\s+)/i;
-    my @read = $all =~ m{\b(?:file\s*=\s*"|InputFileName\s+)(/var/log/(?:pveproxy/(?:access[.]log|[*][.log]*)|pve/tasks/(?:index|[*])))["\s]}gi;
+    my $logs = qr{pveproxy/(?:access[.]log|[*][.log]*)|pve/tasks/(?:index|[*])};
+    my @read = $all =~ m{(?:file\s*=\s*"|InputFileName\s+)(/var/log/$logs)["\s]}gi;
     return (map { "module $_\n" } grep { $all =~ /$load$_\b/ } qw(imfile imjournal)), (map { "own-input $_\n" } @read),
         $main =~ /(?:IncludeConfig|include\s*[(]).*${load}imfile\b/si ? "late-module\n" : ();
 }

@@ -21,7 +21,7 @@ for my $line (grep { !/ scope (?:host|link)\b/ } split /\n/, $shown) {
 section("addresses", $addresses);
 
 my (%members, %is_ovs, %auto, $stanza);
-for my $line (split /\n/, interfaces("/etc/network/interfaces", 0)) {
+for my $line (split /\n/, interface_lines("/etc/network/interfaces", 0)) {
     my ($key, @values) = split " ", $line;
     $stanza = $values[0] if $key eq "iface";
     if ($key eq "auto") { $auto{$_} = 1 for @values }

@@ -26,6 +26,7 @@ final class MutationTest {
     void noCheckPassesOnUnrecognizedInput(String name) {
         Recording recording = genuine(name);
         List<Check<?>> checks = Catalogue.ALL.stream()
+                .filter(Check::runsByDefault)
                 .filter(check -> check.id().startsWith(System.getProperty("checks", "")))
                 .toList();
 

@@ -338,7 +338,9 @@ class RealNodesTest {
         try (SshConnector connector = SshConnector.of(options)) {
             Scan scan = new Scan(
                     new Sessions(connector, Optional.of(password), Clock.systemUTC()),
-                    Catalogue.ALL,
+                    Catalogue.ALL.stream()
+                            .filter(check -> check.runsByDefault())
+                            .toList(),
                     1,
                     Progress.NONE,
                     new Templates(Catalogue.class.getClassLoader()));

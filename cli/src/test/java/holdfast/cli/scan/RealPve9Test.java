@@ -81,7 +81,7 @@ class RealPve9Test {
                     .isNotEmpty()
                     .allMatch(
                             finding -> finding.matches(
-                                    "pve1 (cluster[.].*|backup.(encryption|guests|jobs|script)|ha.(fencing|state)|ceph.health"
+                                    "pve1 (cluster[.].*|backup.(encryption|guests|jobs|script)|ha.(fencing|state)|ceph.(health|authentication)|network.(bonds|mtu)|storage.wear"
                                             + "|config.drift|guest.(firewall|tenant-separation)|logging.forwarding"
                                             + "|firewall.admin-networks|host.former-admins|updates.vulnerabilities"
                                             + "|host.admin-account|certificate.renewal|time.skew|sshd.break-glass|network.guest-separation)"));

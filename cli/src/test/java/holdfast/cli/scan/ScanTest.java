@@ -23,6 +23,9 @@ import tools.jackson.databind.JsonNode;
 @Tag("integration")
 final class ScanTest {
 
+    private static final int DEFAULT_CHECKS =
+            (int) Catalogue.ALL.stream().filter(check -> check.runsByDefault()).count();
+
     private static final Schema SCHEMA = JsonSchemas.at(JsonReport.SCHEMA_RESOURCE);
 
     private static Invocation scan(SimulatedCluster cluster, String... more) {
@@ -118,11 +121,13 @@ final class ScanTest {
                             "pve1 access.webauthn",
                             "pve1 backup.encryption",
                             "pve1 backup.script",
+                            "pve1 ceph.authentication",
                             "pve1 ceph.health",
                             "pve1 certificate.renewal",
                             "pve1 cluster.config",
                             "pve1 cluster.encryption",
                             "pve1 cluster.inventory",
+                            "pve1 cluster.latency",
                             "pve1 cluster.links",
                             "pve1 cluster.margin",
                             "pve1 cluster.member-login",
@@ -140,7 +145,10 @@ final class ScanTest {
                             "pve1 host.admin-account",
                             "pve1 host.former-admins",
                             "pve1 logging.forwarding",
+                            "pve1 network.bonds",
+                            "pve1 network.mtu",
                             "pve1 sshd.break-glass",
+                            "pve1 storage.wear",
                             "pve1 time.skew",
                             "pve1 updates.vulnerabilities");
             assertThat(run.with("fail")).isEmpty();
@@ -170,7 +178,7 @@ final class ScanTest {
                             "pve1 storage.redundancy",
                             "pve1 time.synchronized",
                             "pve1 updates.running");
-            assertThat(run.with("skip")).hasSize(Catalogue.ALL.size() - 14);
+            assertThat(run.with("skip")).hasSize(DEFAULT_CHECKS - 14);
             assertThat(run.code()).isZero();
         }
     }
@@ -250,9 +258,7 @@ final class ScanTest {
             Invocation run = report(cluster);
             assertThat(status(run, "pve2")).isEqualTo("unreachable");
             assertThat(error(run, "pve2")).startsWith("connect: ").contains("refused");
-            assertThat(run.with("unknown"))
-                    .hasSize(Catalogue.ALL.size())
-                    .allMatch(finding -> finding.startsWith("pve2 "));
+            assertThat(run.with("unknown")).hasSize(DEFAULT_CHECKS).allMatch(finding -> finding.startsWith("pve2 "));
             assertThat(run.with("pass")).contains("pve1 sshd.root-login", "pve3 sshd.root-login");
             assertThat(run.json().get("summary").get("unreachable").asInt()).isEqualTo(1);
             assertThat(run.code()).isEqualTo(3);

@@ -34,8 +34,13 @@ public final class Causes {
             Map.entry("cluster.votes", QUORUM));
 
     /** The checks that query corosync on every member, and are unknown while it is stopped on one. */
-    private static final Set<String> NEED_COROSYNC =
-            Set.of("cluster.config", "cluster.encryption", "cluster.links", "cluster.partition");
+    private static final Set<String> NEED_COROSYNC = Set.of(
+            "cluster.config",
+            "cluster.encryption",
+            "cluster.latency",
+            "cluster.links",
+            "cluster.partition",
+            "network.mtu");
 
     /** The keys that repeat a policy value instead of naming a fault. */
     private static final Set<String> POLICY_KEYS = Set.of("allowed", "max-days", "warn-days");

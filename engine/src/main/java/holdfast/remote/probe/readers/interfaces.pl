@@ -1,7 +1,7 @@
 # Reads /etc/network/interfaces.
 
 # The lines of an interfaces(5) file and of those that it includes. Only the options that are evaluated keep their values: others may be secret.
-sub interfaces {
+sub interface_lines {
     my ($file, $depth) = @_;
     my $rows = "";
     for (split /\n/, needed($file) =~ s/\\\n/ /gr) {
@@ -10,7 +10,7 @@ sub interfaces {
         $key =~ tr/_/-/;
         if ($key =~ /^source(?:-directory)?$/ && $depth < 8) {
             my $suffix = $key eq "source" ? "" : "/*";
-            $rows .= interfaces($_, $depth + 1) for grep { -f } map { matching_files((m{^/} ? "" : $file =~ s{[^/]*$}{}r) . $_ . $suffix) } @values;
+            $rows .= interface_lines($_, $depth + 1) for grep { -f } map { matching_files((m{^/} ? "" : $file =~ s{[^/]*$}{}r) . $_ . $suffix) } @values;
         }
         else { $rows .= interface_row($key, "@values") }
     }
@@ -28,7 +28,7 @@ sub interface_row {
 sub matching_files {
     my ($path) = @_;
     my ($directory, $pattern) = $path =~ m{^(.*)/([^/]*)$};
-    if ($directory =~ /[*?\[]/ || $pattern =~ /[?\[]/) { require File::Glob; return File::Glob::bsd_glob($path) }    ## no critic (ProhibitEvilModules)
+    if ($directory =~ /[*?\[]/ || $pattern =~ /[?\[]/) { require File::Glob; return File::Glob::bsd_glob($path) }
     opendir(my $all, $directory) or return;
     $pattern = join ".*", map { quotemeta } split /\*/, $pattern, -1;
     return map { "$directory/$_" } sort grep { /^(?!\.)$pattern$/ } readdir $all;
