@@ -242,15 +242,20 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
                                     .map(file -> input(rows, file))
                                     .toArray(String[]::new));
         }
-        String unit = sending.get().get(2);
-        if (!sending.get().getLast().matches("disabled|enabled|static|generated|indirect|alias")) {
+        return evaluateSender(sending.get(), state, policy);
+    }
+
+    /** Evaluates the row of a connection that delivers the logs. */
+    private static Verdict evaluateSender(List<String> sending, State state, Policy policy) {
+        String unit = sending.get(2);
+        if (!sending.getLast().matches("disabled|enabled|static|generated|indirect|alias")) {
             return unknown("it is unknown whether %s starts at boot", unit);
         }
-        if (sending.get().contains("disabled")) {
+        if (sending.contains("disabled")) {
             return fixable(fail("%s does not start at boot", unit).comparedOn("disabled", unit), state, policy);
         }
-        String peer = sending.get().getFirst();
-        boolean byUdp = isUdp(policy) && rows.has("drop-in");
+        String peer = sending.getFirst();
+        boolean byUdp = isUdp(policy) && state.rows().has("drop-in");
         return state.gap()
                 .map(Forwarding::lost)
                 .orElseGet(() -> pass("%s sends the logs to %s", unit, peer)

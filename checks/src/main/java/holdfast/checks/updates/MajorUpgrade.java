@@ -45,7 +45,7 @@ public final class MajorUpgrade implements Check.OfCluster<MajorUpgrade.Checklis
             Pattern.compile("((?:FAIL: [^\\n]*+\\n)*+)WARNINGS: (\\d{1,6})\\nFAILURES: (\\d{1,6})\\n");
 
     private static final Probe<Checklist> PROBE =
-            Probe.command("updates.major-upgrade", COMMAND, Duration.ofSeconds(120), output -> parse(output.stdout()));
+            Probe.command("updates.major-upgrade", COMMAND, Duration.ofMinutes(2), output -> parse(output.stdout()));
 
     static Checklist parse(String text) {
         Matcher form = FORM.matcher(text);

@@ -403,14 +403,7 @@ final class PolicyReader {
                                 .map(admin -> new Admin(admin.text("name"), keys(admin.texts("keys"))))
                                 .toList(),
                         number(s, "host.root_password_days")),
-                new Policy.Logging(
-                        number(s, "logging.max_failed_logins"),
-                        number(s, "logging.days"),
-                        flag(s, "logging.require_forwarding"),
-                        optional(s, "logging.collector"),
-                        LogTransport.valueOf(text(s, "logging.transport").toUpperCase(Locale.ROOT)),
-                        (CaFile) get(s, "logging.collector_ca"),
-                        optional(s, "logging.verify_command")),
+                logging(s),
                 new Policy.Cluster(
                         flag(s, "cluster.require_quorum"),
                         number(s, "cluster.min_margin"),
@@ -446,6 +439,17 @@ final class PolicyReader {
                         flag(s, "guests.require_tenants")),
                 new Policy.Storage(number(s, "storage.scrub_days"), flag(s, "storage.ceph_encryption")),
                 text(s, "checks_version"));
+    }
+
+    private static Policy.Logging logging(Map<String, Setting> s) {
+        return new Policy.Logging(
+                number(s, "logging.max_failed_logins"),
+                number(s, "logging.days"),
+                flag(s, "logging.require_forwarding"),
+                optional(s, "logging.collector"),
+                LogTransport.valueOf(text(s, "logging.transport").toUpperCase(Locale.ROOT)),
+                (CaFile) get(s, "logging.collector_ca"),
+                optional(s, "logging.verify_command"));
     }
 
     private static Policy.Access access(Map<String, Setting> s) {

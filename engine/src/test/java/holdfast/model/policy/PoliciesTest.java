@@ -172,7 +172,7 @@ final class PoliciesTest {
                 "`sshd: {rootlogin: no}` | `p:1:8: unknown key sshd.rootlogin; did you mean root_login?`",
                 "`ssh: {}` | `p:1:1: unknown key ssh; did you mean sshd?`",
                 "`root_login: no` | `p:1:1: unknown key root_login; did you mean sshd.root_login?`",
-                "`cluster: {colour: 1}` | `p:1:11: unknown key cluster.colour; valid keys are require_quorum, min_margin, min_links`",
+                "`cluster: {colour: 1}` | `p:1:11: unknown key cluster.colour; valid keys are require_quorum, min_margin, min_links, max_latency_ms`",
                 "`profile: strict` | `p:1:10: profile must be baseline | enhanced, not \"strict\"`",
                 "`sshd: {root_login: maybe}` | `p:1:20: sshd.root_login must be no | prohibit-password | yes, not \"maybe\"`",
                 "`sshd: no` | `p:1:7: sshd must be a map with root_login, root_login_from_peers, password_authentication, max_auth_tries, break_glass, authorized_keys, not a boolean`",
