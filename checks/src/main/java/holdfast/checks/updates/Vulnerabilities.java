@@ -6,6 +6,7 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.model.policy.Policy;
+import holdfast.model.vulnerability.Answer;
 import holdfast.model.vulnerability.Exposure;
 import holdfast.model.vulnerability.InstalledPackages;
 import holdfast.model.vulnerability.NodeExposure;
@@ -121,8 +122,15 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
         if (!gaps.isEmpty()) {
             return Verdict.unknown("%s", gaps.getFirst()).evidence(gaps);
         }
+        List<String> exposed = matched.advisories(Answer.State.EXPOSED);
+        if (open.isEmpty() && !exposed.isEmpty()) {
+            return Verdict.notApplicable("exposed, and there is no fix yet: %s", Plural.list(exposed, SHOWN));
+        }
+        String advisories =
+                note("exposed", exposed) + note("not installed", matched.advisories(Answer.State.NOT_INSTALLED));
         if (data.feeds().isEmpty()) {
-            return Verdict.notApplicable("Debian's data is not configured, and none of your advisories is overdue");
+            return Verdict.notApplicable(
+                    "Debian's data is not configured, and none of your advisories is overdue%s", advisories);
         }
         String names = Plural.list(open.keySet(), SHOWN);
         // A vulnerability that the first scan found can have any age.
@@ -137,6 +145,7 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
                                 "no package from Debian has a known vulnerability with a fix, and none of your advisories applies")
                         : Verdict.pass(
                                 "no fix has been pending for more than %s: %s", Plural.count(days, "day"), names))
+                .and(advisories)
                 .evidence(
                         "vulnerable versions with a fix: " + (open.isEmpty() ? "none" : names),
                         "holdfast vulnerabilities")
@@ -144,6 +153,10 @@ public final class Vulnerabilities implements Check.OfNode<Optional<Vulnerabilit
                         "not covered by Debian's data: "
                                 + Plural.count(matched.notCovered().size(), "source package"),
                         "holdfast vulnerabilities -v");
+    }
+
+    private static String note(String label, List<String> advisories) {
+        return advisories.isEmpty() ? "" : "; %s: %s".formatted(label, Plural.list(advisories, SHOWN));
     }
 
     private static Verdict failure(List<List<Exposure>> overdue, int days) {

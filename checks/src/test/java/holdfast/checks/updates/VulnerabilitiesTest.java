@@ -85,4 +85,16 @@ final class VulnerabilitiesTest {
         fixedIn.apply("9.0.4").fails("pve-manager");
         fixedIn.apply("9.0.3").skips("Debian's data is not configured");
     }
+
+    @Test
+    void advisoryWithoutFixOrInstalledPackageIsNamed() {
+        check(
+                        FeedSamples.data(1, "[{id: PSA-1, package: pve-manager, releases: {9: {affected: 9.0.0}}}]"),
+                        FeedSamples.node(CURRENT, ""))
+                .skips("exposed, and there is no fix yet: PSA-1 (pve-manager)");
+        check(
+                        FeedSamples.data(1, "[{id: PSA-2, package: pve-manger, releases: {9: {fixed: 9.9}}}]"),
+                        FeedSamples.node(CURRENT, ""))
+                .passesThoughUnread("not installed: PSA-2 (pve-manger)");
+    }
 }

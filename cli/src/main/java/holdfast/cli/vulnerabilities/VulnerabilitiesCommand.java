@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
             "0:no node is exposed, as far as the data covers it",
             "1:a node is exposed",
             "2:usage, inventory or policy error; no node was contacted",
-            "3:a result is unknown"
+            "3:a result is unknown, even if a node is exposed"
         },
         footer = {
             "",
