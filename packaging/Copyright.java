@@ -4,19 +4,16 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Prints the copyright file from the CycloneDX list of libraries. */
+/** Prints the libraries' part of the copyright file from the CycloneDX SBOM. */
 final class Copyright {
 
     private Copyright() {}
 
     public static void main(String[] args) {
         System.out.println("""
-                holdfast has no license yet. Until its owner chooses one, all rights are reserved.
 
-                The Java runtime in /usr/lib/holdfast/runtime is OpenJDK, licensed under GPL-2.0 with the Classpath Exception (on
-                Debian, see /usr/share/common-licenses/GPL-2). Its notices are in its "legal" directory.
-
-                holdfast.jar includes the following libraries. Their licenses are in the "licences" directory next to this file:
+                holdfast.jar includes the following libraries. Their licenses are in share/doc/holdfast/licences. On Debian, the
+                standard texts are also in /usr/share/common-licenses.
                 """);
         for (JsonNode component :
                 JsonMapper.builder().build().readTree(new File(args[0])).path("components")) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The packages are reproducible and can be installed, used, upgraded and removed on Debian 12 and 13 without Java. */
 @Tag("containers")
@@ -49,7 +50,8 @@ final class PackageTest {
     private List<Path> made(String directory) throws IOException, InterruptedException {
         List<Path> made = new ArrayList<>();
         Path to = Files.createDirectories(packages.resolve(directory));
-        for (String name : run(List.of("./package")).lines().toList()) {
+        for (String name :
+                run(List.of("sh", "-c", "./package && ./package nojre")).lines().toList()) {
             made.add(Files.copy(ROOT.resolve(name), to.resolve(Path.of(name).getFileName())));
         }
         return made;
@@ -59,7 +61,7 @@ final class PackageTest {
     void buildPackages() throws IOException, InterruptedException {
         List<Path> first = made("first");
         List<Path> second = made("second");
-        assertThat(first).hasSize(2);
+        assertThat(first).hasSize(4);
         for (int i = 0; i < first.size(); i++) {
             assertThat(Files.mismatch(first.get(i), second.get(i)))
                     .as("%s, made twice", first.get(i))
@@ -67,6 +69,8 @@ final class PackageTest {
         }
         Files.move(first.get(0), packages.resolve("holdfast.tar.gz"));
         Files.move(first.get(1), packages.resolve("new.deb"));
+        Files.move(first.get(2), packages.resolve("nojre.tar.gz"));
+        Files.move(first.get(3), packages.resolve("nojre.deb"));
         // The same package with an older version number, for the upgrade test.
         Path old = packages.resolve("old");
         run(List.of("dpkg-deb", "-R", packages.resolve("new.deb").toString(), old.toString()));
@@ -93,7 +97,51 @@ final class PackageTest {
                 "--allow-root",
                 "--fail-on",
                 "error",
-                packages.resolve("new.deb").toString()));
+                packages.resolve("new.deb").toString(),
+                packages.resolve("nojre.deb").toString()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"holdfast.tar.gz", "nojre.tar.gz"})
+    void manualIsShippedWithoutInternals(String archive) throws IOException, InterruptedException {
+        assertThat(ROOT.resolve("docs/internals")).isNotEmptyDirectory();
+        assertThat(run(List.of("tar", "-tzf", packages.resolve(archive).toString())))
+                .contains("/share/doc/holdfast/docs/")
+                .doesNotContain("/docs/internals");
+    }
+
+    @Test
+    void nojrePackagesRequireAndUseSystemJava() {
+        try (RealCluster lab = RealCluster.standaloneBuilder(1, Release.TRIXIE)
+                .readable(packages, Path.of("/packages"))
+                .start()) {
+            RealNode node = lab.nodes().getFirst();
+            assertThat(node.sh("dpkg-deb -f /packages/nojre.deb Architecture").strip())
+                    .isEqualTo("all");
+            assertThat(node.exec("apt-get -s install /packages/nojre.deb").out())
+                    .contains("java21-runtime-headless");
+            node.sh("mkdir /opt/there && tar -xzf /packages/nojre.tar.gz -C /opt/there --strip-components 1");
+            ExecOutcome withoutJava = node.exec("/opt/there/bin/holdfast --version");
+            assertThat(withoutJava.exit()).isEqualTo(2);
+            assertThat(withoutJava.err()).contains("requires Java 21");
+
+            // The lab has no Java package, so make one from the bundled runtime.
+            node.writeFile("/opt/jre/DEBIAN/control", """
+                    Package: jre
+                    Version: 1
+                    Architecture: all
+                    Provides: java21-runtime-headless
+                    Maintainer: test
+                    Description: test
+                    """);
+            node.sh("dpkg -i /packages/new.deb && mkdir -p /opt/jre/usr/lib/jvm"
+                    + " && cp -a /usr/lib/holdfast/runtime /opt/jre/usr/lib/jvm"
+                    + " && dpkg-deb -Znone -b /opt/jre /opt/jre.deb && dpkg -i /opt/jre.deb");
+            assertThat(node.sh("/opt/there/bin/holdfast --version")).startsWith("holdfast 0.");
+
+            node.sh("dpkg -i /packages/nojre.deb && test ! -e /usr/lib/holdfast/runtime");
+            assertThat(node.sh("holdfast checks")).contains("sshd.root-login");
+        }
     }
 
     @ParameterizedTest
