@@ -8,6 +8,8 @@ on:
   schedule:
     - cron: "17 3 * * 1"
   workflow_dispatch:
+  # So does the run for the tag of a release.
+  workflow_call:
 permissions:
   contents: read
 concurrency:
@@ -16,7 +18,7 @@ concurrency:
 jobs:
   verify:
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 150 || 45 }}
+    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag') && 150 || 45 }}
     container:
       image: debian:12
       # The tests create containers and network namespaces.
@@ -36,6 +38,6 @@ jobs:
           distribution: temurin
           java-version: "25"
       - name: Verify
-        run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && ./verify $ALL
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE" && ./verify ${ALL:+"$ALL"}
         env:
-          ALL: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--all' || '' }}
+          ALL: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag') && '--all' || '' }}

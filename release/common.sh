@@ -1,0 +1,36 @@
+# shellcheck shell=sh
+# Functions for the release scripts, which run in the root of the checkout.
+fail() {
+    printf 'release: %s\nSee docs/internals/releasing.md\n' "$1" >&2
+    exit 1
+}
+
+# Prints the comment at the top of the script.
+usage() {
+    sed -n '2,/^[^#]/s/^# \{0,1\}//p' "release/${0##*/}" >&2
+    exit 2
+}
+
+# Arguments: a program and its Debian package.
+require() {
+    command -v "$1" >/dev/null || fail "$1 is not installed. On Debian, run: apt install $2"
+}
+
+# Never prompts, so that a key with a passphrase fails here as it does in the workflow.
+sign() {
+    gpg --batch --quiet --pinentry-mode error --digest-algo SHA512 --armor "$@"
+}
+
+# Imports SIGNING_KEY into a temporary keyring, and verifies that it can sign.
+import_key() {
+    [ -n "${SIGNING_KEY:-}" ] ||
+        fail "cannot sign the release: SIGNING_KEY is not set. Create a signing key and add it as a secret of that name."
+    require gpg gnupg
+    GNUPGHOME=$(mktemp -d)
+    export GNUPGHOME
+    trap 'gpgconf --kill gpg-agent; rm -rf "$GNUPGHOME"' EXIT
+    trap 'exit 130' INT
+    trap 'exit 143' TERM
+    { printf '%s\n' "$SIGNING_KEY" | gpg --batch --quiet --import && sign --detach-sign </dev/null >/dev/null; } ||
+        fail "cannot sign the release: gpg rejected SIGNING_KEY. Set it to a private key that has no passphrase and has not expired."
+}
