@@ -4,12 +4,16 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Prints the libraries' part of the copyright file from the CycloneDX SBOM. */
+/** Prints the copyright file from the CycloneDX list of libraries. Runs in the root of the checkout. */
 final class Copyright {
 
     private Copyright() {}
 
     public static void main(String[] args) {
+        System.out.println(
+                new File("LICENSE").isFile()
+                        ? "The license of holdfast is in share/doc/holdfast/LICENSE."
+                        : "holdfast has no license yet. Until its owner chooses one, all rights are reserved.");
         System.out.println("""
 
                 holdfast.jar includes the following libraries. Their licenses are in share/doc/holdfast/licences. On Debian, the
