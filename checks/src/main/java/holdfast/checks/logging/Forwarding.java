@@ -71,7 +71,7 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
             SourceReader.code(SourceReader.UNITS) + ScriptFile.beside(Forwarding.class, "forwarding.pl");
 
     private static final String LINES =
-            "rsyslog [a-z-]+ [a-z-]+( [a-z-]+)?|linked|driver|inputs|through-syslog|drop-in (current|other)"
+            "rsyslog [a-z-]+ [a-z-]+( [a-z-]+)?|linked|driver|inputs|late-module|own-input /\\S+|through-syslog|drop-in (current|other)"
                     + "|module im(file|journal)|running \\S+\\.service|unread /\\S+|marker (sent|pending)( \\S+)?"
                     + "|connection \\S+:\\d+ (sending|idle|plain|stalled) \\S+\\.service( [a-z-]+)?";
 
@@ -195,6 +195,15 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
                     state,
                     policy);
         }
+        if (rows.has("drop-in") && rows.has("own-input")) {
+            return fixable(
+                    fail(
+                                    "another input of rsyslog takes the lines of %s",
+                                    String.join(" and ", rows.values("own-input")))
+                            .comparedOn("own-input", rows.values("own-input")),
+                    state,
+                    policy);
+        }
         List<List<String>> connections = rows.all("connection");
         Optional<List<String>> sending =
                 connections.stream().filter(one -> one.get(1).equals("sending")).findFirst();
@@ -233,15 +242,20 @@ public final class Forwarding implements Check.OfNode<Forwarding.Facts> {
                                     .map(file -> input(rows, file))
                                     .toArray(String[]::new));
         }
-        String unit = sending.get().get(2);
-        if (!sending.get().getLast().matches("disabled|enabled|static|generated|indirect|alias")) {
+        return evaluateSender(sending.get(), state, policy);
+    }
+
+    /** Evaluates the row of a connection that delivers the logs. */
+    private static Verdict evaluateSender(List<String> sending, State state, Policy policy) {
+        String unit = sending.get(2);
+        if (!sending.getLast().matches("disabled|enabled|static|generated|indirect|alias")) {
             return unknown("it is unknown whether %s starts at boot", unit);
         }
-        if (sending.get().contains("disabled")) {
+        if (sending.contains("disabled")) {
             return fixable(fail("%s does not start at boot", unit).comparedOn("disabled", unit), state, policy);
         }
-        String peer = sending.get().getFirst();
-        boolean byUdp = isUdp(policy) && rows.has("drop-in");
+        String peer = sending.getFirst();
+        boolean byUdp = isUdp(policy) && state.rows().has("drop-in");
         return state.gap()
                 .map(Forwarding::lost)
                 .orElseGet(() -> pass("%s sends the logs to %s", unit, peer)

@@ -20,7 +20,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Checks that all members use the same MTU on the networks of corosync, migration and Ceph. */
@@ -39,9 +41,8 @@ public final class Mtu implements Check.OfCluster<Mtu.Facts> {
 
     private static final Probe<Facts> PROBE = Probe.both(
             Devices.PROBE,
-            Probe.both(Membership.PROBE, Probe.attempt(RunningCorosync.PROBE), Map::entry),
-            (devices, cluster) ->
-                    networks(devices, cluster.getKey(), cluster.getValue().then(RunningCorosync::links)));
+            Probe.both(Membership.PROBE, RunningCorosync.LINKS, Map::entry),
+            (devices, cluster) -> networks(devices, cluster.getKey(), cluster.getValue()));
 
     private static Facts networks(Devices devices, Membership membership, Reading<Links> links) {
         Map<String, Reading<Devices.Address>> networks = new TreeMap<>();
@@ -54,10 +55,10 @@ public final class Mtu implements Check.OfCluster<Mtu.Facts> {
         switch (devices.networks()) {
             case Reading.Known<Map<String, List<Cidr>>>(var configured) -> {
                 configured.forEach((purpose, ranges) -> ranges.forEach(range -> devices.addresses().stream()
-                        .filter(one -> range.contains(one.address()))
+                        .filter(one -> range.covers(one.address()))
                         .findFirst()
                         .ifPresent(one -> networks.put(
-                                "the %s network %s".formatted(purpose.replace("ceph-", "Ceph "), range),
+                                "the %s network %s".formatted(purpose.replace("ceph-", "Ceph "), range.shortest()),
                                 Reading.known(one)))));
                 // Without a network of its own, migration uses the address of the node's name.
                 if (!configured.containsKey("migration")) {
@@ -89,9 +90,13 @@ public final class Mtu implements Check.OfCluster<Mtu.Facts> {
         // For each network, the members that use each MTU.
         Map<String, Map<Integer, List<String>>> networks = new TreeMap<>();
         List<String> unread = new ArrayList<>();
+        Set<String> routed = new TreeSet<>();
         Member.known(members)
                 .forEach((node, facts) -> facts.networks().forEach((name, reading) -> {
                     switch (reading) {
+                        // In a routed mesh, the packets leave by other devices than the one with the address.
+                        case Reading.Known<Devices.Address>(var address)
+                        when address.devices().getFirst().matches("lo|dummy.*") -> routed.add(name);
                         case Reading.Known<Devices.Address>(var address) ->
                             networks.computeIfAbsent(name, key -> new TreeMap<>())
                                     .computeIfAbsent(address.mtu(), key -> new ArrayList<>())
@@ -115,18 +120,26 @@ public final class Mtu implements Check.OfCluster<Mtu.Facts> {
         return faults.failure("one MTU for each network")
                 .or(() -> Member.unread(members))
                 .or(() -> unread.stream().findFirst().map(why -> Verdict.unknown("the MTU of %s", why)))
-                .orElseGet(() -> members.size() == 1
-                        ? Verdict.notApplicable("only one member was scanned")
-                        : Verdict.pass("%d members use the same MTUs", members.size())
-                                .evidence(
-                                        "MTU",
-                                        networks.entrySet().stream()
-                                                .map(network -> "%d on %s"
-                                                        .formatted(
-                                                                Collections.min(network.getValue()
-                                                                        .keySet()),
-                                                                network.getKey()))
-                                                .toList(),
-                                        "ip link"));
+                .orElseGet(() -> passed(members.size(), networks, routed));
+    }
+
+    private static Verdict passed(int members, Map<String, Map<Integer, List<String>>> networks, Set<String> routed) {
+        if (members == 1 || networks.isEmpty()) {
+            return Verdict.notApplicable(
+                    "%s", members == 1 ? "only one member was scanned" : "all networks are routed");
+        }
+        return Verdict.pass(
+                        "%d members use the same MTUs%s",
+                        members, routed.isEmpty() ? "" : "; routed and not compared: " + Plural.list(routed, 4))
+                .evidence(
+                        "MTU",
+                        networks.entrySet().stream()
+                                .map(network -> "%d on %s"
+                                        .formatted(
+                                                Collections.min(
+                                                        network.getValue().keySet()),
+                                                network.getKey()))
+                                .toList(),
+                        "ip link");
     }
 }
