@@ -56,6 +56,7 @@ nav:
       - internals/architecture.md
       - internals/fixes.md
       - internals/algorithms.md
+      - internals/releasing.md
       - internals/adr/0001-key-exchange.md
       - internals/adr/0002-unsigned-bouncycastle.md
       - internals/adr/0003-launcher-cache.md
