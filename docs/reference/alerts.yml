@@ -1,4 +1,4 @@
-# Prometheus alerting rules for the metrics from `--report prometheus=FILE`. See docs/reports.md for details.
+# Prometheus alerting rules for the metrics from `--report prometheus=FILE`. See docs/reference/reports.md for details.
 groups:
   - name: holdfast
     rules:
