@@ -251,6 +251,7 @@ final class AccessFaultsTest {
             assertThat(passed)
                     .containsExactlyInAnyOrder(
                             "access.consistency",
+                            "access.denied-calls",
                             "access.dropped-lines",
                             "access.expired-grants",
                             "access.ineffective-tokens",
