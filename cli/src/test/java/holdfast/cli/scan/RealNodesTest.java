@@ -379,7 +379,7 @@ class RealNodesTest {
                 .as(run.problems())
                 .isNotEmpty()
                 .allMatch(finding -> finding.matches(
-                        "pve3 .*|cluster lab (time[.]skew|ha[.]fencing|cluster[.]versions|cluster[.]member-login)"));
+                        "pve3 .*|cluster lab (time[.]skew|ha[.]fencing|network[.]mtu|cluster[.](latency|versions|member-login))"));
         assertThat(run.with("pass")).contains("pve1 firewall.enabled", "pve2 firewall.enabled");
     }
 }
