@@ -378,8 +378,9 @@ class RealNodesTest {
         assertThat(run.with("unknown"))
                 .as(run.problems())
                 .isNotEmpty()
-                .allMatch(finding -> finding.matches(
-                        "pve3 .*|cluster lab (time[.]skew|ha[.]fencing|network[.]mtu|cluster[.](latency|versions|member-login))"));
+                .allMatch(
+                        finding -> finding.matches(
+                                "pve3 .*|cluster lab (time[.]skew|ha[.]fencing|network[.]mtu|cluster[.](latency|versions|member-login))"));
         assertThat(run.with("pass")).contains("pve1 firewall.enabled", "pve2 firewall.enabled");
     }
 }
