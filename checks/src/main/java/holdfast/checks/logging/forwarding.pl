@@ -43,7 +43,7 @@ sub sources {
 }
 
 my $config = active_lines($drop_in);
-my $configured = $config =~ /\bprotocol="udp"/i ? "udp" : $config =~ /\bstreamDriverMode="1"/i ? "tls" : "tcp";
+my $configured = $config =~ /\bprotocol\s*=\s*"udp"/i ? "udp" : $config =~ /\bstreamDriver[.]?Mode\s*=\s*"1"/i ? "tls" : "tcp";
 my $named = $host ne "" && $config =~ /\btarget="\Q$host\E"/ && $config =~ /\bport="$port"/;
 my $is_current = $named && $configured eq $transport;
 my %collector = $host eq "" || $named || !@running ? () : map { $_ => 1 } $host, (output("getent", "ahosts", $host))[0] =~ /^(\S+)/mg;

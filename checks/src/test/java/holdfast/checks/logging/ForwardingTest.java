@@ -188,6 +188,22 @@ final class ForwardingTest {
         assertThat(Files.readString(root.resolve("out"))).contains("drop-in " + state);
     }
 
+    @ParameterizedTest
+    @CsvSource({"streamDriverMode=\"1\", current", "StreamDriver.Mode = \"1\", current", "protocol=\"tcp\", other"})
+    void tlsIsRecognizedInOwnTemplates(String option, String state, @TempDir Path root) {
+        ScriptNode node = new ScriptNode(root)
+                .moving("proc|var|usr")
+                .file(Rsyslog.DROP_IN, "action(target=\"logs\" port=\"6514\" " + option + ")\n")
+                .program("systemctl", "printf 'Id=rsyslog.service\\nLoadState=loaded\\nActiveState=inactive\\n'");
+
+        assertThat(node.run(Forwarding.forwarder("logs", "6514", LogTransport.TLS, false)
+                                .commands()
+                                .findFirst()
+                                .orElseThrow())
+                        .stdout())
+                .contains("drop-in " + state);
+    }
+
     @Test
     void ownForwarderPassesWithOneMarkedLineADay(@TempDir Path root) throws IOException {
         ScriptNode node = new ScriptNode(root)

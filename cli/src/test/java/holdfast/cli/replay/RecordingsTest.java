@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.cli.GoldenTest;
 import holdfast.cli.Invocation;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableMap;
@@ -70,6 +72,15 @@ final class RecordingsTest {
                         "cluster recorded access.token-expiry",
                         "cluster recorded cluster.margin");
         assertThat(replay.run("quorum", "--without", "pve1").code()).isEqualTo(1);
+    }
+
+    @Test
+    void slowLinkIsOnlyANoteInQuorum() throws IOException {
+        Path policy = Files.writeString(directory.resolve("latency.yml"), "cluster: { max_latency_ms: 1 }\n");
+        Invocation quorum = Replay.of(Replay.PVE9, directory).run("quorum", "--policy", policy.toString());
+
+        assertThat(quorum.code()).isZero();
+        assertThat(quorum.out()).contains("link 0 has an average latency above 1 ms");
     }
 
     @Test
