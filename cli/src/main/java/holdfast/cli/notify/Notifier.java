@@ -202,8 +202,7 @@ public final class Notifier {
         if (notification.events().isEmpty()) {
             notices.accept(
                     before.isEmpty()
-                            ? "%s will report changes from now on; the current state is the baseline"
-                                    .formatted(channel.name())
+                            ? "%s will report changes from now on".formatted(channel.name())
                             : "no new events for %s".formatted(channel.name()));
         } else if (succeeded) {
             recordDelivery(store, channel, series);
