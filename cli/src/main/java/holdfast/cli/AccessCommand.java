@@ -32,14 +32,14 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "Examples:",
-            "  holdfast access matrix -i fleet.yml",
-            "  holdfast access can 'ci@pve!deploy' VM.PowerMgmt /vms/100 -i fleet.yml",
-            "  holdfast access export -i fleet.yml -o access.yml && $EDITOR access.yml",
-            "  holdfast access diff -i fleet.yml --policy access.yml",
-            "  holdfast access log --since 7d --path /vms/100 -i fleet.yml",
-            "  holdfast access failures --since 2h -i fleet.yml",
-            "  holdfast access grant alice@pve PVEVMAdmin /vms/100 --for 2h --why INC-1234 -i fleet.yml",
-            "  holdfast access offboard alice@pve -i fleet.yml --check"
+            "  holdfast access matrix",
+            "  holdfast access can 'ci@pve!deploy' VM.PowerMgmt /vms/100",
+            "  holdfast access export -o access.yml && $EDITOR access.yml",
+            "  holdfast access diff --policy access.yml",
+            "  holdfast access log --since 7d --path /vms/100",
+            "  holdfast access failures --since 2h",
+            "  holdfast access grant alice@pve PVEVMAdmin /vms/100 --for 2h --why INC-1234",
+            "  holdfast access offboard alice@pve --check"
         })
 public final class AccessCommand implements Runnable {
 

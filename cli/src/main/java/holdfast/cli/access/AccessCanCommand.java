@@ -36,9 +36,9 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  holdfast access can alice@pve VM.PowerMgmt /vms/100 -i fleet.yml -l prod",
-            "  holdfast access can 'ci@pve!deploy' Datastore.AllocateSpace /storage/local -i fleet.yml",
-            "  holdfast access can bob@pve VM.Audit /vms/100 -i fleet.yml --if 'acl delete /vms --groups ops --roles PVEVMUser'"
+            "  holdfast access can alice@pve VM.PowerMgmt /vms/100 -l prod",
+            "  holdfast access can 'ci@pve!deploy' Datastore.AllocateSpace /storage/local",
+            "  holdfast access can bob@pve VM.Audit /vms/100 --if 'acl delete /vms --groups ops --roles PVEVMUser'"
         })
 public final class AccessCanCommand implements Callable<Integer> {
 

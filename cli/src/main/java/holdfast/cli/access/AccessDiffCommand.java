@@ -44,10 +44,10 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Examples:",
-            "  holdfast access export -i fleet.yml -o access.yml    # save the current state",
-            "  holdfast access diff -i fleet.yml --policy access.yml",
-            "  holdfast access diff -i fleet.yml --policy policy.yml --policy access.yml --format csv",
-            "  holdfast access diff -i fleet.yml --if proposed.yml"
+            "  holdfast access export -o access.yml    # save the current state",
+            "  holdfast access diff --policy access.yml",
+            "  holdfast access diff --policy policy.yml --policy access.yml --format csv",
+            "  holdfast access diff --if proposed.yml"
         })
 public final class AccessDiffCommand implements Callable<Integer> {
 

@@ -40,9 +40,9 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Examples:",
-            "  holdfast access export -i fleet.yml -o access.yml",
-            "  holdfast access diff -i fleet.yml --policy access.yml    # shows changes since the export",
-            "  holdfast access export -i fleet.yml -l prod --format json | jq '.access.lists[0].tokens'"
+            "  holdfast access export -o access.yml",
+            "  holdfast access diff --policy access.yml    # shows changes since the export",
+            "  holdfast access export -l prod --format json | jq '.access.lists[0].tokens'"
         })
 public final class AccessExportCommand implements Callable<Integer> {
 

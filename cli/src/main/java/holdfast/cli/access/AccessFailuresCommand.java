@@ -47,8 +47,8 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Examples:",
-            "  holdfast access failures -i fleet.yml",
-            "  holdfast access failures --since 2h -i fleet.yml -l pve1 --format json"
+            "  holdfast access failures",
+            "  holdfast access failures --since 2h -l pve1 --format json"
         })
 public final class AccessFailuresCommand implements Callable<Integer> {
 

@@ -36,12 +36,7 @@ import tools.jackson.databind.node.ObjectNode;
             "2:usage, inventory or policy error; no node was contacted",
             "3:a cluster could not be read"
         },
-        footer = {
-            "",
-            "Examples:",
-            "  holdfast access grants",
-            "  holdfast access grants -i fleet.yml -l prod --format json"
-        })
+        footer = {"", "Examples:", "  holdfast access grants", "  holdfast access grants -l prod --format json"})
 public final class AccessGrantsCommand implements Callable<Integer> {
 
     @Mixin

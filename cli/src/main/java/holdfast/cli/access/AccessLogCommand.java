@@ -44,9 +44,9 @@ import picocli.CommandLine.Option;
             "Proxmox VE logs neither the parameters of a call nor changes made with pveum or an editor on a node.",
             "",
             "Examples:",
-            "  holdfast access log -i fleet.yml",
-            "  holdfast access log --since 7d --path /vms/100 -i fleet.yml",
-            "  holdfast access log --by alice@pve --reads --format csv -i fleet.yml"
+            "  holdfast access log",
+            "  holdfast access log --since 7d --path /vms/100",
+            "  holdfast access log --by alice@pve --reads --format csv"
         })
 public final class AccessLogCommand implements Callable<Integer> {
 

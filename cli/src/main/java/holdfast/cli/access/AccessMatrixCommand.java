@@ -38,10 +38,10 @@ import picocli.CommandLine.Option;
             "Without --path or --effective, shows the paths that have ACL entries. A role also applies below its path unless the row is marked as not propagated.",
             "",
             "Examples:",
-            "  holdfast access matrix -i fleet.yml -l prod",
-            "  holdfast access matrix -i fleet.yml --path /vms/100    # who can access guest 100?",
-            "  holdfast access matrix -i fleet.yml --privilege Permissions.Modify    # who can grant permissions?",
-            "  holdfast access matrix -i fleet.yml --effective -o access.html"
+            "  holdfast access matrix -l prod",
+            "  holdfast access matrix --path /vms/100    # who can access guest 100?",
+            "  holdfast access matrix --privilege Permissions.Modify    # who can grant permissions?",
+            "  holdfast access matrix --effective -o access.html"
         })
 public final class AccessMatrixCommand implements Callable<Integer> {
 

@@ -58,7 +58,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  holdfast checks test checks.d/site.crontab.yml",
-            "  holdfast checks test checks.d --on pve1 -i fleet.yml"
+            "  holdfast checks test checks.d --on pve1"
         })
 final class ChecksTestCommand implements Callable<Integer> {
 

@@ -41,8 +41,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  holdfast firewall can 203.0.113.9 8006 -i fleet.yml",
-            "  holdfast firewall can 10.1.2.3 161/udp -i fleet.yml -l pve1"
+            "  holdfast firewall can 203.0.113.9 8006",
+            "  holdfast firewall can 10.1.2.3 161/udp -l pve1"
         })
 public final class FirewallCanCommand implements Callable<Integer> {
 

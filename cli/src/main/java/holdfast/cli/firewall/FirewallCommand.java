@@ -11,8 +11,8 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "Examples:",
-            "  holdfast firewall can 203.0.113.9 8006 -i fleet.yml",
-            "  holdfast firewall can 2001:db8::7 22 -i fleet.yml -l pve1"
+            "  holdfast firewall can 203.0.113.9 8006",
+            "  holdfast firewall can 2001:db8::7 22 -l pve1"
         })
 public final class FirewallCommand implements Runnable {
 

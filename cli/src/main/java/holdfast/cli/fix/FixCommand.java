@@ -64,9 +64,9 @@ import picocli.CommandLine.Spec;
             "Before changing a node, holdfast arms a rollback timer on it. The timer is canceled only after a new login and the checks have verified the change. See docs/reference/fixes.md for details, and docs/guides/recover.md for manual recovery.",
             "",
             "Examples:",
-            "  holdfast fix -i fleet.yml --check --diff",
-            "  holdfast fix -i fleet.yml -l canary -t sshd",
-            "  holdfast fix -i fleet.yml --yes --serial 1,5,20%% --max-fail 2"
+            "  holdfast fix --check --diff",
+            "  holdfast fix -l canary -t sshd",
+            "  holdfast fix --yes --serial 1,5,20%% --max-fail 2"
         })
 public final class FixCommand implements Callable<Integer> {
 

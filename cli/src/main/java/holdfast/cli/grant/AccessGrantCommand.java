@@ -40,8 +40,8 @@ import picocli.CommandLine.Spec;
             "To end a grant early, use 'holdfast access revoke'.",
             "",
             "Examples:",
-            "  holdfast access grant alice@pve PVEVMAdmin /vms/100 --for 2h --why INC-1234 -i fleet.yml -l prod",
-            "  holdfast access grant alice@pve Administrator / --for 30m --why INC-1234 -i fleet.yml -l prod --check"
+            "  holdfast access grant alice@pve PVEVMAdmin /vms/100 --for 2h --why INC-1234 -l prod",
+            "  holdfast access grant alice@pve Administrator / --for 30m --why INC-1234 -l prod --check"
         })
 public final class AccessGrantCommand implements Callable<Integer> {
 

@@ -49,9 +49,9 @@ import picocli.CommandLine.Spec;
             "An undo restores everything except the tokens. No user, Linux account or home directory is deleted.",
             "",
             "Examples:",
-            "  holdfast access offboard alice@pve -i fleet.yml --check",
-            "  holdfast access offboard alice@pve --linux-user alice --ssh-key alice.pub -i fleet.yml",
-            "  holdfast access offboard alice@pam --reviewed -i fleet.yml"
+            "  holdfast access offboard alice@pve --check",
+            "  holdfast access offboard alice@pve --linux-user alice --ssh-key alice.pub",
+            "  holdfast access offboard alice@pam --reviewed"
         })
 public final class AccessOffboardCommand implements Callable<Integer> {
 

@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "  holdfast approve last --why 'after the November hardening'",
             "  holdfast approve last --why 'quarterly access review' --for 90d",
             "  holdfast approve 20261122T045259Z-a1b2c3 --why 'change 4711'",
-            "  holdfast scan -i fleet.yml --since approved --fail-on-drift"
+            "  holdfast scan --since approved --fail-on-drift"
         })
 public final class ApproveCommand implements Callable<Integer> {
 

@@ -55,7 +55,7 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  holdfast inventory sync",
-            "  holdfast inventory sync -i fleet.yml -l lab --address pve4=192.0.2.14 --check"
+            "  holdfast inventory sync -l lab --address pve4=192.0.2.14 --check"
         })
 final class SyncCommand implements Callable<Integer> {
 

@@ -85,10 +85,10 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Examples:",
-            "  holdfast maintain -i fleet.yml --upgrade --reboot if-needed --check",
-            "  holdfast maintain -i fleet.yml --reboot always",
-            "  holdfast maintain -i fleet.yml --run './firmware.sh'",
-            "  holdfast maintain -i fleet.yml -l pve2 --pause drained",
+            "  holdfast maintain --upgrade --reboot if-needed --check",
+            "  holdfast maintain --reboot always",
+            "  holdfast maintain --run './firmware.sh'",
+            "  holdfast maintain -l pve2 --pause drained",
             "  holdfast maintain --resume last",
             "  holdfast maintain --abort 20261122T045259Z-a1b2c3 --from-nodes"
         })

@@ -50,10 +50,10 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Examples:",
-            "  holdfast quorum -i fleet.yml",
-            "  holdfast quorum -i fleet.yml -l prod --without pve2 && ssh root@pve2 reboot",
-            "  holdfast quorum -i fleet.yml --without pve3 --all-present --wait 10m",
-            "  holdfast quorum -i fleet.yml --plan"
+            "  holdfast quorum",
+            "  holdfast quorum -l prod --without pve2 && ssh root@pve2 reboot",
+            "  holdfast quorum --without pve3 --all-present --wait 10m",
+            "  holdfast quorum --plan"
         })
 public final class QuorumCommand implements Callable<Integer> {
 

@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  holdfast scan -i fleet.yml --shard 1/2 --report json=shard-1.json    # run 2/2 elsewhere",
+            "  holdfast scan --shard 1/2 --report json=shard-1.json    # run 2/2 elsewhere",
             "  holdfast report merge shard-*.json",
             "  holdfast report merge shard-*.json -o fleet.html"
         })

@@ -76,9 +76,9 @@ import picocli.CommandLine.Spec;
             "  holdfast scan root@pve1.example.com",
             "  holdfast scan -i inventories/fleet -l 'prod:!canary' --report json=scan.json",
             "  holdfast scan -i fleet.yml -u ops -b -t sshd,time -v",
-            "  holdfast scan -i fleet.yml --discover    # find members missing from the inventory",
-            "  holdfast scan -i fleet.yml --since approved --fail-on-drift --report html=fleet.html",
-            "  holdfast scan -i fleet.yml --notify mail=ops@example.com --notify-on critical,waiver"
+            "  holdfast scan --discover    # find members missing from the inventory",
+            "  holdfast scan --since approved --fail-on-drift --report html=fleet.html",
+            "  holdfast scan --notify mail=ops@example.com --notify-on critical,waiver"
         })
 public final class ScanCommand implements Callable<Integer>, UsageErrorListener {
 

@@ -44,7 +44,7 @@ import picocli.CommandLine.Mixin;
             "",
             "Examples:",
             "  holdfast status",
-            "  holdfast status -i fleet.yml --format json | jq .lastScan.ageSeconds"
+            "  holdfast status --format json | jq .lastScan.ageSeconds"
         })
 public final class StatusCommand implements Callable<Integer> {
 

@@ -23,9 +23,9 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "Examples:",
-            "  holdfast token list -i fleet.yml",
-            "  holdfast token rotate 'ci@pve!deploy' -i fleet.yml -l prod --secret-file deploy.secret",
-            "  holdfast token revoke 'ci@pve!deploy' -i fleet.yml -l prod --watch 5m"
+            "  holdfast token list",
+            "  holdfast token rotate 'ci@pve!deploy' -l prod --secret-file deploy.secret",
+            "  holdfast token revoke 'ci@pve!deploy' -l prod --watch 5m"
         })
 public final class TokenCommand implements Runnable {
 

@@ -54,11 +54,11 @@ import picocli.CommandLine.Parameters;
             "A token cannot exceed its user's permissions, so the user needs the role too. --with-user assigns it to both.",
             "",
             "Examples:",
-            "  holdfast token create 'ci@pve!deploy' -i fleet.yml -l prod --role PVEVMUser --path /pool/web \\",
+            "  holdfast token create 'ci@pve!deploy' -l prod --role PVEVMUser --path /pool/web \\",
             "    --owner ops@example.com --purpose 'nightly deploy' --expires 90d --secret-file deploy.secret",
-            "  holdfast token create 'metrics@pve!exporter' -i fleet.yml -l prod --role PVEAuditor --path / \\",
+            "  holdfast token create 'metrics@pve!exporter' -l prod --role PVEAuditor --path / \\",
             "    --owner ops@example.com --purpose metrics --secret-command 'vault kv put secret/pve value=-'",
-            "  holdfast token create 'power@pve!ups' -i fleet.yml -l prod --with-user --path /vms \\",
+            "  holdfast token create 'power@pve!ups' -l prod --with-user --path /vms \\",
             "    --privileges VM.Audit,VM.PowerMgmt --owner ops@example.com --purpose UPS --secret-file ups.secret"
         })
 final class TokenCreateCommand implements Callable<Integer> {

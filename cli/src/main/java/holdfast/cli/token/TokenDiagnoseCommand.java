@@ -50,8 +50,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  holdfast token diagnose 'ci@pve!deploy' -i fleet.yml -l prod",
-            "  holdfast token diagnose 'ci@pve!deploy' -i fleet.yml -l prod --privilege VM.PowerMgmt --path /vms/100 \\",
+            "  holdfast token diagnose 'ci@pve!deploy' -l prod",
+            "  holdfast token diagnose 'ci@pve!deploy' -l prod --privilege VM.PowerMgmt --path /vms/100 \\",
             "    --secret-from deploy.secret",
             "  holdfast token diagnose 'ci@pve!deploy' --from-here --url https://pve.example.com:8006 --ca-file pve-root-ca.pem"
         })

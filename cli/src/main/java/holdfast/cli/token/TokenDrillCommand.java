@@ -46,8 +46,8 @@ import picocli.CommandLine.Option;
             "Proxmox VE deliberately delays the response to a rejected request by three seconds. The measured times include this delay.",
             "",
             "Examples:",
-            "  holdfast token drill -i fleet.yml -l prod",
-            "  holdfast token drill -i fleet.yml -l prod --of ci@pve"
+            "  holdfast token drill -l prod",
+            "  holdfast token drill -l prod --of ci@pve"
         })
 final class TokenDrillCommand implements Callable<Integer> {
 

@@ -37,8 +37,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Examples:",
-            "  holdfast token leaks ~/src/infrastructure ci-logs.zip -i fleet.yml",
-            "  holdfast token leaks build.log -i fleet.yml -l prod"
+            "  holdfast token leaks ~/src/infrastructure ci-logs.zip",
+            "  holdfast token leaks build.log -l prod"
         })
 final class TokenLeaksCommand implements Callable<Integer> {
 

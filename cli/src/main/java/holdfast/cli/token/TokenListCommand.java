@@ -35,9 +35,9 @@ import picocli.CommandLine.Mixin;
             "owner=ops purpose=\"nightly backups\" created=2026-10-01 rotated=2026-11-01. The last use comes from the access log, which Proxmox VE retains for about a week.",
             "",
             "Examples:",
-            "  holdfast token list -i fleet.yml",
-            "  holdfast token list --seen-from 192.0.2.7 -i fleet.yml",
-            "  holdfast token list -i fleet.yml --format json"
+            "  holdfast token list",
+            "  holdfast token list --seen-from 192.0.2.7",
+            "  holdfast token list --format json"
         })
 final class TokenListCommand implements Callable<Integer> {
 

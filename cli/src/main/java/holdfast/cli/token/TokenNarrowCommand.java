@@ -41,8 +41,8 @@ import picocli.CommandLine.Parameters;
             "A call that the token did not make in the period, such as that of a monthly job, may be denied afterward.",
             "",
             "Examples:",
-            "  holdfast token narrow 'ci@pve!deploy' -i fleet.yml -l prod",
-            "  holdfast token narrow 'ci@pve!deploy' --since 24h -i fleet.yml -l prod"
+            "  holdfast token narrow 'ci@pve!deploy' -l prod",
+            "  holdfast token narrow 'ci@pve!deploy' --since 24h -l prod"
         })
 final class TokenNarrowCommand implements Callable<Integer> {
 

@@ -61,9 +61,9 @@ import picocli.CommandLine.Parameters;
             "The log records only the address of a rejected request, so addresses that previously used the token are marked. A revocation cannot be undone; a new token has a different secret. The token's ACL entries no longer have any effect, and Proxmox VE drops them with the next change to user.cfg.",
             "",
             "Examples:",
-            "  holdfast token revoke 'ci@pve!deploy' -i fleet.yml -l prod",
-            "  holdfast token revoke 'ci@pve!deploy' -i fleet.yml -l prod --yes --watch 10m",
-            "  holdfast token revoke --seen-from 192.0.2.7 -i fleet.yml -l prod"
+            "  holdfast token revoke 'ci@pve!deploy' -l prod",
+            "  holdfast token revoke 'ci@pve!deploy' -l prod --yes --watch 10m",
+            "  holdfast token revoke --seen-from 192.0.2.7 -l prod"
         })
 final class TokenRevokeCommand implements Callable<Integer> {
 

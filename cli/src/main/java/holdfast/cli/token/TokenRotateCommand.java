@@ -57,10 +57,10 @@ import picocli.CommandLine.Spec;
             "Each new token is named with a numeric suffix: deploy, deploy-r2, deploy-r3.",
             "",
             "Examples:",
-            "  holdfast token rotate 'ci@pve!deploy' -i fleet.yml -l prod --secret-file deploy.secret",
-            "  holdfast token rotate 'ci@pve!deploy' -i fleet.yml -l prod",
-            "  holdfast token rotate 'ci@pve!deploy' -i fleet.yml -l prod --finish",
-            "  holdfast token rotate --due -i fleet.yml -l prod --secret-dir secrets"
+            "  holdfast token rotate 'ci@pve!deploy' -l prod --secret-file deploy.secret",
+            "  holdfast token rotate 'ci@pve!deploy' -l prod",
+            "  holdfast token rotate 'ci@pve!deploy' -l prod --finish",
+            "  holdfast token rotate --due -l prod --secret-dir secrets"
         })
 final class TokenRotateCommand implements Callable<Integer> {
 

@@ -32,8 +32,8 @@ import picocli.CommandLine.Parameters;
             "Only the last 2,000 matching log lines are read from each node. Proxmox VE retains the access log for about a week. Requests with a wrong secret are logged without a name and cannot be traced.",
             "",
             "Examples:",
-            "  holdfast token trace 'ci@pve!deploy' -i fleet.yml -l prod",
-            "  holdfast token trace 'ci@pve!deploy' -i fleet.yml -l prod --format json"
+            "  holdfast token trace 'ci@pve!deploy' -l prod",
+            "  holdfast token trace 'ci@pve!deploy' -l prod --format json"
         })
 final class TokenTraceCommand implements Callable<Integer> {
 

@@ -37,8 +37,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  holdfast token verify 'ci@pve!deploy' -i fleet.yml -l prod --secret-from deploy.secret",
-            "  vault kv get -field=value secret/ci | holdfast token verify 'ci@pve!deploy' -i fleet.yml --secret-from -"
+            "  holdfast token verify 'ci@pve!deploy' -l prod --secret-from deploy.secret",
+            "  vault kv get -field=value secret/ci | holdfast token verify 'ci@pve!deploy' --secret-from -"
         })
 final class TokenVerifyCommand implements Callable<Integer> {
 
