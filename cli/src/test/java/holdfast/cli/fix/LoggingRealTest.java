@@ -91,13 +91,19 @@ final class LoggingRealTest {
             awaitLine(collector, "GET /console HTTP/1.1\" 101");
             awaitLine(collector, "UPID:task");
 
+            String stopped = node.sh("date +%s").strip();
             collector.sh("systemctl stop collector");
             assertThat(fix.fix("ops", policy, words).code()).isEqualTo(1);
+            // Lines are lost until rsyslog notices that the connection is closed.
+            node.await("suspended", "logger probe; journalctl -t rsyslogd -S @" + stopped + " | grep -q ' suspended'");
             node.sh("seq -f 'waiting-%g-' 3000 | logger");
             node.await("a queue on disk", "ls /var/spool/rsyslog/holdfast-queue.0*");
             node.sh("systemctl restart rsyslog");
             collect(collector, "logs.test");
-            collector.await("all lines", "[ $(grep -o 'waiting-.*' /root/received | sort -u | wc -l) = 3000 ]");
+            collector.await("all lines", """
+                    grep -o 'waiting-[0-9]*-' /root/received >/root/found
+                    ! seq -f 'waiting-%g-' 3000 | grep -vxFf /root/found | sed -n '1p;$p;$=' | grep .
+                    """);
 
             // About 7 MB against a limit of 2 MB.
             collector.sh("systemctl stop collector");
