@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Checks that off-site backups are encrypted, and can still be decrypted after the loss of the cluster. */
 @CheckInfo(
@@ -41,21 +40,6 @@ import java.util.stream.Stream;
             "pve-storage src/PVE/Storage/PBSPlugin.pm"
         })
 public final class Encryption implements Check.OfCluster<StoredBackups> {
-
-    /** Networks that are not reachable from the internet (IANA's special-purpose address registries). */
-    private static final List<Cidr> PRIVATE = Stream.of(
-                    "10.0.0.0/8",
-                    "100.64.0.0/10",
-                    "127.0.0.0/8",
-                    "169.254.0.0/16",
-                    "172.16.0.0/12",
-                    "192.168.0.0/16",
-                    "::1/128",
-                    "fc00::/7",
-                    "fe80::/10")
-            .map(Cidr::parse)
-            .flatMap(Optional::stream)
-            .toList();
 
     @Override
     public Probe<StoredBackups> probe(Policy policy) {
@@ -158,9 +142,7 @@ public final class Encryption implements Check.OfCluster<StoredBackups> {
     }
 
     private static boolean isPublic(String server) {
-        return Cidr.enclosing(server)
-                .filter(address -> PRIVATE.stream().noneMatch(network -> network.covers(address)))
-                .isPresent();
+        return Cidr.enclosing(server).filter(address -> !address.isPrivate()).isPresent();
     }
 
     private static Optional<Fault> fault(Storage storage, boolean hasUnencrypted, boolean hasEncrypted, Policy policy) {

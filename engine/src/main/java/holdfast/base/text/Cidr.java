@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A network such as {@code 10.1.0.0/16} or {@code 2001:db8::/32}, with no host bits set. A bare address is a
@@ -32,6 +33,13 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
 
     /** Java would treat text that starts with a dot as a host name and look it up in DNS. */
     private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F:][0-9a-fA-F:.]{1,44}");
+
+    /** The private, shared, link-local and loopback ranges. */
+    public static final List<Cidr> PRIVATE = Stream.of(
+                    "10.0.0.0/8 172.16.0.0/12 192.168.0.0/16 100.64.0.0/10 169.254.0.0/16 127.0.0.0/8 fc00::/7 fe80::/10 ::1"
+                            .split(" "))
+            .map(text -> parse(text).orElseThrow())
+            .toList();
 
     /** Parses an address or network without resolving names; empty if {@code text} is invalid or has host bits set. */
     public static Optional<Cidr> parse(String text) {
@@ -125,6 +133,16 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
     /** Whether the networks share an address, which means that one covers the other. */
     public boolean overlaps(Cidr other) {
         return covers(other) || other.covers(this);
+    }
+
+    /** Whether this network is not routed on the internet. */
+    public boolean isPrivate() {
+        return PRIVATE.stream().anyMatch(network -> network.covers(this));
+    }
+
+    /** Returns the network that consists of one address. */
+    public static Cidr of(InetAddress address) {
+        return new Cidr(address, address.getAddress().length * 8);
     }
 
     /** Whether this is a loopback network. */

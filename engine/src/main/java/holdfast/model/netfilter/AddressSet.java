@@ -214,6 +214,15 @@ public final class AddressSet {
         return ipv6 == wantsIpv6 ? this : none(wantsIpv6);
     }
 
+    /** The addresses that are not routed on the internet. */
+    public static AddressSet privateNetworks(boolean ipv6) {
+        return of(ipv6, Cidr.PRIVATE);
+    }
+
+    public static AddressSet of(Cidr network) {
+        return of(network.isIpv6(), List.of(network));
+    }
+
     /** The lowest address. */
     public Optional<InetAddress> first() {
         return networks(1).stream().findFirst().map(Cidr::address);
@@ -252,7 +261,7 @@ public final class AddressSet {
     }
 
     /** Whether it holds more than half of all addresses of its family. */
-    boolean isMajority() {
+    public boolean isMajority() {
         return share(Cidr.enclosing(ipv6 ? "::/0" : "0.0.0.0/0").orElseThrow()) > 0.5;
     }
 

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  *
  * @param filled the sets to which a rule adds addresses
  */
-record IptablesMatches(boolean ipv6, Transport transport, IpSets sets, Set<String> filled) {
+record IptablesMatches(boolean ipv6, PacketKind packets, IpSets sets, Set<String> filled) {
 
     private static final Pattern RANGE = Pattern.compile("(\\d{1,5})(?:[:-](\\d{1,5}))?");
     private static final String NUMBER = "(0x\\p{XDigit}{1,8}|0|[1-9]\\d{0,9})";
@@ -44,7 +44,7 @@ record IptablesMatches(boolean ipv6, Transport transport, IpSets sets, Set<Strin
             + "|recent --(set|rsource|rdest|rttl|reap|seconds|hitcount|name|mask)");
 
     /** The modules for ports. {@code -p tcp} loads its module implicitly. */
-    private static final Set<String> PORTS = Set.of("", "tcp", "udp");
+    private static final Set<String> PORTS = Set.of("", "tcp", "udp", "sctp");
 
     /** Modules for IPv6 extension headers, which an ordinary packet does not have. */
     private static final Set<String> HEADERS = Set.of("rt", "frag", "hbh", "dst", "ah", "srh");
@@ -125,7 +125,7 @@ record IptablesMatches(boolean ipv6, Transport transport, IpSets sets, Set<Strin
             case "-d" -> addresses(option, where -> new Condition.Destinations(where, false));
             case "-i", "-o" -> new Condition.Link(option.name().equals("-o"), option.values(), not);
             case "-p" ->
-                Set.of("all", "0").contains(option.value()) ? always(!not) : transport.isIn(option.values(), not);
+                Set.of("all", "0").contains(option.value()) ? always(!not) : packets.isIn(option.values(), not);
             default -> always(not);
         };
     }
@@ -134,11 +134,16 @@ record IptablesMatches(boolean ipv6, Transport transport, IpSets sets, Set<Strin
         if (HEADERS.contains(module)) {
             return List.of(usually(false));
         }
-        if (options.contains(new Option("--physdev-is-bridged", false, List.of())) || module.equals("helper")) {
-            // Routed packets are not bridged, and a helper matches related connections only.
+        if (options.contains(new Option("--physdev-is-bridged", packets.bridged(), List.of()))
+                || module.equals("helper")) {
+            // A helper matches related connections only.
             return List.of(always(false));
         }
-        if (SELECTIVE.contains(module)) {
+        if (options.equals(List.of(new Option("--physdev-is-bridged", !packets.bridged(), List.of())))) {
+            return List.of();
+        }
+        // The source of a bridged packet need not be routed to that bridge.
+        if (SELECTIVE.contains(module) || (module.equals("rpfilter") && packets.bridged())) {
             return List.of(Condition.UNDECIDED);
         }
         List<Condition> conditions = new ArrayList<>();
@@ -168,7 +173,7 @@ record IptablesMatches(boolean ipv6, Transport transport, IpSets sets, Set<Strin
             case "conntrack --ctorigsrc", "iprange --src-range" -> addresses(option, Condition.Sources::new);
             case "iprange --dst-range" -> addresses(option, where -> new Condition.Destinations(where, false));
             case "conntrack --ctstate", "state --state" -> state(option);
-            case "conntrack --ctproto" -> transport.isIn(option.values(), not);
+            case "conntrack --ctproto" -> packets.isIn(option.values(), not);
             case "conntrack --ctdir" ->
                 value.equals("ORIGINAL") ? Condition.TRACKED : value.equals("REPLY") ? always(false) : UNRECOGNIZED;
             case "port --syn" -> always(!not);
@@ -180,8 +185,11 @@ record IptablesMatches(boolean ipv6, Transport transport, IpSets sets, Set<Strin
             case "mark --mark", "connmark --mark" -> mark(option, module.equals("connmark"));
             case "addrtype --src-type", "addrtype --dst-type" -> addressType(option);
             case "pkttype --pkt-type" ->
-                value.matches("(uni|broad|multi)cast") ? always(value.equals("unicast") != not) : UNRECOGNIZED;
-            case "icmp --icmp-type", "icmp6 --icmpv6-type" -> always(false);
+                value.matches("(uni|broad|multi)cast")
+                        ? always(value.equals(packets.delivery().word()) != not)
+                        : UNRECOGNIZED;
+            case "icmp --icmp-type", "icmp6 --icmpv6-type" -> packets.hasIcmpType(option.values(), not);
+            case "hl --hl-eq" -> packets.hasHopLimit(option.values(), not);
             // Clients are only considered on the interface that their address is routed to.
             case "rpfilter --invert" -> always(false);
             case "limit --limit", "hashlimit --hashlimit-upto", "connlimit --connlimit-upto" -> usually(!not);
@@ -254,10 +262,13 @@ record IptablesMatches(boolean ipv6, Transport transport, IpSets sets, Set<Strin
         return Condition.State.of(state -> named.contains(state) != option.not());
     }
 
-    private static Condition addressType(Option option) {
+    private Condition addressType(Option option) {
         List<String> types = List.of(option.value().split(",", -1));
         if (!ADDRESS_TYPES.containsAll(types)) {
             return UNRECOGNIZED;
+        }
+        if (option.name().equals("--dst-type") && packets.delivery() != PacketKind.Delivery.UNICAST) {
+            return always(types.contains(packets.delivery().name()) != option.not());
         }
         boolean remote = types.contains("UNICAST") != option.not();
         boolean local = types.contains("LOCAL") != option.not();

@@ -69,12 +69,12 @@ final class IptablesSave {
     /**
      * Parses a rule set.
      *
-     * @param transport conditions for other protocols never match
+     * @param packets conditions for other protocols never match
      */
-    static Ruleset parse(String save, boolean ipv6, Transport transport, IpSets sets) {
+    static Ruleset parse(String save, boolean ipv6, PacketKind packets, IpSets sets) {
         Set<String> filled =
                 FILLED_SET.matcher(save).results().map(set -> set.group(1)).collect(Collectors.toSet());
-        return new IptablesSave(ipv6, new IptablesMatches(ipv6, transport, sets, filled)).read(save);
+        return new IptablesSave(ipv6, new IptablesMatches(ipv6, packets, sets, filled)).read(save);
     }
 
     private Ruleset read(String save) {

@@ -71,7 +71,7 @@ public record ListeningSocket(
                 program.find() ? program.group(1) : ""));
     }
 
-    boolean acceptsFamily(boolean wantsIpv6) {
+    public boolean acceptsFamily(boolean wantsIpv6) {
         return wantsIpv6 ? ipv6 : ipv4;
     }
 

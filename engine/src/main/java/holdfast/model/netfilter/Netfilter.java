@@ -3,9 +3,11 @@ package holdfast.model.netfilter;
 import holdfast.model.netfilter.Condition.Ports;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,9 +15,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * The rules of all back ends for one address family and transport protocol. Marks and translations carry over from one back end
+ * The rules of all back ends for one address family and kind of packet. Marks and translations carry over from one back end
  * to the next, so their base chains are run in one sequence.
  *
  * @param translations the rules that may change a packet's destination
@@ -26,7 +29,7 @@ import java.util.function.Predicate;
  */
 record Netfilter(
         boolean ipv6,
-        Transport transport,
+        PacketKind packets,
         Routing routing,
         List<BaseChain> baseChains,
         List<Translation> translations,
@@ -50,7 +53,7 @@ record Netfilter(
 
     private record Result(Reachability reachability, int lastPort) {}
 
-    static Netfilter of(boolean ipv6, Transport transport, Routing routing, List<Ruleset> rulesets, int budget) {
+    static Netfilter of(boolean ipv6, PacketKind packets, Routing routing, List<Ruleset> rulesets, int budget) {
         List<BaseChain> bases = new ArrayList<>();
         List<Translation> translations = new ArrayList<>();
         Map<String, Double> large = new HashMap<>();
@@ -79,7 +82,7 @@ record Netfilter(
                 .thenComparingInt(base -> base.hook().priority()));
         return new Netfilter(
                 ipv6,
-                transport,
+                packets,
                 routing,
                 List.copyOf(bases),
                 List.copyOf(translations),
@@ -116,7 +119,37 @@ record Netfilter(
     }
 
     Netfilter with(boolean outside, AtomicInteger left) {
-        return new Netfilter(ipv6, transport, routing, baseChains, translations, largeSets, equivalents, outside, left);
+        return new Netfilter(ipv6, packets, routing, baseChains, translations, largeSets, equivalents, outside, left);
+    }
+
+    /** The same with only these base chains. */
+    Netfilter only(List<BaseChain> chains) {
+        return new Netfilter(
+                ipv6, packets, routing, chains, translations, largeSets, equivalents, outsideLargeSets, budget);
+    }
+
+    /** The tests of an interface in rules and base chains. */
+    Stream<Condition.Link> linkConditions() {
+        return Stream.concat(
+                baseChains.stream()
+                        .map(base -> new Condition.Link(false, base.hook().links(), false)),
+                rules().flatMap(rule -> rule.conditions().stream())
+                        .filter(Condition.Link.class::isInstance)
+                        .map(Condition.Link.class::cast));
+    }
+
+    /** All rules that a packet can reach. */
+    Stream<Rule> rules() {
+        Set<Ruleset> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        return baseChains.stream()
+                .map(BaseChain::rules)
+                .filter(seen::add)
+                .flatMap(rules -> rules.reachable(stage -> true).stream());
+    }
+
+    /** Returns the addresses that reach the goal as ordinary clients with this source port. */
+    Reachability evaluate(Connection connection, Goal goal, int sourcePort) {
+        return new RuleTraversal(this, connection, goal, new Matching(this, connection, sourcePort, false)).evaluate();
     }
 
     boolean spend(int rules) {

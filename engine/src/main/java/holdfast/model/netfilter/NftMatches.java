@@ -17,7 +17,7 @@ import java.util.function.LongPredicate;
 import tools.jackson.databind.JsonNode;
 
 /** Reads the matches of nftables rules in one table. */
-record NftMatches(boolean ipv6, Transport transport, NftTable table) {
+record NftMatches(boolean ipv6, PacketKind packets, NftTable table) {
 
     private static final long SYN = 2;
 
@@ -70,7 +70,7 @@ record NftMatches(boolean ipv6, Transport transport, NftTable table) {
         return implied.stream()
                 .anyMatch(protocol -> protocol.equals(ipv6 ? "ip" : "ip6")
                         || protocol.equals("arp")
-                        || (Transport.PROTOCOLS.contains(protocol) && !protocol.equals(transport.word())));
+                        || packets.isOtherProtocol(protocol));
     }
 
     static boolean isCatchAll(JsonNode element) {
@@ -134,17 +134,24 @@ record NftMatches(boolean ipv6, Transport transport, NftTable table) {
                 addresses(values, not, Condition.Sources::new);
             case "ip daddr", "ip6 daddr", "ct original ip daddr", "ct original ip6 daddr" ->
                 addresses(values, not, where -> new Condition.Destinations(where, field.startsWith("ct")));
-            case "ip protocol", "ip6 nexthdr", "meta l4proto", "ct protocol" -> transport.isIn(words, not);
+            case "ip protocol", "ip6 nexthdr", "meta l4proto", "ct protocol" -> packets.isIn(words, not);
             case "meta nfproto" -> oneOf(words, ipv6 ? "ipv6" : "ipv4", "ipv[46]", not);
             case "meta protocol", "ether type" -> oneOf(words, ipv6 ? "ip6" : "ip", "ip6?|arp|vlan|8021(q|ad)", not);
-            case "meta pkttype" -> oneOf(words, "host|unicast", "host|(uni|broad|multi)cast|other", not);
+            case "meta pkttype" ->
+                oneOf(
+                        words,
+                        packets.delivery().word().replace("unicast", "host|unicast"),
+                        "host|(uni|broad|multi)cast|other",
+                        not);
+            case "icmp type", "icmpv6 type" -> packets.hasIcmpType(words, not);
+            case "ip6 hoplimit" -> packets.hasHopLimit(words, not);
             case "ct direction" -> oneOf(words, "original", "original|reply", not);
             case "meta iifname", "meta iif", "meta oifname", "meta oif" ->
                 words.contains("?") ? UNRECOGNIZED : new Condition.Link(field.startsWith("meta o"), words, not);
             case "fib saddr type", "fib daddr type" -> addressType(words, field.contains("daddr"), not);
             // Clients are only considered on the interface that their address is routed to.
             case "fib saddr . iif oif", "fib saddr . mark . iif oif", "fib saddr oif", "fib saddr . iif check" ->
-                oneOf(words, "true", "true|false|0", not);
+                packets.bridged() ? Condition.UNDECIDED : oneOf(words, "true", "true|false|0", not);
             // Only a related connection has a helper to match.
             case "ct helper" -> always(false);
             case "exthdr" -> Condition.usually(words.equals(List.of("false")) && !not);
@@ -160,10 +167,13 @@ record NftMatches(boolean ipv6, Transport transport, NftTable table) {
                 : UNRECOGNIZED;
     }
 
-    private static Condition addressType(List<String> types, boolean destination, boolean not) {
+    private Condition addressType(List<String> types, boolean destination, boolean not) {
         if (!types.stream()
                 .allMatch(type -> type.matches("local|(uni|broad|any|multi)cast|blackhole|unreachable|prohibit"))) {
             return UNRECOGNIZED;
+        }
+        if (destination && packets.delivery() != PacketKind.Delivery.UNICAST) {
+            return always(types.contains(packets.delivery().word()) != not);
         }
         boolean remote = types.contains("unicast") != not;
         boolean local = types.contains("local") != not;

@@ -48,8 +48,8 @@ final class NftRuleset {
      * @param listed the tables of the family {@code ip} or {@code ip6} that are skipped because iptables-save lists
      *     them
      */
-    static Ruleset parse(String json, boolean ipv6, Transport transport, Set<String> listed) {
-        return new NftRuleset(ipv6, listed).read(JsonTree.parse(json).path("nftables"), transport);
+    static Ruleset parse(String json, boolean ipv6, PacketKind packets, Set<String> listed) {
+        return new NftRuleset(ipv6, listed).read(JsonTree.parse(json).path("nftables"), packets);
     }
 
     /** The only key of an object such as {@code {"accept": null}}. */
@@ -57,7 +57,7 @@ final class NftRuleset {
         return object.size() == 1 ? object.propertyNames().stream().findFirst().orElse("") : "";
     }
 
-    private Ruleset read(JsonNode all, Transport transport) {
+    private Ruleset read(JsonNode all, PacketKind packets) {
         if (!all.isArray()) {
             unrecognized.add("nft printed no ruleset");
         }
@@ -96,7 +96,7 @@ final class NftRuleset {
             if (chain == null || NftStatements.rewritesHeader(rule.path("expr"))) {
                 unrecognized.add("nft: " + NftText.of(rule.path("expr")));
             } else {
-                chain.add(new NftStatements(new NftMatches(ipv6, transport, table), rule.path("expr")).rule());
+                chain.add(new NftStatements(new NftMatches(ipv6, packets, table), rule.path("expr")).rule());
             }
         }
         if (chains.containsKey(EARLIER)) {

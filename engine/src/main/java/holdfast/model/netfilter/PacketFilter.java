@@ -92,6 +92,16 @@ public final class PacketFilter {
         return interfaces.behind(ipv6).getOrDefault(link, AddressSet.none(ipv6));
     }
 
+    /** Whether a default route leads through an interface. */
+    public boolean isUplink(String link) {
+        return behind(link, false).isMajority() || behind(link, true).isMajority();
+    }
+
+    /** The node's addresses on an interface. */
+    public List<InetAddress> addresses(String link, boolean ipv6) {
+        return interfaces.addresses(link, ipv6);
+    }
+
     /** The directly attached networks of an interface. */
     public List<Cidr> networks(String link) {
         return interfaces.networks(link);
@@ -192,7 +202,7 @@ public final class PacketFilter {
                         .filter(address -> !address.isLoopbackAddress() && !address.isAnyLocalAddress()));
     }
 
-    private static Goal goal(ListeningSocket socket, InetAddress address, Endpoint requested) {
+    static Goal goal(ListeningSocket socket, InetAddress address, Endpoint requested) {
         boolean published = socket.publishesContainer() && socket.listensOn(requested);
         return new Goal(
                 new Endpoint(address, socket.port()),
@@ -243,7 +253,8 @@ public final class PacketFilter {
 
     Netfilter netfilter(boolean ipv6, Transport transport) {
         return netfilters.stream()
-                .filter(netfilter -> netfilter.ipv6() == ipv6 && netfilter.transport() == transport)
+                .filter(netfilter ->
+                        netfilter.ipv6() == ipv6 && netfilter.packets().equals(transport.kind()))
                 .findFirst()
                 .orElseThrow();
     }

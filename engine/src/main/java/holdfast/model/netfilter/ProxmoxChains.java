@@ -42,6 +42,9 @@ public record ProxmoxChains(
     /** A security group cannot accept by itself: it sets a mark, which the next rule tests. */
     private static final String ACCEPT_MARK = "filter PVEFW-SET-ACCEPT-MARK";
 
+    /** The rule after each security group. */
+    private static final String MARKED = "-A PVEFW-HOST-IN -m mark --mark 0x80000000/0x80000000 -j RETURN";
+
     /** Chains nested deeper than this are not followed. */
     private static final int DEPTH = 16;
 
@@ -56,7 +59,7 @@ public record ProxmoxChains(
      */
     static ProxmoxChains ofIptables(String save, boolean ipv6, IpSets sets) {
         List<Ruleset> rulesets = Stream.of(Transport.values())
-                .map(transport -> IptablesSave.parse(save, ipv6, transport, sets))
+                .map(transport -> IptablesSave.parse(save, ipv6, transport.kind(), sets))
                 .toList();
         Ruleset any = rulesets.getFirst();
         List<Rule> host = rules(any, HOST);
@@ -82,7 +85,7 @@ public record ProxmoxChains(
     static ProxmoxChains ofNftables(String json) {
         List<Ruleset> rulesets = Stream.of(false, true)
                 .flatMap(ipv6 -> Stream.of(Transport.values())
-                        .map(transport -> NftRuleset.parse(json, ipv6, transport, Set.of())))
+                        .map(transport -> NftRuleset.parse(json, ipv6, transport.kind(), Set.of())))
                 .toList();
         List<Ruleset.Hook> hooks = rulesets.getFirst().hooks().stream()
                 .filter(hook -> hook.chain().equals(NFT + "input"))
@@ -229,6 +232,18 @@ public record ProxmoxChains(
             case "-j ACCEPT", "-j RETURN" -> Optional.of(InputPolicy.ACCEPT);
             default -> Optional.empty();
         };
+    }
+
+    /** What a jump means if it leads to one of the chains that carry out the action of a user's rule. */
+    static Optional<Reachability.Effect> meaning(String chain) {
+        return chain.equals(ACCEPT_MARK)
+                ? Optional.of(Reachability.Effect.RETURNED)
+                : REJECTS.contains(chain) ? Optional.of(Reachability.Effect.DROPPED) : Optional.empty();
+    }
+
+    /** Whether a rule only carries out what a rule of a security group has decided. */
+    static boolean followsGroup(String rule) {
+        return rule.equals(MARKED);
     }
 
     /** The rules of a chain, without those that only count or log. */

@@ -36,7 +36,7 @@ public record Reachability(AddressSet in, AddressSet uncertain, List<Decision> d
      * @param addresses the affected addresses
      */
     public record Decision(List<Rule.Text> rules, AddressSet addresses, Effect effect) {
-        private String about(InetAddress sender) {
+        String about(InetAddress sender) {
             return rules.stream()
                     .filter(rule -> rule.who().stream().allMatch(set -> set.contains(sender)))
                     .findFirst()
@@ -113,7 +113,8 @@ public record Reachability(AddressSet in, AddressSet uncertain, List<Decision> d
                 return Optional.of(decision.about(sender));
             }
             // A chain's accepting policy is the absence of a rule.
-            if (!decision.rules().getFirst().text().startsWith(Ruleset.POLICY)) {
+            String text = decision.rules().getFirst().text();
+            if (!text.startsWith(Ruleset.POLICY) && !(by.isPresent() && ProxmoxChains.followsGroup(text))) {
                 by = Optional.of(decision.about(sender));
             }
         }

@@ -24,10 +24,11 @@ record Routing(Interfaces interfaces, Optional<Set<String>> switches, Optional<L
                 : enabled("route_localnet all") == Fit.YES ? Fit.YES : enabled("route_localnet " + link);
     }
 
-    Fit isTransparent(Transport transport, Endpoint endpoint) {
+    Fit isTransparent(PacketKind packets, Endpoint endpoint) {
         return transparent
                 .map(sockets -> Fit.of(sockets.stream()
-                        .anyMatch(socket -> socket.transport() == transport && socket.listensOn(endpoint))))
+                        .anyMatch(socket -> socket.transport().kind().protocol() == packets.protocol()
+                                && socket.listensOn(endpoint))))
                 .orElse(Fit.PERHAPS);
     }
 

@@ -3,7 +3,9 @@ package holdfast.model.netfilter;
 import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Sections;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -51,9 +53,10 @@ record RuleSections(Sections sections) {
         List<Netfilter> netfilters = new ArrayList<>();
         for (boolean ipv6 : List.of(false, true)) {
             for (Transport transport : Transport.values()) {
-                List<Ruleset> rulesets = rulesets(ipv6, transport, sets);
+                List<Ruleset> rulesets =
+                        List.copyOf(rulesets(ipv6, transport.kind(), sets).values());
                 rulesets.forEach(rules -> unrecognized.addAll(rules.unrecognized()));
-                netfilters.add(Netfilter.of(ipv6, transport, routing, rulesets, 0));
+                netfilters.add(Netfilter.of(ipv6, transport.kind(), routing, rulesets, 0));
             }
         }
         return new PacketFilter(
@@ -69,18 +72,19 @@ record RuleSections(Sections sections) {
         return IpSets.parse(text("sets"));
     }
 
-    private List<Ruleset> rulesets(boolean ipv6, Transport transport, IpSets sets) {
+    /** The rules by the name of their section. */
+    Map<String, Ruleset> rulesets(boolean ipv6, PacketKind packets, IpSets sets) {
         String tool = ipv6 ? "ip6tables" : "iptables";
-        List<Ruleset> rulesets = new ArrayList<>();
+        Map<String, Ruleset> rulesets = new LinkedHashMap<>();
         for (String name : List.of(tool, tool + "-nft")) {
-            optional(name).ifPresent(save -> rulesets.add(IptablesSave.parse(save, ipv6, transport, sets)));
+            optional(name).ifPresent(save -> rulesets.put(name, IptablesSave.parse(save, ipv6, packets, sets)));
         }
         Set<String> listed = text(tool + "-nft")
                 .lines()
                 .filter(line -> line.startsWith("*"))
                 .map(line -> line.substring(1).strip())
                 .collect(Collectors.toSet());
-        optional("nft").ifPresent(json -> rulesets.add(NftRuleset.parse(json, ipv6, transport, listed)));
+        optional("nft").ifPresent(json -> rulesets.put("nft", NftRuleset.parse(json, ipv6, packets, listed)));
         return rulesets;
     }
 
@@ -88,7 +92,7 @@ record RuleSections(Sections sections) {
         return sections.section(name).filter(Sections.Section::ok).map(Sections.Section::text);
     }
 
-    private String text(String name) {
+    String text(String name) {
         return optional(name).orElse("");
     }
 }

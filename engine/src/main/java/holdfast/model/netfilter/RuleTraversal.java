@@ -62,8 +62,9 @@ final class RuleTraversal {
     }
 
     Reachability evaluate() {
-        PacketGroups arriving =
-                PacketGroups.of(new Packet(new Endpoint(connection.to(), connection.port())), AddressSet.all(ipv6));
+        Packet first = new Packet(new Endpoint(connection.to(), connection.port()));
+        PacketGroups arriving = PacketGroups.of(
+                netfilter.packets().isUntracked() ? first.tracked(Tracking.UNTRACKED) : first, AddressSet.all(ipv6));
         PacketGroups local = new PacketGroups();
         PacketGroups forwarded = new PacketGroups();
         tracked(stage(Stage.PREROUTING, stage(Stage.INGRESS, arriving)))
@@ -85,7 +86,13 @@ final class RuleTraversal {
     private void route(Packet packet, AddressSet addresses, PacketGroups local, PacketGroups forwarded) {
         InetAddress to = packet.to().address();
         Routing routing = netfilter.routing();
-        if (interfaces.isOwn(to) || packet.proxy().isPresent()) {
+        if (netfilter.packets().bridged()) {
+            deliver(packet.leaving(connection.arrival()), addresses, Fit.YES, "the bridge", forwarded);
+            return;
+        }
+        if (interfaces.isOwn(to)
+                || packet.proxy().isPresent()
+                || netfilter.packets().delivery() != PacketKind.Delivery.UNICAST) {
             Fit routed = to.isLoopbackAddress() ? routing.routesToLoopback(connection.arrival(), ipv6) : Fit.YES;
             deliver(packet, addresses, routed, "the kernel setting route_localnet", local);
             return;
@@ -215,9 +222,8 @@ final class RuleTraversal {
                 frame.accepted().add(packet, addresses);
             }
             case Action.Drop() -> drop(rule, addresses);
-            case Action.Jump(String chain) -> onward.add(chain(chain, PacketGroups.of(packet, addresses), frame));
-            case Action.Goto(String chain) ->
-                frame.returned().add(chain(chain, PacketGroups.of(packet, addresses), frame));
+            case Action.Jump(String chain) -> onward.add(enter(rule, chain, packet, addresses, frame));
+            case Action.Goto(String chain) -> frame.returned().add(enter(rule, chain, packet, addresses, frame));
             case Action.Return() -> {
                 decided(rule, addresses, Effect.RETURNED);
                 frame.returned().add(packet, addresses);
@@ -234,6 +240,11 @@ final class RuleTraversal {
             case Action.Nothing() -> onward.add(packet, addresses);
             case Action.Unknown() -> unknown(rule, packet, addresses, frame, onward);
         }
+    }
+
+    private PacketGroups enter(List<Rule.Text> rule, String chain, Packet packet, AddressSet addresses, Frame frame) {
+        ProxmoxChains.meaning(chain).ifPresent(effect -> decided(rule, addresses, effect));
+        return chain(chain, PacketGroups.of(packet, addresses), frame);
     }
 
     private void unknown(List<Rule.Text> rule, Packet packet, AddressSet addresses, Frame frame, PacketGroups onward) {
@@ -291,7 +302,7 @@ final class RuleTraversal {
                                 .findFirst())
                         .orElse(packet.to().address()),
                 divert.port() == 0 ? packet.to().port() : divert.port());
-        Fit listens = netfilter.routing().isTransparent(netfilter.transport(), socket);
+        Fit listens = netfilter.routing().isTransparent(netfilter.packets(), socket);
         if (listens == Fit.PERHAPS) {
             decided(rule, addresses, Effect.PERHAPS);
         }

@@ -18,7 +18,7 @@ public final class IptablesSaveFuzz {
         String text = new String(data, ISO_8859_1);
         Fuzzing.unlessRefused(() -> IpSets.parse(text)).ifPresent(sets -> {
             for (boolean ipv6 : new boolean[] {false, true}) {
-                Fuzzing.unlessRefused(() -> IptablesSave.parse(text, ipv6, Transport.TCP, sets))
+                Fuzzing.unlessRefused(() -> IptablesSave.parse(text, ipv6, PacketKind.TCP, sets))
                         .ifPresent(IptablesSaveFuzz::evaluate);
             }
         });

@@ -41,7 +41,7 @@ final class KernelTest {
                 hosts,
                 some,
                 ipv6,
-                IptablesSave.parse(save, ipv6, Transport.TCP, IpSets.parse(hosts.on("ipset save"))),
+                IptablesSave.parse(save, ipv6, PacketKind.TCP, IpSets.parse(hosts.on("ipset save"))),
                 save);
     }
 
@@ -53,7 +53,7 @@ final class KernelTest {
                 hosts,
                 some,
                 ipv6,
-                NftRuleset.parse(hosts.on("nft -j list ruleset"), ipv6, Transport.TCP, Set.of()),
+                NftRuleset.parse(hosts.on("nft -j list ruleset"), ipv6, PacketKind.TCP, Set.of()),
                 rules);
     }
 

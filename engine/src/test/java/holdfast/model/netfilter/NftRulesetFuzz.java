@@ -15,7 +15,7 @@ public final class NftRulesetFuzz {
         String json = new String(data, UTF_8);
         for (boolean ipv6 : new boolean[] {false, true}) {
             try {
-                Fuzzing.unlessRefused(() -> NftRuleset.parse(json, ipv6, Transport.TCP, Set.of()))
+                Fuzzing.unlessRefused(() -> NftRuleset.parse(json, ipv6, PacketKind.TCP, Set.of()))
                         .ifPresent(IptablesSaveFuzz::evaluate);
             } catch (JacksonException e) {
                 return;

@@ -14,7 +14,7 @@ final class Rulesets {
                 Map.of(connection.arrival(), List.of(connection.to())), Map.of(), Map.of(), List.of(), List.of());
         Endpoint socket = new Endpoint(connection.to(), connection.port());
         Routing routing = new Routing(interfaces, Optional.empty(), Optional.empty());
-        return Netfilter.of(rules.ipv6(), Transport.TCP, routing, List.of(rules), budget)
+        return Netfilter.of(rules.ipv6(), PacketKind.TCP, routing, List.of(rules), budget)
                 .evaluate(
                         connection,
                         new Goal(socket, packet -> packet.destination().equals(socket)));

@@ -1,0 +1,9 @@
+# Prints the counts of the latest runs of "holdfast firewall observe". The argument is the prefix of their directories.
+# Requires sections.pl.
+my ($prefix) = @ARGV;
+opendir(my $all, "/var/lib") or exit 0;
+my @runs = reverse sort map { /^\Q$prefix\E([\w-]+)$/ } readdir $all;
+for my $run (splice @runs, 0, 3) {
+    my $current = "/run/$prefix$run/counts";
+    contents(-e $current ? ("counting $run", $current) : ("counted $run", "/var/lib/$prefix$run/counts"), sub { substr $_[0], 0, 1_500_000 });
+}
