@@ -5,16 +5,20 @@ import static holdfast.remote.remedy.Remedy.refused;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.checks.firewall.FirewallEdit.AddManagement;
 import holdfast.checks.firewall.FirewallEdit.DisableRules;
 import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallFile.Rule;
 import holdfast.checks.firewall.FirewallLines.Kind;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.Observation;
 import holdfast.model.netfilter.Transport;
 import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Edit;
 import holdfast.remote.remedy.EditException;
@@ -23,6 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -66,8 +72,9 @@ final class DisableOpenRules {
             throws Refusal {
         FirewallFile cluster = facts.cluster().orElse(FirewallFile.empty(Kind.CLUSTER));
         FirewallFile host = facts.host().orElse(FirewallFile.empty(Kind.HOST));
-        ReachModel before = new RequiredAccess(policy, environment, membership, cluster, host, facts.usesNftables())
-                .reach(facts.configured());
+        RequiredAccess present =
+                new RequiredAccess(policy, environment, membership, cluster, host, facts.usesNftables());
+        ReachModel before = present.reach(facts.configured());
         List<Rule> inCluster = new ArrayList<>();
         List<Rule> inHost = new ArrayList<>();
         refuseRedirects(openPorts);
@@ -79,7 +86,13 @@ final class DisableOpenRules {
                 throw new Refusal(
                         "the IP set 'management' does not cover port %d, and holdfast cannot determine which clients need that port"
                                 .formatted(port),
-                        "limit the rule for that port to a -source within firewall.admin_networks, or add the port to firewall.public_ports");
+                        "limit %s to a -source within firewall.admin_networks, or add the port to firewall.public_ports"
+                                .formatted(openPorts.stream()
+                                        .filter(open -> open.port() == port)
+                                        .flatMap(open -> before.origin(open).stream())
+                                        .map(rule -> Clean.line(rule.where()))
+                                        .findFirst()
+                                        .orElse("the rule for that port")));
             }
             List<Cidr> untrusted = openPorts.stream()
                     .filter(openPort -> openPort.port() == port)
@@ -88,9 +101,22 @@ final class DisableOpenRules {
             inHost.addAll(opening(host, port, untrusted, before));
             inCluster.addAll(opening(cluster, port, untrusted, before));
         }
-        if (inCluster.isEmpty() && inHost.isEmpty()) {
+        refuseGroups(openPorts, before, policy);
+        Optional<LocalSubnet> subnet = LocalSubnet.unapproved(facts, present)
+                .filter(local -> openPorts.stream()
+                        .map(OpenPort::untrusted)
+                        .anyMatch(sources -> !sources.and(AddressSet.of(sources.isIpv6(), List.of(local.subnet())))
+                                .isEmpty()));
+        Optional<Edit> alias = subnet.isPresent() ? Optional.of(subnet.get().restriction()) : Optional.empty();
+        boolean onlySubnet = subnet.isPresent()
+                && removals(cluster, openPorts).findAny().isEmpty()
+                && openPorts.stream()
+                        .map(OpenPort::untrusted)
+                        .allMatch(sources -> sources.minus(AddressSet.of(sources.isIpv6(), LocalSubnet.of(facts)))
+                                .isEmpty());
+        if (inCluster.isEmpty() && inHost.isEmpty() && !onlySubnet) {
             throw new Refusal(
-                    "access is allowed by a security group, a network in the IP set 'management', or a rule outside cluster.fw and host.fw",
+                    "access is allowed by a network in the IP set 'management', or by a rule outside cluster.fw and host.fw",
                     Stream.concat(
                                     removals(cluster, openPorts),
                                     Stream.of(
@@ -104,10 +130,15 @@ final class DisableOpenRules {
         FirewallFile editedHost = FirewallFile.parse(Kind.HOST, edited(hostEdit, facts.hostText()));
         RequiredAccess callers =
                 new RequiredAccess(policy, environment, membership, editedCluster, editedHost, facts.usesNftables());
+        if (subnet.isPresent()) {
+            refuseUnapprovedController(environment, policy, subnet.get().subnet());
+            callers = callers.withoutSubnet();
+        }
         List<Entry> additions = callers.additions(callers.reach(facts.configured()));
         if (!additions.isEmpty()) {
             changes.add(new Change.EditFile(EnableFirewall.CLUSTER_FILE, new AddManagement(additions), true));
         }
+        alias.ifPresent(edit -> changes.add(new Change.EditFile(EnableFirewall.CLUSTER_FILE, edit, true)));
         if (!inCluster.isEmpty()) {
             changes.add(new Change.EditFile(EnableFirewall.CLUSTER_FILE, clusterEdit, true));
         }
@@ -123,7 +154,15 @@ final class DisableOpenRules {
                 .guarded()
                 .settlingWithin(EnableFirewall.SETTLE)
                 .noting(
-                        "ports 22, 8006, 3128 and 5900 to 5999 stay open to the IP set 'management' and to the node's local network")
+                        "ports 22, 8006, 3128 and 5900 to 5999 stay open to the IP set 'management'%s",
+                        subnet.isPresent()
+                                ? ""
+                                : " and to the node's own subnet "
+                                        + Plural.list(
+                                                LocalSubnet.of(facts).stream()
+                                                        .map(Cidr::shortest)
+                                                        .toList(),
+                                                5))
                 .given(Change.Precondition.ends(
                         "access to %s from outside the approved networks"
                                 .formatted(Clean.line(membership.nodeName(), 64)),
@@ -133,9 +172,83 @@ final class DisableOpenRules {
                                 .toList()))
                 .given(ManagementClients.ending(callers, callers.reach(facts.configured())));
         steps = withSourceAdvice(
-                steps,
+                subnet.isPresent() ? subnet.get().described(steps) : steps,
                 Stream.concat(inHost.stream(), inCluster.stream()).distinct().toList());
-        return additions.isEmpty() && inCluster.isEmpty() ? steps : steps.needing(Remedy.Need.EVERY_MEMBER);
+        steps = additions.isEmpty() && inCluster.isEmpty() ? steps : steps.needing(Remedy.Need.EVERY_MEMBER);
+        return steps.given(Change.Precondition.keeps(
+                Observation.QUERY,
+                "the fix may block observed clients of " + callers.node(),
+                new WithObserved(steps, callers, callers.sshClients(), before, callers.reach(facts.configured()))));
+    }
+
+    /**
+     * Adds the observed traffic that the fix ends.
+     *
+     * @param required the clients that are or will be in the IP set 'management'
+     */
+    private record WithObserved(
+            Remedy.Steps steps, RequiredAccess access, List<Cidr> required, ReachModel before, ReachModel after)
+            implements Function<List<String>, Remedy> {
+        @Override
+        public Remedy apply(List<String> output) {
+            TrafficFindings findings = new TrafficFindings();
+            new ObservedTraffic(access, Sections.parse(String.join("\n", output)), findings).name(this::ends, true);
+            return findings.addTo(steps);
+        }
+
+        private boolean ends(Observation.Flow flow) {
+            Cidr source = Cidr.of(flow.source());
+            int port = flow.connection().port();
+            return flow.protocol().equals("tcp")
+                    && before.tcp(source, port) instanceof ReachModel.Decision.Allowed
+                    && !(after.tcp(source, port) instanceof ReachModel.Decision.Allowed)
+                    && required.stream().noneMatch(network -> network.covers(source));
+        }
+    }
+
+    /** Guests may use the same group, so holdfast does not edit it. */
+    private static void refuseGroups(List<OpenPort> openPorts, ReachModel reach, Policy policy) throws Refusal {
+        List<Rule> rules = openPorts.stream()
+                .flatMap(open -> reach.origin(open).stream())
+                .filter(rule -> rule.group().isPresent())
+                .distinct()
+                .toList();
+        if (!rules.isEmpty()) {
+            throw new Refusal(
+                    "access is allowed by a security group, which guests may also use",
+                    rules.stream()
+                            .map(rule -> Clean.line(
+                                    "in cluster.fw, replace '%s' in [group %s] with%s: %s"
+                                            .formatted(
+                                                    rule.text(),
+                                                    rule.group().orElseThrow(),
+                                                    policy.firewall()
+                                                                            .adminNetworks()
+                                                                            .size()
+                                                                    > 1
+                                                            ? " these lines"
+                                                            : "",
+                                                    policy.firewall().adminNetworks().stream()
+                                                            .map(admin -> rule.text()
+                                                                            .replaceAll("\\s*#.*| --?source \\S+", "")
+                                                                    + " -source " + admin.shortest())
+                                                            .collect(Collectors.joining("; "))),
+                                    2000))
+                            .toArray(String[]::new));
+        }
+    }
+
+    /** Its address would have to stay in the IP set 'management', and the check would still fail. */
+    private static void refuseUnapprovedController(NetworkEnvironment environment, Policy policy, Cidr subnet)
+            throws Refusal {
+        Optional<Cidr> client =
+                environment.client().filter(subnet::covers).filter(address -> !LocalSubnet.isApproved(address, policy));
+        if (client.isPresent()) {
+            throw new Refusal(
+                    "this machine connects from %s, which only the node's own subnet allows"
+                            .formatted(client.get().shortest()),
+                    "add that address to firewall.admin_networks, then scan again");
+        }
     }
 
     /** Returns the advice for each entry of the IP set 'management' that includes untrusted addresses. */

@@ -2,6 +2,7 @@ package holdfast.checks.firewall;
 
 import static holdfast.remote.remedy.Remedy.refused;
 
+import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.checks.firewall.FirewallEdit.AddManagement;
@@ -9,6 +10,7 @@ import holdfast.checks.firewall.FirewallEdit.AddRules;
 import holdfast.checks.firewall.FirewallEdit.Entry;
 import holdfast.checks.firewall.FirewallEdit.SetOption;
 import holdfast.checks.firewall.FirewallLines.Kind;
+import holdfast.model.netfilter.FirewallPreview;
 import holdfast.model.netfilter.Nat;
 import holdfast.model.netfilter.ProxmoxChains;
 import holdfast.model.policy.InputPolicy;
@@ -16,16 +18,13 @@ import holdfast.model.policy.Policy;
 import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Reading;
-import holdfast.remote.probe.ScriptFile;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.EditException;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -81,8 +80,6 @@ final class EnableFirewall {
             "; for t in iptables ip6tables; do for c in INPUT OUTPUT FORWARD; do while $t -D $c -j PVEFW-$c 2>/dev/null; do :; done; done; done";
 
     private static final String CONNTRACK_ZONE = "iptables -t raw -I PREROUTING -i fwbr+ -j CT --zone 1";
-
-    private static final String GUESTS = ScriptFile.beside(EnableFirewall.class, "guests.pl");
 
     private final Enabled.Facts facts;
     private final Policy policy;
@@ -156,39 +153,67 @@ final class EnableFirewall {
         boolean filters = on
                 && !hostOff
                 && facts.configured() != InputPolicy.ACCEPT
-                && traffic.settings().isEmpty()
+                && (nftables || traffic.settings().isEmpty())
                 && loaded();
+        Optional<LocalSubnet> subnet =
+                LocalSubnet.unapproved(facts, callers).filter(open -> !filters && open.canBeRestricted());
+        List<Change> alias = subnet.isEmpty()
+                ? List.of()
+                : List.of(new Change.EditFile(CLUSTER_FILE, subnet.get().restriction(), facts.clusterLive()));
+        RequiredAccess required = subnet.isPresent() ? callers.withoutSubnet() : callers;
         Optional<ServiceRules> services = filters
                 ? Optional.empty()
-                : Optional.of(ServiceRules.of(callers, callers.reach(targetPolicy), clients));
-        List<String> rules = new ServicesInUse(callers, callers.reach(targetPolicy)).missingRules();
-        List<String> hostRules = services.map(ServiceRules::lines).orElse(List.of());
-        RequiredAccess planned = new RequiredAccess(
-                policy,
-                environment,
-                membership,
-                withRules(cluster, facts.clusterText(), rules),
-                withRules(host, facts.hostText(), hostRules),
-                nftables);
+                : Optional.of(ServiceRules.of(required, required.reach(targetPolicy), clients));
+        ServicesInUse present = new ServicesInUse(required, required.reach(targetPolicy));
+        List<String> rules = new ArrayList<>(present.missingRules());
+        List<String> hostRules =
+                new ArrayList<>(services.map(ServiceRules::lines).orElse(List.of()));
+        if (!filters) {
+            // The other members' rules do not change if they filter already.
+            (on && !tooWeak ? hostRules : rules).addAll(present.pingRules());
+        }
+        RequiredAccess planned = required.withRules(rules, hostRules);
         ServicesInUse inUse = new ServicesInUse(planned, planned.reach(targetPolicy));
         List<Entry> additions = planned.additions(inUse.reach());
         inUse.refuseInterruptions(
                 traffic, services.map(ServiceRules::undecidedPorts).orElse(Set.of()));
         refuseOutputPolicy();
 
-        List<Change> changes = edits(additions, rules, hostRules, targetPolicy);
-        dryRun(changes);
+        List<Change> changes = edits(additions, alias, rules, hostRules, targetPolicy);
+        FirewallPreview.Edited clusterText = edited(Kind.CLUSTER, changes);
+        FirewallPreview.Edited hostText = edited(Kind.HOST, changes);
+        Remedy.Steps steps = notes(
+                activated(changes, traffic),
+                Stream.concat(hostRules.stream(), rules.stream()).toList(),
+                additions);
+        steps = subnet.isPresent() ? subnet.get().described(steps) : withSubnet(steps);
+        steps = guests(steps, inUse.endangersNat(traffic)).given(ManagementClients.ending(planned, inUse.reach()));
+        if (filters) {
+            return steps;
+        }
+        return clients.isPresent()
+                ? new TrafficComparison(steps, planned, inUse.reach(), startsGuests()).planned(clusterText, hostText)
+                : steps.given(Change.Precondition.keeps(
+                        KnownClient.QUERY,
+                        "the firewall would block the services of " + nodeName(membership),
+                        new ForClients(facts, policy)));
+    }
+
+    /** Completes the edits with the steps that validate, load and reverse them. */
+    private Remedy.Steps activated(List<Change> edits, Traffic traffic) throws Refusal {
+        List<Change> changes = new ArrayList<>(edits);
+        List<Change> starts = new ArrayList<>();
+        services(starts);
+        // Restoring the files would not unload these rules again, so the step that loads them must do that.
+        boolean unloaded = starts.isEmpty() && facts.isClusterEnabled() && !isHostDisabled() && !loaded();
         if (!changes.isEmpty()) {
             changes.add(COMPILES);
-            if (!nftables) {
+            if (!nftables && !unloaded) {
                 changes.add(RELOAD_NOW);
             }
         }
         rescue(facts, changes);
-        services(changes);
-        if (changes.isEmpty() && on && !hostOff && !loaded()) {
-            changes.add(reload());
-        }
+        changes.addAll(unloaded ? List.of(reload()) : starts);
         if (changes.isEmpty()) {
             throw new Refusal(
                     "the configuration meets the policy and the services are running, but the rules loaded in the kernel do not match",
@@ -205,20 +230,7 @@ final class EnableFirewall {
         boolean clusterWide = changes.stream()
                 .anyMatch(change ->
                         change instanceof Change.EditFile edit && edit.path().equals(CLUSTER_FILE));
-        steps = notes(
-                clusterWide ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps,
-                services.map(ServiceRules::closed).orElse(List.of()),
-                additions);
-        steps = guests(steps, inUse.endangersNat(traffic)).given(ManagementClients.ending(planned, inUse.reach()));
-        for (Change.Precondition ended : services.map(ServiceRules::ends).orElse(List.of())) {
-            steps = steps.given(ended);
-        }
-        return filters || clients.isPresent()
-                ? steps
-                : steps.given(Change.Precondition.keeps(
-                        KnownClient.QUERY,
-                        "the firewall would block the services of " + nodeName(membership),
-                        new ForClients(facts, policy)));
+        return clusterWide ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps;
     }
 
     private Traffic traffic() throws Refusal {
@@ -236,7 +248,11 @@ final class EnableFirewall {
 
     /** Returns the edits of the firewall's files. Enabling it comes last. */
     private List<Change> edits(
-            List<Entry> additions, List<String> rules, List<String> hostRules, InputPolicy targetPolicy)
+            List<Entry> additions,
+            List<Change> alias,
+            List<String> rules,
+            List<String> hostRules,
+            InputPolicy targetPolicy)
             throws Refusal {
         boolean on = facts.isClusterEnabled();
         List<Change> changes = new ArrayList<>();
@@ -245,6 +261,7 @@ final class EnableFirewall {
         if (!additions.isEmpty()) {
             changes.add(new Change.EditFile(CLUSTER_FILE, new AddManagement(additions), live));
         }
+        changes.addAll(alias);
         if (!rules.isEmpty()) {
             changes.add(new Change.EditFile(CLUSTER_FILE, new AddRules(Kind.CLUSTER, rules), live));
         }
@@ -298,27 +315,19 @@ final class EnableFirewall {
                                         .formatted(node),
                                 "add the zone now, and as a post-up line in /etc/network/interfaces: "
                                         + CONNTRACK_ZONE));
-        return facts.isClusterEnabled() && facts.pveFirewall().equals("active")
+        return !startsGuests()
                 ? given
-                : given.given(
-                                Change.Precondition.unused(
-                                        Perl.command(GUESTS, "unconfigured"),
-                                        "guests on %s would lose all incoming connections, because their own firewall is enabled and has no rule"
-                                                .formatted(node),
-                                        "under Firewall for each guest, add its rules, set its input policy, or disable its firewall"))
-                        .given(Change.Precondition.ends(
-                                "connections to guests on %s that their own firewall does not allow".formatted(node),
-                                Perl.command(GUESTS)));
+                : given.given(Change.Precondition.unused(
+                        Perl.command(GuestTraffic.GUESTS, "unconfigured"),
+                        "guests on %s would lose all incoming connections, because their own firewall is enabled and has no rule"
+                                .formatted(node),
+                        "under Firewall for each guest, add its rules, set its input policy, or disable its firewall"));
     }
 
-    private static FirewallFile withRules(FirewallFile file, Optional<String> text, List<String> rules) throws Refusal {
-        try {
-            return rules.isEmpty()
-                    ? file
-                    : FirewallFile.parse(file.kind(), new AddRules(file.kind(), rules).apply(text));
-        } catch (EditException e) {
-            throw new Refusal(e.why(), "then scan again");
-        }
+    private boolean startsGuests() {
+        return !facts.isClusterEnabled()
+                || !facts.pveFirewall().equals("active")
+                || facts.kernel().stream().anyMatch(chains -> !chains.matches(ProxmoxChains::hooked));
     }
 
     /** The servers that a node connects to cannot be listed. */
@@ -407,19 +416,21 @@ final class EnableFirewall {
     /**
      * Applies the edits in memory, so that an impossible edit is refused now and does not fail halfway through the fix.
      */
-    private void dryRun(List<Change> changes) throws Refusal {
-        Map<String, Optional<String>> texts = new LinkedHashMap<>();
+    private FirewallPreview.Edited edited(Kind kind, List<Change> changes) throws Refusal {
+        String before = (kind == Kind.CLUSTER ? facts.clusterText() : facts.hostText()).orElse("");
+        String text = before;
         for (Change change : changes) {
-            if (change instanceof Change.EditFile(var path, var edit, var live, var byHand)) {
-                Optional<String> before = texts.computeIfAbsent(
-                        path, key -> path.equals(CLUSTER_FILE) ? facts.clusterText() : facts.hostText());
+            if (change instanceof Change.EditFile file
+                    && file.edit() instanceof FirewallEdit edit
+                    && edit.kind() == kind) {
                 try {
-                    texts.put(path, Optional.of(edit.apply(before)));
+                    text = edit.apply(Optional.of(text));
                 } catch (EditException e) {
                     throw new Refusal(e.why(), "then scan again");
                 }
             }
         }
+        return new FirewallPreview.Edited(before, text);
     }
 
     private void services(List<Change> changes) throws Refusal {
@@ -479,7 +490,22 @@ final class EnableFirewall {
                         .manual("systemctl reload-or-restart pve-firewall");
     }
 
-    private Remedy.Steps notes(Remedy.Steps steps, List<String> closed, List<Entry> additions) {
+    private Remedy.Steps withSubnet(Remedy.Steps steps) {
+        List<String> subnets = LocalSubnet.of(facts).stream()
+                .filter(subnet -> !callers.ownAddress().equals(Optional.of(subnet)))
+                .map(Cidr::shortest)
+                .toList();
+        return subnets.isEmpty()
+                ? steps
+                : steps.noting(
+                        "Proxmox VE lets the node's own subnet %s reach SSH and the API%s",
+                        Plural.list(subnets, 5),
+                        LocalSubnet.unapproved(facts, callers).isPresent()
+                                ? "; it is public, so firewall.exposure will fail and show how to restrict it"
+                                : "");
+    }
+
+    private Remedy.Steps notes(Remedy.Steps steps, List<String> rules, List<Entry> additions) {
         Remedy.Steps noted = steps.noting(
                 "existing connections survive only if the kernel tracks them, and new connections need a rule that allows them");
         String out = cluster.options().getOrDefault("policy_out", "ACCEPT");
@@ -505,11 +531,14 @@ final class EnableFirewall {
                     "this machine's address %s is not in an admin network, and stays in the IP set 'management' until you remove it",
                     client.get().network().shortest());
         }
-        if (!closed.isEmpty()) {
+        if (!rules.isEmpty()) {
             noted = noted.noting(
-                    "no rule allows access to %s%s, so these ports will be reachable only from the node itself",
-                    Clean.line(closed.stream().limit(12).collect(Collectors.joining(", "))),
-                    Plural.more(closed.size(), 12));
+                    "new rules: %s",
+                    Plural.list(
+                            rules.stream()
+                                    .map(rule -> rule.replaceFirst(" #.*", ""))
+                                    .toList(),
+                            12));
         }
         if (nftables && environment.insecureMigration()) {
             noted = noted.noting(

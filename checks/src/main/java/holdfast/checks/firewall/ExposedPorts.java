@@ -12,6 +12,7 @@ import holdfast.model.netfilter.Transport;
 import holdfast.model.policy.Policy;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +27,8 @@ final class ExposedPorts {
 
     /** UDP services that respond without authentication. */
     private static final Set<Integer> UNPROTECTED = Set.of(53, 69, 111, 161, 514, 4789);
+
+    private static final int DNS = 53;
 
     /** A share of the internet that is larger than all networks of any single company. */
     private static final double LARGE_SHARE = 1 / 128.0;
@@ -46,6 +49,8 @@ final class ExposedPorts {
     private final PacketFilter outsideLargeSets;
     private final List<Cidr> approved;
     private final boolean hasAdminNetworks;
+    private final Set<AddressSet> admitted = new HashSet<>();
+    private boolean internalDns;
     private final List<OpenPort> open = new ArrayList<>();
     private final List<OpenPort> uncertain = new ArrayList<>();
     private final SortedSet<String> evidence = new TreeSet<>();
@@ -102,7 +107,12 @@ final class ExposedPorts {
     private void examine(
             Service service, boolean ipv6, Function<PacketFilter, SortedMap<Integer, Reachability>> query) {
         SortedMap<Integer, Reachability> accessByPort = query.apply(filter);
-        AddressSet trusted = AddressSet.of(ipv6, approved);
+        AddressSet named = AddressSet.of(ipv6, approved);
+        AddressSet trusted = service.port() == DNS ? named.or(internalNetworks(ipv6)) : named;
+        for (Reachability access : accessByPort.values()) {
+            admitted.add(access.in());
+            internalDns |= !access.in().and(trusted).minus(named).isEmpty();
+        }
         Optional<Reachability> direct =
                 Optional.ofNullable(accessByPort.get(service.port())).filter(access -> service.direct());
         accessByPort.forEach((port, access) -> {
@@ -149,6 +159,36 @@ final class ExposedPorts {
                 }
             }
         });
+    }
+
+    /** The networks of guests, which use the node as their resolver: private or on a bridge of Proxmox VE, and not on the uplink. */
+    private AddressSet internalNetworks(boolean ipv6) {
+        return AddressSet.of(
+                ipv6,
+                filter.links().stream()
+                        .filter(link -> !filter.isUplink(link))
+                        .flatMap(link -> filter.networks(link).stream()
+                                .filter(network -> network.isPrivate() || link.startsWith("vmbr") || servesDhcp(link)))
+                        .filter(network -> !isLargeShare(AddressSet.of(network)))
+                        .toList());
+    }
+
+    private boolean servesDhcp(String link) {
+        return RequiredPath.all(filter).stream()
+                .anyMatch(path -> path.forGuests()
+                        && path.connection().port() != DNS
+                        && path.connection().arrival().equals(link));
+    }
+
+    boolean servesInternalDns() {
+        return internalDns;
+    }
+
+    /** Whether most hosts of a network reach a service. */
+    boolean isReachedFrom(Cidr network) {
+        return !network.equals(Cidr.of(network.address()))
+                && admitted.stream()
+                        .anyMatch(sources -> sources.isIpv6() == network.isIpv6() && sources.share(network) > 0.5);
     }
 
     private static OpenPort found(

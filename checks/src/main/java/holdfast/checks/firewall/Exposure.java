@@ -11,12 +11,12 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.KernelRules;
 import holdfast.model.netfilter.MemberAccess;
 import holdfast.model.netfilter.PacketFilter;
 import holdfast.model.policy.Policy;
-import holdfast.model.proxmox.Membership;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
 import java.util.ArrayList;
@@ -100,14 +100,9 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                                                     environment.names().get(address)))
                                             .stream())
                                     .forEach(expected::add);
-                            // Proxmox VE always allows the node's local networks: that of one address, or with nftables
-                            // those of all addresses.
-                            facts.cluster().stream()
-                                    .flatMap(file ->
-                                            Optional.ofNullable(file.aliases().get("local_network")).stream())
-                                    .forEach(expected::add);
-                            Stream.concat(ownAddress(membership, members).stream(), environment.ownAddresses().stream())
-                                    .flatMap(own -> environment.localNetwork(own).stream())
+                            expected.addAll(environment.ownAddresses());
+                            Stream.concat(LocalSubnet.of(facts).stream(), LocalSubnet.detected(facts))
+                                    .filter(subnet -> LocalSubnet.isApproved(subnet, policy))
                                     .forEach(expected::add);
                             // Only the policy can approve a large part of the internet, not a file on the node.
                             expected.removeIf(network ->
@@ -117,17 +112,11 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                         })));
     }
 
-    private static Optional<Cidr> ownAddress(Membership membership, Membership.Members members) {
-        return Optional.ofNullable(members.nodes().get(membership.nodeName()))
-                .flatMap(Membership.MemberNode::ip)
-                .flatMap(Cidr::enclosing);
-    }
-
     private static Verdict evaluate(Facts facts, PacketFilter filter, ExposedPorts ports, Policy policy) {
         boolean hasAdminNetworks = !policy.firewall().adminNetworks().isEmpty();
         List<OpenPort> open = ports.open();
         if (!open.isEmpty()) {
-            return failure(open)
+            return failure(open, facts.firewall())
                     .expected(
                             hasAdminNetworks
                                     ? "access only for administrators, cluster members and storage servers"
@@ -154,11 +143,22 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
         if (!filter.unrecognized().isEmpty()) {
             return Verdict.unrecognized(filter.unrecognized());
         }
+        List<String> subnets = Stream.concat(
+                        LocalSubnet.of(facts.firewall()).stream(), LocalSubnet.detected(facts.firewall()))
+                .distinct()
+                .filter(ports::isReachedFrom)
+                .map(Cidr::shortest)
+                .toList();
         return pass(
-                        "TCP and unauthenticated UDP services are %s",
+                        "TCP and unauthenticated UDP services are %s%s%s",
                         hasAdminNetworks
                                 ? "reachable only by administrators, cluster members and storage servers"
-                                : "not open to the internet")
+                                : "not open to the internet",
+                        subnets.isEmpty()
+                                ? ""
+                                : (hasAdminNetworks ? ", and from" : ", but reachable from") + " the node's own subnet "
+                                        + Plural.list(subnets, 5),
+                        ports.servesInternalDns() ? "; DNS is also open to the node's internal networks" : "")
                 .evidence(
                         "no listening port is accepted from "
                                 + (hasAdminNetworks ? "an unapproved address" : "a public address"),
@@ -166,8 +166,29 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                 .exempting("firewall.public_ports", policy.firewall().publicPorts());
     }
 
+    /** Names the rule as the user wrote it, or else as the kernel lists it. */
+    private static Optional<String> cause(OpenPort port, Enabled.Facts firewall) {
+        ReachModel reach = new ReachModel(
+                firewall.cluster().orElse(FirewallFile.empty(FirewallLines.Kind.CLUSTER)),
+                firewall.host().orElse(FirewallFile.empty(FirewallLines.Kind.HOST)),
+                Optional.empty(),
+                firewall.usesNftables(),
+                firewall.configured());
+        return reach.origin(port)
+                .map(FirewallFile.Rule::where)
+                .or(() -> LocalSubnet.of(firewall).stream()
+                        .filter(subnet -> port.untrusted()
+                                        .first()
+                                        .filter(subnet::contains)
+                                        .isPresent()
+                                && port.rule().orElse("").contains("management"))
+                        .map(subnet -> "Proxmox VE's default for the node's own subnet " + subnet.shortest())
+                        .findFirst())
+                .or(port::rule);
+    }
+
     /** Builds one clause for each group of addresses, the widest first. */
-    private static Verdict.Fail failure(List<OpenPort> open) {
+    private static Verdict.Fail failure(List<OpenPort> open, Enabled.Facts firewall) {
         Map<String, Set<String>> services = new LinkedHashMap<>();
         open.forEach(port -> services.computeIfAbsent(port.sources(), sources -> new LinkedHashSet<>())
                 .add(port.service()));
@@ -175,8 +196,7 @@ public final class Exposure implements Check.OfNode<Exposure.Facts> {
                 .limit(3)
                 .map(entry -> "%s can reach %s".formatted(entry.getKey(), String.join(", ", entry.getValue())))
                 .collect(Collectors.joining("; "));
-        String rule = open.getFirst()
-                .rule()
+        String rule = cause(open.getFirst(), firewall)
                 .map(text -> " (allowed by " + Clean.line(text, 200) + ")")
                 .orElse(" (no rule blocks it)");
         return FaultId.addTo(fail("%s%s", sentence, rule), open.stream().map(OpenPort::id));

@@ -258,6 +258,35 @@ sealed interface FirewallEdit extends Edit {
         }
     }
 
+    /** Defines an alias in cluster.fw, unless it exists. */
+    record AddAlias(String name, Cidr network) implements FirewallEdit {
+
+        @Override
+        public Kind kind() {
+            return Kind.CLUSTER;
+        }
+
+        @Override
+        public String purpose() {
+            return "add to [ALIASES]: %s %s".formatted(name, network.shortest());
+        }
+
+        @Override
+        public String edited(FirewallLines lines) {
+            if (FirewallFile.parse(kind(), text(lines.all())).aliases().containsKey(name)) {
+                return text(lines.all());
+            }
+            String alias = new Entry(network, "this node only").line();
+            Predicate<Line> aliases = line -> line.section() == Section.ALIASES;
+            return lines.all().stream().anyMatch(aliases)
+                    ? insertedAtEnd(lines, aliases, List.of(name + " " + alias))
+                    : inserted(
+                            lines,
+                            beforeHeader(lines, line -> line.header() && line.section() != Section.OPTIONS),
+                            List.of("[ALIASES]", "", name + " " + alias));
+        }
+    }
+
     /** Appends rules, unless they already exist. */
     record AddRules(Kind kind, List<String> rules) implements FirewallEdit {
 

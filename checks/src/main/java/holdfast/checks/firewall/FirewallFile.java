@@ -57,6 +57,7 @@ record FirewallFile(
      * @param parameters the values of {@code iface}, {@code proto}, {@code dport}, {@code sport}, {@code source},
      *     {@code dest} and {@code icmp-type}
      * @param broken whether it refers to an alias or set that is not defined above it, so that Proxmox VE skips it
+     * @param group the security group that contains it
      */
     record Rule(
             String file,
@@ -66,7 +67,8 @@ record FirewallFile(
             String action,
             Optional<String> macro,
             Map<String, String> parameters,
-            boolean broken) {
+            boolean broken,
+            Optional<String> group) {
         Rule {
             parameters = Map.copyOf(parameters);
         }
@@ -76,7 +78,8 @@ record FirewallFile(
         }
 
         String where() {
-            return "line %d of %s (%s)".formatted(line, file, text);
+            return "line %d of %s (%s)".formatted(line, file, text)
+                    + group.map(name -> " in the security group '" + name + "'").orElse("");
         }
     }
 
@@ -240,7 +243,8 @@ record FirewallFile(
                     action,
                     macro,
                     parameters,
-                    missing(parameters.get("source")) || missing(parameters.get("dest"))));
+                    missing(parameters.get("source")) || missing(parameters.get("dest")),
+                    Optional.of(line.name()).filter(name -> !name.isEmpty())));
         }
 
         /**
@@ -268,6 +272,18 @@ record FirewallFile(
             // The other options do not affect whether the firewall is enabled.
             default -> true;
         };
+    }
+
+    FirewallFile withRules(List<String> lines) {
+        List<Rule> all = new ArrayList<>(rules);
+        all.addAll(parse(kind, "[RULES]\n" + String.join("\n", lines)).rules());
+        return new FirewallFile(kind, options, ignored, aliases, sets, all, groups);
+    }
+
+    FirewallFile withAlias(String name, Cidr network) {
+        Map<String, Cidr> all = new HashMap<>(aliases);
+        all.put(name, network);
+        return new FirewallFile(kind, options, ignored, all, sets, rules, groups);
     }
 
     Optional<Long> number(String key) {

@@ -32,7 +32,7 @@ final class Macros {
             DAAP 3689
             DCC 6277
             DHCPfwd u67:68
-            DHCPv6
+            DHCPv6 u546:547
             DNS 53 u53
             Distcc 3632
             FTP 21

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * @param names the addresses that the names in corosync.conf resolve to
  * @param unitFiles each unit's UnitFileState, such as {@code enabled} or {@code masked}; empty if the unit does not
  *     exist
+ * @param guestServices the DHCP and DNS servers that the node provides to guests
  */
 record NetworkEnvironment(
         Optional<Cidr> client,
@@ -42,7 +43,8 @@ record NetworkEnvironment(
         List<Cidr> ownAddresses,
         List<Cidr> routes,
         Map<String, Cidr> names,
-        Map<String, String> unitFiles) {
+        Map<String, String> unitFiles,
+        List<RequiredPath> guestServices) {
 
     /**
      * A socket that listens on an address which other hosts can reach.
@@ -153,7 +155,17 @@ record NetworkEnvironment(
                                                                 .toList(),
                                                         routes(routes, routes6.orElse("")),
                                                         names(sections),
-                                                        unitFiles(services)))))));
+                                                        unitFiles(services),
+                                                        guestServices(sockets, rules)))))));
+    }
+
+    private static List<RequiredPath> guestServices(List<ListeningSocket> sockets, KernelRules rules) {
+        return sockets.stream().noneMatch(socket -> !socket.isLocal() && (socket.port() == 53 || socket.port() == 67))
+                ? List.of()
+                : rules.packetFilter().stream()
+                        .flatMap(filter -> RequiredPath.all(filter).stream())
+                        .filter(RequiredPath::forGuests)
+                        .toList();
     }
 
     /** Returns the address that the node's own name resolves to. */

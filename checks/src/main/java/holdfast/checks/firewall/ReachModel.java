@@ -103,7 +103,7 @@ record ReachModel(
                 .sorted(Comparator.comparing(Cidr::text));
     }
 
-    /** As {@link #tcp}, for {@code tcp} or {@code udp}. */
+    /** As {@link #tcp}, for {@code tcp}, {@code udp} or {@code ping}. */
     Decision decide(String protocol, Cidr source, int port) {
         boolean managed = protocol.equals("tcp") && managed(port);
         for (Entry entry : cluster.sets().getOrDefault(BLACKLIST, List.of())) {
@@ -169,13 +169,46 @@ record ReachModel(
     }
 
     private boolean anyRule(Predicate<Rule> wanted) {
-        return policy == InputPolicy.ACCEPT
-                || Stream.of(host.rules(), cluster.rules())
-                        .flatMap(List::stream)
-                        .anyMatch(rule -> rule.type().equals("group")
-                                ? cluster.groups().getOrDefault(rule.action(), List.of()).stream()
-                                        .anyMatch(wanted)
-                                : wanted.test(rule));
+        return policy == InputPolicy.ACCEPT || activeRules().anyMatch(wanted);
+    }
+
+    /** The rules in their order, with the rules of each security group in its place. */
+    private Stream<Rule> activeRules() {
+        return Stream.concat(host.rules().stream(), cluster.rules().stream())
+                .flatMap(rule -> rule.type().equals("group")
+                        ? cluster.groups().getOrDefault(rule.action(), List.of()).stream()
+                        : Stream.of(rule));
+    }
+
+    /** Returns the rules that block traffic in this direction. */
+    Stream<Rule> blocking(String direction) {
+        return activeRules()
+                .filter(rule -> rule.type().equals(direction)
+                        && !rule.broken()
+                        && rule.action().matches("DROP|REJECT"));
+    }
+
+    /** Returns the line of the files from which the kernel's rule for an open port was generated. */
+    Optional<Rule> origin(OpenPort open) {
+        String loaded =
+                open.rule().filter(rule -> open.through().isEmpty()).orElse("").replace("\"", "");
+        return activeRules()
+                .filter(rule -> nftables
+                        ? loaded.endsWith("accept")
+                        : loaded.startsWith(rule.group()
+                                .map(name -> "-A GROUP-" + name + "-IN ")
+                                .orElse("-A PVEFW-HOST-IN ")))
+                .filter(rule -> rule.parameter("iface")
+                        .map(link -> loaded.contains(" " + link + " "))
+                        .orElse(!loaded.contains(" -i ")))
+                .filter(rule -> loaded.contains("management")
+                        == rule.parameter("source").orElse("").contains("management"))
+                .filter(rule -> accepts(rule, open.transport().word(), open.port()))
+                .filter(rule -> open.untrusted()
+                        .first()
+                        .filter(source -> conditions(rule, Cidr.of(source)) != Fit.NOT)
+                        .isPresent())
+                .findFirst();
     }
 
     private static boolean accepts(Rule rule, String protocol, int port) {
@@ -186,7 +219,19 @@ record ReachModel(
     }
 
     private static Fit traffic(Rule rule, String protocol, int port) {
-        return protocol.equals("tcp") ? traffic(rule, port) : udp(rule, port);
+        return switch (protocol) {
+            case "tcp" -> traffic(rule, port);
+            case "udp" -> udp(rule, port);
+            default -> ping(rule);
+        };
+    }
+
+    private static Fit ping(Rule rule) {
+        String protocol = rule.macro().or(() -> rule.parameter("proto")).orElse("ping");
+        // An ICMP protocol belongs to one address family, and may be limited to other types.
+        return protocol.equalsIgnoreCase("ping") && rule.parameter("dport").isEmpty()
+                ? Fit.FULLY
+                : protocol.contains("icmp") ? Fit.MAYBE : Fit.NOT;
     }
 
     private static Fit udp(Rule rule, int port) {

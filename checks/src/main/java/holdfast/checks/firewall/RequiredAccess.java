@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The clients that must keep access to a node when a fix changes its firewall: administrators, members and the
@@ -39,6 +41,28 @@ record RequiredAccess(
     /** A network that must keep access, and the ports that it needs. */
     private record RequiredClient(Cidr network, String label, List<Integer> ports) {}
 
+    /** The node's name, for messages. */
+    String node() {
+        return Clean.line(membership.nodeName(), 64);
+    }
+
+    /** The same after these rules are appended. The lines keep their present numbers, which messages refer to. */
+    RequiredAccess withRules(List<String> inCluster, List<String> inHost) {
+        return new RequiredAccess(
+                policy, environment, membership, cluster.withRules(inCluster), host.withRules(inHost), nftables);
+    }
+
+    /** The same after the alias local_network is set to the node's own address. */
+    RequiredAccess withoutSubnet() {
+        return new RequiredAccess(
+                policy,
+                environment,
+                membership,
+                cluster.withAlias(LocalSubnet.ALIAS, ownAddress().orElseThrow()),
+                host,
+                nftables);
+    }
+
     /** Returns what the firewall would allow with these files and this input policy. */
     ReachModel reach(InputPolicy then) {
         // proxmox-firewall before 1.2.0 omits the local network if the IP set 'management' is defined.
@@ -46,7 +70,7 @@ record RequiredAccess(
     }
 
     private Optional<Cidr> localNetwork() {
-        return Optional.ofNullable(cluster.aliases().get("local_network"))
+        return Optional.ofNullable(cluster.aliases().get(LocalSubnet.ALIAS))
                 .or(() -> ownAddress().flatMap(environment::localNetwork));
     }
 
@@ -55,7 +79,13 @@ record RequiredAccess(
      * name.
      */
     Optional<Cidr> ownAddress() {
-        return members()
+        return ownAddress(membership, environment);
+    }
+
+    static Optional<Cidr> ownAddress(Membership membership, NetworkEnvironment environment) {
+        return membership
+                .members()
+                .toOptional()
                 .flatMap(members -> Optional.ofNullable(members.nodes().get(membership.nodeName())))
                 .flatMap(Membership.MemberNode::ip)
                 .flatMap(Cidr::enclosing)
@@ -102,9 +132,29 @@ record RequiredAccess(
 
     /** Returns the networks that may use sshd on any of its ports, omitting those that another one covers. */
     List<Cidr> sshClients() throws Refusal {
+        return widest(localNetwork().stream());
+    }
+
+    /** Returns the networks that keep ping. All members must plan the same rules, so a subnet counts only if they share it. */
+    List<Cidr> pingClients() throws Refusal {
+        Map<Cidr, String> members = membership.clustered() ? memberAddresses() : Map.of();
+        return widest(Stream.concat(
+                localNetwork()
+                        .filter(subnet ->
+                                membership.clustered() || !ownAddress().equals(Optional.of(subnet)))
+                        .filter(subnet -> members.keySet().stream()
+                                .filter(subnet::covers)
+                                .map(members::get)
+                                .collect(Collectors.toSet())
+                                .containsAll(members.values()))
+                        .stream(),
+                environment.storageNetworks().stream()));
+    }
+
+    private List<Cidr> widest(Stream<Cidr> others) throws Refusal {
         Set<Cidr> all = new LinkedHashSet<>();
         callers().forEach(caller -> all.add(caller.network()));
-        localNetwork().ifPresent(all::add);
+        others.forEach(all::add);
         return all.stream()
                 .filter(network -> all.stream().noneMatch(other -> other.covers(network) && !other.equals(network)))
                 .toList();
@@ -200,6 +250,11 @@ record RequiredAccess(
             }
         }
         return entries;
+    }
+
+    /** The first rules of host.fw come before all others. */
+    static String hostAdvice(String node, String rule) {
+        return "add this at the top of [RULES] in /etc/pve/nodes/%s/host.fw: %s".formatted(node, rule);
     }
 
     static String rule(Cidr source, int port) {

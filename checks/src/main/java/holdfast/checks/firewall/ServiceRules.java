@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The rules of host.fw that keep the services which an administrator added to a node reachable: for the clients that their
@@ -25,8 +26,6 @@ final class ServiceRules {
     private static final int DYNAMIC = 32_768;
 
     private static final String EXPORTS = "the NFS exports";
-
-    private static final Set<Integer> DHCP_CLIENT = Set.of(68, 546);
 
     /** UDP has no connections that show use, and these services run only where they are needed. */
     private static final Map<Integer, String> ESSENTIAL_UDP =
@@ -61,7 +60,7 @@ final class ServiceRules {
                 .filter(client -> client.origin().equals("ACME")
                         || listeners.stream().anyMatch(listener -> isFor(client, listener)))
                 .toList();
-        this.node = Clean.line(callers.membership().nodeName(), 64);
+        this.node = callers.node();
     }
 
     /**
@@ -95,38 +94,14 @@ final class ServiceRules {
     }
 
     List<String> lines() {
-        return grants.stream()
-                .map(grant -> grant.rule() + " # holdfast: " + grant.why())
-                .toList();
-    }
-
-    /** Names the hosts that keep a service for which the operator has no rule. */
-    List<Precondition> ends() {
-        return listeners.stream()
-                .filter(listener -> isAdded(listener) && !reach.opens(listener.protocol(), listener.port()))
-                .map(listener -> Precondition.ends(
-                        "access to %s on %s".formatted(listener.describe(), node), List.of(others(listener))))
+        Stream<String> leases = listeners.stream()
+                .filter(listener -> listener.protocol().equals("udp"))
+                .flatMap(listener -> Stream.ofNullable(RequiredPath.LEASES.get(listener.port())))
                 .distinct()
+                .sorted()
+                .map(rule -> rule + " # holdfast: the node's lease");
+        return Stream.concat(leases, grants.stream().map(grant -> grant.rule() + " # holdfast: " + grant.why()))
                 .toList();
-    }
-
-    /** Returns the other services that no rule allows, such as the portmapper of every new node. */
-    List<String> closed() {
-        return listeners.stream()
-                .filter(listener -> listener.protocol().equals("tcp") && !isAdded(listener) && !isManagement(listener))
-                .filter(listener -> !reach.opens("tcp", listener.port()))
-                .filter(listener -> grants.stream().noneMatch(grant -> isFor(grant, listener)))
-                .map(Listener::describe)
-                .distinct()
-                .toList();
-    }
-
-    private String others(Listener listener) {
-        String kept = grants.stream()
-                .filter(grant -> isFor(grant, listener))
-                .map(grant -> grant.source().shortest())
-                .collect(Collectors.joining(", "));
-        return kept.isEmpty() ? "every other host" : "every host except " + kept;
     }
 
     private void allowConfiguredClients() throws Refusal {
@@ -286,12 +261,39 @@ final class ServiceRules {
                     && !undecidedPorts().contains(listener.port())
                     && known.stream().noneMatch(client -> client.allowed() && isFor(client, listener))) {
                 throw new Refusal(
-                        "%s listens on UDP port %d of %s, and the firewall would block its peers, which holdfast cannot determine"
-                                .formatted(name, listener.port(), node),
-                        "allow its peers under [RULES] in cluster.fw: IN ACCEPT -source NETWORK -p udp -dport "
-                                + listener.port());
+                        "%s listens on UDP port %d of %s, and the firewall would block %s"
+                                .formatted(
+                                        name,
+                                        listener.port(),
+                                        node,
+                                        servesGuests(listener.port())
+                                                ? "the guests that use it"
+                                                : "its peers, which holdfast cannot determine"),
+                        peerAdvice(listener.port()).toArray(String[]::new));
             }
         }
+    }
+
+    private boolean servesGuests(int port) {
+        return callers.environment().guestServices().stream()
+                .anyMatch(path -> path.connection().port() == port);
+    }
+
+    private List<String> peerAdvice(int port) {
+        if (servesGuests(port)) {
+            return callers.environment().guestServices().stream()
+                    .filter(path -> !reach.names("udp", path.connection().port()))
+                    .map(path -> Clean.line(path.advice(node)))
+                    .distinct()
+                    .toList();
+        }
+        return List.of("allow its peers under [RULES] in cluster.fw: "
+                + switch (port) {
+                    case DNS -> "IN DNS(ACCEPT) -source NETWORK";
+                    case 67 -> "IN DHCPfwd(ACCEPT) -i INTERFACE";
+                    case 500 -> "IN IPsecnat(ACCEPT) -source NETWORK";
+                    default -> "IN ACCEPT -source NETWORK -p udp -dport " + port;
+                });
     }
 
     /** Whether it is a server that is not part of Proxmox VE, whose own services have their rules. */
@@ -301,7 +303,7 @@ final class ServiceRules {
                 && port != PORTMAPPER
                 && !isManagement(listener)
                 && !listener.program().equals("corosync")
-                && !(listener.protocol().equals("udp") && DHCP_CLIENT.contains(port))
+                && !(listener.protocol().equals("udp") && RequiredPath.LEASES.containsKey(port))
                 && !(listener.program().startsWith("ceph-")
                         && !callers.environment().storageNetworks().isEmpty()
                         && Macros.tcp("Ceph").orElseThrow().stream().anyMatch(ports -> ports.contains(port)));

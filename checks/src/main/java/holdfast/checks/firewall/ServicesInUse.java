@@ -38,6 +38,18 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach) {
         return rules;
     }
 
+    /** The rules that keep ping for the administrators and the members, unless a rule already decides on it. */
+    List<String> pingRules() throws Refusal {
+        return callers.pingClients().stream()
+                .filter(source -> switch (reach.decide("ping", source, 0)) {
+                    case ReachModel.Decision.Allowed() -> false;
+                    case ReachModel.Decision.Blocked(var by, var surely) -> !surely;
+                    case ReachModel.Decision.NoMatch() -> true;
+                })
+                .map(source -> "IN Ping(ACCEPT) -source %s # holdfast: ping".formatted(source.shortest()))
+                .toList();
+    }
+
     private boolean needsRule(Cidr source, List<Integer> ports, String service) throws Refusal {
         boolean missing = false;
         for (int port : ports) {

@@ -98,9 +98,14 @@ if ($sockets =~ /^\s*\d+: \w+:007B /m) {
     my @ntpd = map { [(split ' ')[-1, 6, 0]] } grep { /^\s*\d+\s+\S+\s+\S+\s+\S\s+3\s+\d\s+\d+\s/ } split /\n/, (output(qw(ntpq -n -c mrulist)))[0];
     add("seen", "udp 123", "NTP", map { $_->[0] } grep { $_->[1] > 1 && $_->[2] < 86_400 } @chrony, @ntpd);
 }
-# Debian starts dnsmasq for the directly connected networks.
+# Debian starts dnsmasq for the directly connected networks, unless it is bound to some interfaces, as in an SDN zone.
 if ($sockets =~ /^\s*\d+: \w+:0035 /m && grep { (slurp("/proc/$_/cmdline") // "") =~ /--local-service/ } processes("dnsmasq")) {
-    my @connected = map { (output("ip", $_, qw(route show proto kernel)))[0] =~ /^(?!fe80)([0-9a-f.:]+\/\d+) /mg } "-4", "-6";
+    my %bound = map { (pack("L*", map { hex } /(\w{8})/g) => 1) } $sockets =~ /^\s*\d+: (\w+):0035 /mg;
+    my @routes = map { split /\n/, (output("ip", $_, qw(route show proto kernel)))[0] } "-4", "-6";
+    my %served = map { ($_ => 1) } (map { / dev (\S+) .*src (\d\S+)/ && $bound{pack "C4", split /\./, $2} ? $1 : () } @routes),
+        map { /^(\w{32}) .* (\S+)$/ && $bound{pack "H32", $1} ? $2 : () } split /\n/, slurp("/proc/net/if_inet6") // "";
+    my $everywhere = grep { !/[^\0]/ } keys %bound;
+    my @connected = map { /^(?!fe80)([0-9a-f.:]+\/\d+) dev (\S+)/ && ($everywhere || $served{$2}) ? $1 : () } @routes;
     add("allowed", "udp 53,tcp 53", "dnsmasq", @connected) if installed("dnsmasq");
 }
 # The kernel remembers a closed connection for a minute.

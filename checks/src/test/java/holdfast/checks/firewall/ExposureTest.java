@@ -11,6 +11,7 @@ import holdfast.remote.remedy.Change;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.FakeSource;
 import holdfast.testkit.Transcripts;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -120,7 +121,7 @@ final class ExposureTest {
                 "IN ACCEPT -p tcp -dport 8006 # for the phone\nIN SSH(ACCEPT) -source 10.0.0.0/8\nIN ACCEPT -source 10.0.0.0/8 -p tcp -dport 8006\n";
         node().under("firewall: { admin_networks: [203.0.113.0/24] }")
                 .fails(
-                        "any address can reach tcp 8006 (pveproxy) (allowed by -A PVEFW-HOST-IN -p tcp -m tcp --dport 8006 -j RETURN)")
+                        "any address can reach tcp 8006 (pveproxy) (allowed by line 6 of cluster.fw (IN ACCEPT -p tcp -dport 8006 # for the phone))")
                 .showing("tcp 22 over IPv4: 172.29.77.0/24")
                 .fixedBy(steps -> assertThat(steps.changes())
                         .filteredOn(Change.EditFile.class::isInstance)
@@ -129,6 +130,33 @@ final class ExposureTest {
                                         ((Change.EditFile) change).edit().apply(java.util.Optional.of(clusterFw)))
                                 .isEqualTo(clusterFw.replace(
                                         "IN ACCEPT -p tcp -dport 8006", "|IN ACCEPT -p tcp -dport 8006"))));
+    }
+
+    @Test
+    void securityGroupIsNamedAsWritten() {
+        PlannedNode grouped = new PlannedNode();
+        grouped.enabled = true;
+        grouped.clusterFw = "[RULES]\nGROUP gui -i vmbr0\n[group gui]\nIN ACCEPT -p tcp -dport 8006 -log nolog\n";
+        grouped.compiled = List.of(
+                ":GROUP-gui-IN -",
+                "-A GROUP-gui-IN -j MARK --set-xmark 0x0/0x80000000",
+                "-A GROUP-gui-IN -p tcp -m tcp --dport 8006 -g PVEFW-SET-ACCEPT-MARK",
+                "-i vmbr0 -j GROUP-gui-IN",
+                "-m mark --mark 0x80000000/0x80000000 -j RETURN");
+        grouped.scan(new Exposure())
+                .fails("line 6 of cluster.fw (IN ACCEPT -p tcp -dport 8006 -log nolog) in the security group 'gui'")
+                .advising("IN ACCEPT -p tcp -dport 8006 -log nolog -source 203.0.113.0/24");
+    }
+
+    @Test
+    void dnsMayBeOpenToGuestsButNotToUplink() {
+        PlannedNode resolver = new PlannedNode();
+        resolver.enabled = true;
+        resolver.sockets = PlannedNode.listening("udp", "0.0.0.0:53", "dnsmasq");
+        resolver.compiled = List.of("-s 10.10.10.0/24 -p udp -m udp --dport 53 -j RETURN");
+        resolver.scan(new Exposure()).passes("DNS is also open to the node's internal networks");
+        resolver.compiled = List.of("-p udp -m udp --dport 53 -j RETURN");
+        resolver.scan(new Exposure()).fails("any address can reach udp 53");
     }
 
     @ParameterizedTest

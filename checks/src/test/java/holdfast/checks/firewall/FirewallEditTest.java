@@ -13,8 +13,10 @@ import holdfast.checks.firewall.FirewallLines.Section;
 import holdfast.remote.remedy.EditException;
 import holdfast.testkit.Gen;
 import holdfast.testkit.Property;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -297,6 +299,8 @@ final class FirewallEditTest {
                 ON,
                 new SetOption(Kind.CLUSTER, "enable", "0"),
                 new SetOption(Kind.CLUSTER, "policy_in", "DROP"),
+                new FirewallEdit.AddAlias(
+                        "local_network", Cidr.parse("192.0.2.10").orElseThrow()),
                 allow("10.1.0.0/16"),
                 allow("192.0.2.0/24", "192.0.2.9", "2001:db8::1"));
     }
@@ -337,6 +341,7 @@ final class FirewallEditTest {
         Property.tries(1500).forAll(files(), edits(), (text, edit) -> {
             FirewallFile before = FirewallFile.parse(Kind.CLUSTER, text);
             FirewallFile after = FirewallFile.parse(Kind.CLUSTER, edit.apply(Optional.of(text)));
+            Map<String, Cidr> aliases = new HashMap<>(before.aliases());
             switch (edit) {
                 case SetOption(var kind, var key, var value) -> {
                     assertThat(after.options().get(key)).isEqualToIgnoringCase(value);
@@ -358,11 +363,12 @@ final class FirewallEditTest {
                                         .isPresent());
                     }
                 }
+                case FirewallEdit.AddAlias(var name, var network) -> aliases.putIfAbsent(name, network);
                 case FirewallEdit.AddRules added -> throw new IllegalStateException("not generated: it adds rules");
                 case FirewallEdit.DisableRules off ->
                     throw new IllegalStateException("not generated: it removes rules");
             }
-            assertThat(after.aliases()).isEqualTo(before.aliases());
+            assertThat(after.aliases()).isEqualTo(aliases);
             assertThat(texts(after.rules())).isEqualTo(texts(before.rules()));
             assertThat(after.groups().keySet()).isEqualTo(before.groups().keySet());
             before.groups()

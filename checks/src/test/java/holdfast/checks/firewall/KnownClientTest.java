@@ -89,6 +89,21 @@ final class KnownClientTest {
     }
 
     @Test
+    void boundDnsmasqServesOnlyItsInterfaces() {
+        node.file("/proc/net/udp", "  12: 0100140A:0035 00000000:0000 07\n")
+                .file("/proc/7/comm", "dnsmasq\n")
+                .file("/proc/7/cmdline", "dnsmasq\0--local-service\0")
+                .program("dnsmasq", "")
+                .program("ip", """
+                        [ $1 = -6 ] && echo 'fd20::/64 dev vnet0 metric 256' && exit
+                        echo '10.20.0.0/24 dev vnet0 scope link src 10.20.0.1'
+                        echo '198.51.100.0/24 dev vmbr0 scope link src 198.51.100.10'""");
+        assertThat(Queries.run(KnownClient.QUERY.replace("\"/proc\"", "\"/proc/\""), root))
+                .filteredOn(line -> line.contains("udp 53"))
+                .containsExactly("allowed udp 53 10.20.0.0/24 dnsmasq", "allowed udp 53 fd20::/64 dnsmasq");
+    }
+
+    @Test
     void ganeshaMayHaveAnyClient() {
         node.program("ganesha.nfsd", "");
         assertThat(clientsOf("tcp 2049")).containsExactly("any");

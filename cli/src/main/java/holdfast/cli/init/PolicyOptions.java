@@ -163,6 +163,13 @@ public final class PolicyOptions {
         Optional<String> own = Optional.of(String.join(", ", found.clients())).filter(text -> !text.isEmpty());
         PrintStream out = prompts.terminal().out();
         own.ifPresent(address -> out.println("This machine connects from %s.".formatted(address)));
+        for (Cidr subnet : found.subnets()) {
+            out.println("Proxmox VE also lets the node's own subnet %s reach SSH and the API."
+                    .formatted(subnet.shortest()));
+            if (!subnet.isPrivate()) {
+                out.println("That subnet is public. List it only if you trust every host in it.");
+            }
+        }
         out.println("Include the networks of all other administrators too, separated by commas.");
         return prompts.optional(
                         "Admin networks, such as 203.0.113.0/24",

@@ -1,7 +1,9 @@
 package holdfast.cli.init;
 
 import holdfast.base.text.BackupTarget;
+import holdfast.base.text.Cidr;
 import holdfast.base.text.Names;
+import holdfast.checks.firewall.LocalSubnet;
 import holdfast.checks.sshd.RootAccess;
 import holdfast.cli.console.Notices;
 import holdfast.cli.options.SshOptionGroup;
@@ -48,8 +50,14 @@ public record Survey(List<Node> nodes, List<String> errors) {
      *
      * @param publicKey the key that holdfast logged in with
      * @param storages the mount points that can hold a backup, best first
+     * @param subnets the networks that the Proxmox VE firewall admits by default
      */
-    record Node(LoginUsed login, Optional<String> publicKey, Reading<RootAccess> access, List<String> storages) {}
+    record Node(
+            LoginUsed login,
+            Optional<String> publicKey,
+            Reading<RootAccess> access,
+            List<String> storages,
+            List<Cidr> subnets) {}
 
     /** Reads all hosts of an inventory. */
     public static Survey of(Path inventory, SshOptionGroup ssh, Notices notices) throws InterruptedException {
@@ -70,14 +78,21 @@ public record Survey(List<Node> nodes, List<String> errors) {
     private static Survey read(Sessions sessions, Assignment node) {
         String name = node.target().name();
         Probe<Reading<RootAccess>> probe = RootAccess.probe(node.policy());
+        Probe<List<Cidr>> subnets = LocalSubnet.probe(node.policy());
         try (RootSession session = sessions.open(node.target())) {
-            Reading<RootAccess> access = probe.read(
-                            session.read(probe.commands().distinct().toList()))
-                    .then(known -> known);
+            var readings = session.read(Stream.concat(probe.commands(), subnets.commands())
+                    .distinct()
+                    .toList());
+            Reading<RootAccess> access = probe.read(readings).then(known -> known);
             String mounts = session.run("sed -n '\\| /mnt/pve/|p' /proc/self/mounts", Duration.ofSeconds(10), 1 << 20)
                     .output();
             return new Survey(
-                    List.of(new Node(session.login(), session.publicKey(), access, storages(mounts))),
+                    List.of(new Node(
+                            session.login(),
+                            session.publicKey(),
+                            access,
+                            storages(mounts),
+                            subnets.read(readings).orElse(List.of()))),
                     access instanceof Reading.Unknown<RootAccess>(var why) ? List.of(name + ": " + why) : List.of());
         } catch (NodeException e) {
             return new Survey(List.of(), List.of(name + ": " + e.why()));
@@ -126,6 +141,13 @@ public record Survey(List<Node> nodes, List<String> errors) {
     List<String> clients() {
         return access().flatMap(access -> access.client().stream())
                 .map(address -> address.shortest() + "/" + address.prefix())
+                .distinct()
+                .toList();
+    }
+
+    List<Cidr> subnets() {
+        return nodes.stream()
+                .flatMap(node -> node.subnets().stream())
                 .distinct()
                 .toList();
     }

@@ -45,7 +45,8 @@ final class PolicyOptionsTest {
                                 new RootAccess.Key(OTHER, "x\nprofile: none\033[2J", "root", false)),
                         List.of("anna"),
                         Cidr.parse("203.0.113.7"))),
-                Survey.storages(mounts));
+                Survey.storages(mounts),
+                List.of(Cidr.parse("198.51.100.0/24").orElseThrow()));
     }
 
     private String policy(Survey survey, List<String> answers, String... options) throws IOException {
@@ -95,7 +96,12 @@ final class PolicyOptionsTest {
         assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "192.0.2.0/24", "", "none")))
                 .contains("authorized_keys", "192.0.2.0/24")
                 .doesNotContain("203.0.113.7");
-        assertThat(screen.toString(StandardCharsets.UTF_8)).contains("203.0.113.7/32", "other administrators");
+        assertThat(screen.toString(StandardCharsets.UTF_8))
+                .contains(
+                        "203.0.113.7/32",
+                        "other administrators",
+                        "own subnet 198.51.100.0/24",
+                        "That subnet is public");
     }
 
     @Test

@@ -21,6 +21,9 @@ final class PlanQueries {
                     Shell.quote(ScriptFile.beside(PlanQueries.class, "mentions.pl")),
                     ScriptFile.beside(PlanQueries.class, "users.sh"));
 
+    /** The output can contain all firewall rules, twice. */
+    private static final int REPLANNING_LIMIT = 8 << 20;
+
     private PlanQueries() {}
 
     /**
@@ -59,10 +62,11 @@ final class PlanQueries {
         return steps;
     }
 
+    /** A fix that is planned again can have a further query, which depends on the first one. */
     static Result run(Remedy.Steps proposed, RootSession session) throws NodeException {
         return switch (keepingUsers(proposed, session)) {
             case Remedy.Refused refused -> Result.refused(new RefusalReason(refused.why(), refused.instead()));
-            case Remedy.Steps steps -> query(steps, session);
+            case Remedy.Steps steps -> steps.equals(proposed) ? query(steps, session) : run(steps, session);
         };
     }
 
@@ -89,7 +93,7 @@ final class PlanQueries {
                 "timeout -k 2 30 sh -c %s </dev/null 2>&1"
                         .formatted(Shell.quote((listsUsers ? FUNCTIONS : "") + query.command())),
                 Attempt.STEP_LIMIT,
-                Attempt.OUTPUT_LIMIT);
+                query.keeping().isPresent() ? REPLANNING_LIMIT : Attempt.OUTPUT_LIMIT);
     }
 
     /** Returns the query's sentence with the users or the error, or nothing if it found no obstacle. */

@@ -1,0 +1,176 @@
+package holdfast.checks.firewall;
+
+import holdfast.base.text.Cidr;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.policy.Policy;
+import holdfast.remote.probe.Probe;
+import holdfast.remote.remedy.Change;
+import holdfast.remote.remedy.Remedy;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The node's own subnet, which Proxmox VE lets reach SSH and the API. On a rented server, it contains the provider's
+ * other customers.
+ */
+public final class LocalSubnet {
+
+    static final String ALIAS = "local_network";
+
+    private static final Pattern NAMED = Pattern.compile("(?im)^[^#\\n]*\\b" + ALIAS + "\\b");
+
+    /** Guests and VNets have their own rules, which can use the alias too. */
+    private static final String OTHER_USERS = """
+            for file in /etc/pve/firewall/[0-9]*.fw /etc/pve/sdn/firewall/*.fw; do
+                if [ -f "$file" ] && grep -qiw '^[^#]*local_network' "$file"; then echo "$file"; fi
+            done""";
+
+    private final Enabled.Facts facts;
+    private final RequiredAccess access;
+    private final Cidr subnet;
+    private final Cidr own;
+
+    private LocalSubnet(Enabled.Facts facts, RequiredAccess access, Cidr subnet, Cidr own) {
+        this.facts = facts;
+        this.access = access;
+        this.subnet = subnet;
+        this.own = own;
+    }
+
+    /** Reads the subnets of a node. */
+    public static Probe<List<Cidr>> probe(Policy policy) {
+        return Probe.both(Enabled.facts(policy), new Probe.Login(), (facts, login) -> of(facts));
+    }
+
+    /** The alias if it is set. Otherwise the network of one address, or with nftables those of all addresses. */
+    static List<Cidr> of(Enabled.Facts facts) {
+        return facts.cluster()
+                .map(file -> file.aliases().get(ALIAS))
+                .map(List::of)
+                .orElseGet(() -> detected(facts)
+                        .limit(facts.usesNftables() ? Long.MAX_VALUE : 1)
+                        .toList());
+    }
+
+    static Stream<Cidr> detected(Enabled.Facts facts) {
+        return facts.environment().stream()
+                .flatMap(environment -> Stream.concat(
+                                facts.membership().stream()
+                                        .flatMap(membership ->
+                                                RequiredAccess.ownAddress(membership, environment).stream()),
+                                environment.ownAddresses().stream())
+                        .flatMap(address -> environment.localNetwork(address).stream()))
+                .distinct();
+    }
+
+    /** Once the policy lists the admin networks, a public subnet must be among them. */
+    static boolean isApproved(Cidr subnet, Policy policy) {
+        List<Cidr> admins = policy.firewall().adminNetworks();
+        return admins.isEmpty()
+                || subnet.isPrivate()
+                || AddressSet.of(subnet)
+                        .minus(AddressSet.of(subnet.isIpv6(), admins))
+                        .isEmpty();
+    }
+
+    /** Empty if the policy approves the subnet. */
+    static Optional<LocalSubnet> unapproved(Enabled.Facts facts, RequiredAccess access) {
+        return access.ownAddress()
+                .flatMap(own -> of(facts).stream()
+                        .filter(subnet -> !isApproved(subnet, access.policy()) && !subnet.equals(own))
+                        .findFirst()
+                        .map(subnet -> new LocalSubnet(facts, access, subnet, own)));
+    }
+
+    Cidr subnet() {
+        return subnet;
+    }
+
+    boolean canBeRestricted() {
+        return !access.membership().clustered() && !isNamed();
+    }
+
+    private boolean isNamed() {
+        return Stream.of(facts.clusterText(), facts.hostText())
+                .flatMap(Optional::stream)
+                .anyMatch(NAMED.asPredicate());
+    }
+
+    /** Returns the edit that reduces the subnet to the node's own address. */
+    FirewallEdit restriction() throws Refusal {
+        if (canBeRestricted()) {
+            return new FirewallEdit.AddAlias(ALIAS, own);
+        }
+        boolean exists = access.cluster().aliases().containsKey(ALIAS);
+        List<String> advice = new ArrayList<>();
+        advice.add("if you trust every host in %s, add it to firewall.admin_networks and skip the steps below"
+                .formatted(subnet.shortest()));
+        Set<Cidr> required = new LinkedHashSet<>(
+                access.membership().clustered() ? access.memberAddresses().keySet() : Set.of());
+        // All members give the same advice.
+        Cidr remaining = required.stream().min(Comparator.comparing(Cidr::text)).orElse(own);
+        required.addAll(access.policy().firewall().adminNetworks());
+        required.addAll(access.environment().clusterNetworks());
+        access.environment()
+                .client()
+                .filter(client -> required.stream().noneMatch(network -> network.covers(client)))
+                .ifPresent(required::add);
+        if (!access.cluster().sets().containsKey(FirewallEdit.MANAGEMENT)) {
+            advice.add("create the IP set: pvesh create /cluster/firewall/ipset --name management");
+        }
+        access.cluster()
+                .sets()
+                .getOrDefault(FirewallEdit.MANAGEMENT, List.of())
+                .forEach(entry -> entry.network().ifPresent(required::remove));
+        required.forEach(network -> advice.add(
+                "keep its access: pvesh create /cluster/firewall/ipset/management --cidr " + network.shortest()));
+        if (isNamed()) {
+            advice.add("review the rules that use the alias: grep -rnwi local_network /etc/pve --include='*.fw'");
+        }
+        advice.add("then restrict the alias: pvesh %s --cidr %s"
+                .formatted(
+                        exists
+                                ? "set /cluster/firewall/aliases/" + ALIAS
+                                : "create /cluster/firewall/aliases --name " + ALIAS,
+                        remaining.shortest()));
+        advice.add("before a node joins the cluster, add its addresses to the IP set 'management'");
+        throw new Refusal(
+                "Proxmox VE lets the public subnet %s reach SSH and the API, and %s"
+                        .formatted(
+                                subnet.shortest(),
+                                exists
+                                        ? "the alias local_network is already set"
+                                        : isNamed()
+                                                ? "a rule uses the alias local_network"
+                                                : "holdfast restricts that only on a standalone node"),
+                advice.toArray(String[]::new));
+    }
+
+    /** Adds the effects of {@link #restriction} to a plan. */
+    Remedy.Steps described(Remedy.Steps steps) {
+        Remedy.Steps result = steps.given(Change.Precondition.unused(
+                        OTHER_USERS,
+                        "the alias local_network would be reduced to the node's own address, and these files use it",
+                        "replace it there with %s, or add that subnet to firewall.admin_networks"
+                                .formatted(subnet.shortest())))
+                .given(Change.Precondition.ends(
+                        "the default access of the public subnet %s to SSH, the API and the consoles of %s"
+                                .formatted(subnet.shortest(), access.node()),
+                        ""))
+                .noting(
+                        "the alias local_network becomes %s: before you create or join a cluster, add every member's addresses to the IP set 'management'",
+                        own.shortest());
+        return access.cluster().options().getOrDefault("policy_out", "ACCEPT").equalsIgnoreCase("ACCEPT")
+                ? result
+                : result.given(Change.Precondition.ends(
+                        "SSH and API connections from %s to %s that no OUT rule allows"
+                                .formatted(access.node(), subnet.shortest()),
+                        ""));
+    }
+}

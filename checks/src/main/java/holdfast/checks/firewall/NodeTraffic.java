@@ -1,0 +1,160 @@
+package holdfast.checks.firewall;
+
+import holdfast.base.text.Cidr;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.Connection;
+import holdfast.model.netfilter.IncomingPaths;
+import holdfast.model.netfilter.ListeningSocket;
+import holdfast.model.netfilter.Loss;
+import holdfast.model.netfilter.Observation.Flow;
+import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.PacketKind;
+import holdfast.model.netfilter.Transport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Compares every path to the node itself: its sockets, ICMP and other IP protocols. */
+record NodeTraffic(
+        RequiredAccess access, ReachModel reach, PacketFilter filter, IncomingPaths paths, TrafficFindings findings) {
+
+    private static final Pattern PROTOCOL = Pattern.compile("([46]) (\\d{1,3}) (\\d{1,5}) (\\S+) (.+)");
+
+    /**
+     * Adds the results to the findings.
+     *
+     * @param protocols that section of {@code paths.pl}
+     */
+    void compare(String protocols) throws Refusal {
+        List<Cidr> members = members();
+        LossText text = new LossText();
+        ping(text);
+        Map<String, List<Loss>> services = new LinkedHashMap<>();
+        SortedMap<Integer, List<Loss>> tcp = new TreeMap<>();
+        filter.allSockets().stream()
+                .filter(socket ->
+                        socket.transport() == Transport.TCP || !RequiredPath.LEASES.containsKey(socket.port()))
+                .sorted(Comparator.comparing(ListeningSocket::transport).thenComparingInt(ListeningSocket::port))
+                .forEach(socket -> paths.toSocket(socket).forEach((port, losses) -> {
+                    String service = new Listener(socket.transport().word(), socket.port(), socket.program()).describe()
+                            + (port == socket.port() ? "" : " through port " + port);
+                    losses.forEach(loss -> services.computeIfAbsent(service, key -> new ArrayList<>())
+                            .add(isCorosync(socket) ? keeping(loss, members) : loss));
+                    if (socket.transport() == Transport.TCP) {
+                        tcp.computeIfAbsent(socket.port(), key -> new ArrayList<>())
+                                .addAll(losses);
+                    }
+                }));
+        protocols.lines().forEach(line -> protocol(line, members, services));
+        services.forEach(text::add);
+        text.add("ICMP timestamps", paths.toNode(PacketKind.TIMESTAMP_REQUEST, false, 0));
+        text.add(
+                "MLD queries",
+                filter.links().stream()
+                        .filter(link ->
+                                filter.addresses(link, true).stream().anyMatch(own -> !own.isLinkLocalAddress()))
+                        .map(link -> paths.compare(
+                                PacketKind.LISTENER_QUERY,
+                                new Connection(Cidr.address("ff02::1").orElseThrow(), 0, link),
+                                filter.behind(link, true)))
+                        .toList());
+        text.lines(access.node()).forEach(findings::ends);
+        reach.blocking("out")
+                .forEach(rule ->
+                        findings.ends("outgoing traffic of %s that %s blocks".formatted(access.node(), rule.where())));
+        new WebAccess(access, filter, findings).verify(tcp);
+    }
+
+    /** Names the observed traffic that ends. */
+    void observed(ObservedTraffic observed) throws Refusal {
+        List<Cidr> members = members();
+        Map<List<Object>, Loss> results = new HashMap<>();
+        Function<Flow, Loss> result = flow -> results.computeIfAbsent(List.of(flow.kind(), flow.connection()), key -> {
+            Loss loss = paths.compare(
+                    flow.kind(),
+                    flow.connection(),
+                    AddressSet.all(Cidr.of(flow.source()).isIpv6()));
+            return filter.sockets().stream()
+                            .anyMatch(socket -> isCorosync(socket)
+                                    && socket.port() == flow.connection().port())
+                    ? keeping(loss, members)
+                    : loss;
+        });
+        observed.name(flow -> result.apply(flow).ends().contains(flow.source()), true);
+        observed.name(flow -> result.apply(flow).mayEnd().contains(flow.source()), false);
+    }
+
+    private List<Cidr> members() throws Refusal {
+        return access.membership().clustered()
+                ? List.copyOf(access.memberAddresses().keySet())
+                : List.of();
+    }
+
+    /** Both ends of a corosync link send constantly, so each accepts the other's packets as replies. */
+    private static boolean isCorosync(ListeningSocket socket) {
+        return socket.program().equals("corosync");
+    }
+
+    private static Loss keeping(Loss loss, List<Cidr> peers) {
+        return loss.keeping(AddressSet.of(loss.ends().isIpv6(), peers));
+    }
+
+    private void ping(LossText text) {
+        List<Loss> losses = Stream.of(false, true)
+                .flatMap(ipv6 -> paths.toNode(PacketKind.ping(ipv6), ipv6, 0).stream())
+                .toList();
+        text.add("ping", losses);
+        losses.stream()
+                .filter(loss -> !Cidr.of(loss.to()).isPrivate() && !loss.lost().isEmpty())
+                .findFirst()
+                .ifPresent(loss -> findings.note(
+                        "%s has a public address. Providers monitor servers by ping, and may restart one that does not reply. To reply to any address, %s"
+                                .formatted(
+                                        access.node(), RequiredAccess.hostAdvice(access.node(), "IN Ping(ACCEPT)"))));
+    }
+
+    /** Guests or storage may use a tunnel, and the members any protocol. No connection shows whether they do. */
+    private void protocol(String line, List<Cidr> members, Map<String, List<Loss>> services) {
+        Matcher row = PROTOCOL.matcher(line);
+        if (!row.matches()) {
+            throw new IllegalArgumentException("unrecognized input: " + line);
+        }
+        boolean ipv6 = row.group(1).equals("6");
+        int number = Integer.parseInt(row.group(2));
+        int port = Integer.parseInt(row.group(3));
+        boolean tunnel = row.group(5).startsWith("tunnel");
+        String service = "IP protocol %d%s (%s)".formatted(number, port == 0 ? "" : " port " + port, row.group(5));
+        List<Loss> losses = paths.toNode(PacketKind.of(number), ipv6, port);
+        services.computeIfAbsent(service, key -> new ArrayList<>()).addAll(losses);
+        // Without a known peer, a rule for any source shows that the operator has decided on the protocol.
+        Optional<Cidr> peer = Cidr.parse(row.group(4));
+        AddressSet sources = peer.map(one -> AddressSet.of(ipv6, List.of(one))).orElse(AddressSet.all(ipv6));
+        List<Loss> relevant = losses.stream().map(loss -> loss.from(sources)).toList();
+        AddressSet users = tunnel ? sources : AddressSet.of(ipv6, members);
+        if (relevant.stream().allMatch(loss -> loss.kept().isEmpty() && !loss.isDeliberate())
+                && relevant.stream().anyMatch(loss -> !loss.lost().and(users).isEmpty())) {
+            String from = peer.isPresent() || !tunnel
+                    ? users.networks(64).stream().map(Cidr::shortest).collect(Collectors.joining(","))
+                    : "NETWORK";
+            findings.refuse(
+                    "the firewall would block %s on %s, which guests, storage or members may need"
+                            .formatted(service, access.node()),
+                    List.of(
+                            RequiredAccess.hostAdvice(
+                                    access.node(), "IN ACCEPT -source %s -p %d".formatted(from, number)),
+                            "or, if no other host needs it: IN DROP -p " + number));
+        }
+    }
+}

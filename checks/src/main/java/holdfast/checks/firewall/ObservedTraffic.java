@@ -1,0 +1,166 @@
+package holdfast.checks.firewall;
+
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Plural;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.model.netfilter.Observation;
+import holdfast.model.netfilter.Observation.Flow;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Sections;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Names the traffic that {@code firewall observe} counted and that a fix ends. It leads to no rule and no refusal, because
+ * scanners reach every public port.
+ */
+final class ObservedTraffic {
+
+    private static final int SHOWN = 10;
+
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm").withZone(ZoneOffset.UTC);
+
+    /** Private sources come first, because scanners have public ones. */
+    private static final Comparator<List<Flow>> RELEVANCE = Comparator.comparing((List<Flow> flows) ->
+                    flows.stream().noneMatch(flow -> Cidr.of(flow.source()).isPrivate()))
+            .thenComparingLong(flows -> -packets(flows));
+
+    private final RequiredAccess access;
+    private final TrafficFindings findings;
+    private final List<Flow> flows = new ArrayList<>();
+
+    /** Adds a note on each observation in the output of {@link Observation#QUERY}. */
+    ObservedTraffic(RequiredAccess access, Sections sections, TrafficFindings findings) {
+        this.access = access;
+        this.findings = findings;
+        Observation.byRun(sections).forEach((run, reading) -> {
+            switch (reading) {
+                case Reading.Unknown<Observation>(var why) ->
+                    findings.note(
+                            "the traffic that run %s observed on %s is unknown: %s".formatted(run, access.node(), why));
+                case Reading.Known<Observation>(var observation) -> {
+                    flows.addAll(observation.flows());
+                    findings.note(describe(run, observation));
+                }
+            }
+        });
+    }
+
+    private String describe(String run, Observation observation) {
+        List<String> full = observation.full().stream()
+                .map(part -> switch (part) {
+                    case "all" -> "all ports";
+                    case "closed" -> "the closed ports";
+                    default -> part.replace("ping 0", "ping");
+                })
+                .toList();
+        return "traffic to %s was observed from %s to %s UTC%s%s%s; all counts are in /%s/%s%s/counts"
+                .formatted(
+                        access.node(),
+                        TIME.format(observation.start()),
+                        TIME.format(observation.last()),
+                        !observation.last().isBefore(observation.end())
+                                ? ""
+                                : (observation.running() ? "; counting continues until " : "; counting stopped before ")
+                                        + TIME.format(observation.end()),
+                        full.isEmpty()
+                                ? ""
+                                : "; the table was full for %s, so sources are missing"
+                                        .formatted(Plural.list(full, SHOWN)),
+                        observation.missed() == 0
+                                ? ""
+                                : "; %s arrived too fast to be counted"
+                                        .formatted(Plural.count(observation.missed(), "packet")),
+                        observation.running() ? "run" : "var/lib",
+                        Observation.PREFIX,
+                        run);
+    }
+
+    /**
+     * Adds a line for each service.
+     *
+     * @param sure false if these flows only may end
+     */
+    void name(Predicate<Flow> lost, boolean sure) {
+        String where = " on %s%s: ".formatted(access.node(), sure ? "" : " may end");
+        List<List<Flow>> closed = new ArrayList<>();
+        for (List<Flow> port : grouped(
+                flows.stream().filter(lost).toList(),
+                flow -> "%s %05d".formatted(flow.protocol(), flow.connection().port()))) {
+            Flow first = port.getFirst();
+            List<String> services = first.protocol().equals("ping")
+                    ? List.of("ping")
+                    : access.environment().listeners().stream()
+                            .filter(listener -> listener.protocol().equals(first.protocol())
+                                    && listener.port() == first.connection().port())
+                            .map(Listener::describe)
+                            .toList();
+            if (services.isEmpty()) {
+                closed.add(port);
+            } else {
+                // The counts do not show which side sent the first packet.
+                findings.ends("observed access to " + services.getFirst() + where + networks(port, SHOWN)
+                        + (first.protocol().equals("udp") ? "; replies to the node still pass" : ""));
+            }
+        }
+        if (!closed.isEmpty()) {
+            findings.ends("observed attempts to reach ports that are closed now" + where
+                    + Plural.list(
+                            closed.stream()
+                                    .sorted(RELEVANCE)
+                                    .map(port -> "%s %d from %s"
+                                            .formatted(
+                                                    port.getFirst().protocol(),
+                                                    port.getFirst().connection().port(),
+                                                    networks(port, 3)))
+                                    .toList(),
+                            SHOWN));
+        }
+    }
+
+    private static String networks(List<Flow> port, int shown) {
+        return Plural.list(
+                grouped(port, flow -> network(flow) + " " + flow.connection().arrival()).stream()
+                        .sorted(RELEVANCE)
+                        .map(ObservedTraffic::sources)
+                        .toList(),
+                shown);
+    }
+
+    private static String sources(List<Flow> network) {
+        Flow first = network.getFirst();
+        long hosts = network.stream().map(Flow::source).distinct().count();
+        return "%s on %s (%s%s)"
+                .formatted(
+                        hosts == 1 ? Cidr.of(first.source()).shortest() : network(first),
+                        first.connection().arrival(),
+                        hosts == 1 ? "" : hosts + " hosts, ",
+                        Plural.count(packets(network), first.protocol().equals("tcp") ? "attempt" : "packet"));
+    }
+
+    private static String network(Flow flow) {
+        Cidr source = Cidr.of(flow.source());
+        return Cidr.enclosing(source.shortest() + (source.isIpv6() ? "/64" : "/24"))
+                .orElse(source)
+                .shortest();
+    }
+
+    private static long packets(List<Flow> flows) {
+        return flows.stream().mapToLong(Flow::packets).sum();
+    }
+
+    private static Collection<List<Flow>> grouped(List<Flow> flows, Function<Flow, String> key) {
+        return flows.stream()
+                .collect(Collectors.groupingBy(key, TreeMap::new, Collectors.toList()))
+                .values();
+    }
+}

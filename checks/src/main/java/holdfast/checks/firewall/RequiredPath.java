@@ -1,0 +1,182 @@
+package holdfast.checks.firewall;
+
+import holdfast.base.text.Cidr;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.Connection;
+import holdfast.model.netfilter.IncomingPaths;
+import holdfast.model.netfilter.ListeningSocket;
+import holdfast.model.netfilter.Loss;
+import holdfast.model.netfilter.PacketFilter;
+import holdfast.model.netfilter.PacketKind;
+import holdfast.model.netfilter.PacketKind.Delivery;
+import holdfast.model.netfilter.Transport;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Traffic to the node without which it loses its addresses, or its guests lose their network.
+ *
+ * @param rule the rule that keeps it
+ * @param forGuests whether the node provides it to guests, so that the operator may close it on purpose
+ */
+record RequiredPath(
+        String service, PacketKind packets, Connection connection, Cidr sources, String rule, boolean forGuests) {
+
+    /**
+     * The rules for the node's own leases, by the client's port. Connection tracking does not match the reply to a
+     * broadcast or multicast request. A DHCPv6 reply goes to the link-local address, whatever its source.
+     */
+    static final Map<Integer, String> LEASES = Map.of(
+            68, "IN ACCEPT -p udp -sport 67 -dport 68",
+            546, "IN ACCEPT -dest fe80::/10 -p udp -dport 546");
+
+    private static final Cidr NEIGHBORS = network("fe80::/64");
+
+    static List<RequiredPath> all(PacketFilter filter) {
+        List<RequiredPath> paths = new ArrayList<>();
+        for (String link : filter.links()) {
+            if (filter.addresses(link, true).stream().anyMatch(address -> !address.isLinkLocalAddress())) {
+                for (PacketKind packets : List.of(PacketKind.NEIGHBOR_SOLICITATION, PacketKind.ROUTER_ADVERTISEMENT)) {
+                    paths.add(new RequiredPath(
+                            "IPv6 neighbor discovery",
+                            packets,
+                            to("ff02::1", 0, link),
+                            NEIGHBORS,
+                            "IN NeighborDiscovery(ACCEPT)",
+                            false));
+                }
+            }
+        }
+        for (ListeningSocket socket : filter.sockets()) {
+            if (socket.transport() == Transport.UDP) {
+                filter.links().stream()
+                        .flatMap(link -> of(filter, socket, link))
+                        .forEach(paths::add);
+            }
+        }
+        return paths;
+    }
+
+    private static Stream<RequiredPath> of(PacketFilter filter, ListeningSocket socket, String link) {
+        int port = socket.port();
+        if (!socket.link().orElse(link).equals(link)) {
+            return Stream.empty();
+        }
+        if (LEASES.containsKey(port)) {
+            boolean ipv6 = port == 546;
+            return filter.addresses(link, ipv6).stream()
+                    .filter(own -> own.isLinkLocalAddress() == ipv6)
+                    .limit(1)
+                    .map(own -> new RequiredPath(
+                            ipv6 ? "the node's DHCPv6 lease" : "the node's DHCP lease",
+                            PacketKind.UDP,
+                            new Connection(own, port, link),
+                            ipv6 ? NEIGHBORS : network("0.0.0.0/0"),
+                            LEASES.getOrDefault(port, ""),
+                            false));
+        }
+        if (port == 67 && served(filter, socket).contains(link)) {
+            // A client without a lease has no address.
+            return Stream.of(new RequiredPath(
+                    "DHCP",
+                    PacketKind.UDP.to(Delivery.BROADCAST),
+                    to("255.255.255.255", port, link),
+                    network("0.0.0.0"),
+                    "IN DHCPfwd(ACCEPT) -i " + link,
+                    true));
+        }
+        if (port == 547 && served(filter, socket).contains(link)) {
+            return Stream.of(new RequiredPath(
+                    "DHCPv6",
+                    PacketKind.UDP.to(Delivery.MULTICAST),
+                    to("ff02::1:2", port, link),
+                    NEIGHBORS,
+                    "IN DHCPv6(ACCEPT) -i " + link,
+                    true));
+        }
+        return port == 53 && !filter.isUplink(link) ? resolver(filter, socket, link) : Stream.empty();
+    }
+
+    /** A DNS server is meant for an internal network if it is bound to it, or if the node also serves DHCP there. */
+    private static Stream<RequiredPath> resolver(PacketFilter filter, ListeningSocket socket, String link) {
+        boolean withDhcp = socket.address().isEmpty()
+                && filter.sockets().stream()
+                        .anyMatch(other ->
+                                other.port() == 67 && served(filter, other).contains(link));
+        return filter.networks(link).stream()
+                .filter(network -> !NEIGHBORS.covers(network) && socket.acceptsFamily(network.isIpv6()))
+                .flatMap(network -> filter.addresses(link, network.isIpv6()).stream()
+                        .filter(own -> network.contains(own)
+                                && socket.address().map(own::equals).orElse(withDhcp))
+                        .limit(1)
+                        .map(own -> new RequiredPath(
+                                "DNS",
+                                PacketKind.UDP,
+                                new Connection(own, 53, link),
+                                network,
+                                "IN DNS(ACCEPT) -source " + network.shortest(),
+                                true)));
+    }
+
+    /** A DHCP server for several interfaces is bound to none. Its program's other sockets then show them. */
+    private static List<String> served(PacketFilter filter, ListeningSocket server) {
+        boolean ipv6 = server.port() == 547;
+        List<String> links = filter.links().stream()
+                .filter(link -> server.link()
+                        .map(link::equals)
+                        .orElseGet(
+                                () -> filter.addresses(link, ipv6).stream().anyMatch(own -> !own.isLinkLocalAddress())))
+                .toList();
+        Set<InetAddress> bound = filter.sockets().stream()
+                .filter(socket -> socket.program().equals(server.program()))
+                .flatMap(socket -> socket.address().stream())
+                .collect(Collectors.toSet());
+        return preferring(
+                preferring(links, link -> filter.addresses(link, ipv6).stream().anyMatch(bound::contains)),
+                link -> !filter.isUplink(link));
+    }
+
+    private static List<String> preferring(List<String> links, Predicate<String> preferred) {
+        return links.stream().anyMatch(preferred)
+                ? links.stream().filter(preferred).toList()
+                : links;
+    }
+
+    void verify(IncomingPaths paths, String node, TrafficFindings findings) {
+        Loss loss = paths.compare(packets, connection, AddressSet.of(sources));
+        if (!loss.kept().isEmpty() || loss.lost().isEmpty()) {
+            return;
+        }
+        String link = connection.arrival();
+        if (!forGuests) {
+            findings.refuse("the firewall would block %s on %s".formatted(service, node), List.of(advice(node)));
+        } else if (loss.isDeliberate()) {
+            findings.ends("%s of %s for the hosts on %s".formatted(service, node, link));
+        } else {
+            findings.refuse(
+                    "guests on %s of %s would lose %s".formatted(link, node, service),
+                    List.of(
+                            advice(node),
+                            "or, if no host on %s needs %s: %s"
+                                    .formatted(link, service, rule.replace("ACCEPT", "DROP"))));
+        }
+    }
+
+    String advice(String node) {
+        return RequiredAccess.hostAdvice(node, rule);
+    }
+
+    private static Connection to(String address, int port, String link) {
+        return new Connection(network(address).address(), port, link);
+    }
+
+    private static Cidr network(String text) {
+        return Cidr.parse(text).orElseThrow();
+    }
+}

@@ -1,0 +1,124 @@
+package holdfast.checks.firewall;
+
+import holdfast.base.text.Cidr;
+import holdfast.base.text.Plural;
+import holdfast.checks.firewall.NetworkEnvironment.Listener;
+import holdfast.model.netfilter.AddressSet;
+import holdfast.model.netfilter.ListeningSocket;
+import holdfast.model.netfilter.Loss;
+import holdfast.model.netfilter.PacketFilter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/** Keeps a way to the web interface if pveproxy does not serve the administrators itself, as behind a reverse proxy. */
+record WebAccess(RequiredAccess access, PacketFilter filter, TrafficFindings findings) {
+
+    private static final int HTTPS = 443;
+
+    /**
+     * Refuses the fix unless a rule has decided on each port that may lead to pveproxy.
+     *
+     * @param tcp the results for all TCP sockets, by port
+     */
+    void verify(SortedMap<Integer, List<Loss>> tcp) {
+        List<Cidr> admins = access.policy().firewall().adminNetworks().isEmpty()
+                ? access.environment().client().stream().toList()
+                : access.policy().firewall().adminNetworks();
+        List<ListeningSocket> api = filter.allSockets().stream()
+                .filter(socket -> socket.program().startsWith("pveproxy"))
+                .toList();
+        List<Cidr> indirect = admins.stream()
+                .filter(admin -> api.stream().noneMatch(socket -> serves(socket, admin)))
+                .toList();
+        if (api.isEmpty() || (!indirect.equals(admins) && !tcp.containsKey(HTTPS))) {
+            return;
+        }
+        if (indirect.equals(admins)) {
+            api.forEach(socket -> verifyRemoteProxy(socket, tcp.getOrDefault(socket.port(), List.of())));
+        }
+        Map<Listener, List<Loss>> candidates = new LinkedHashMap<>();
+        for (Listener listener : access.environment().listeners()) {
+            List<Loss> usable = tcp.getOrDefault(listener.port(), List.of()).stream()
+                    .map(loss -> loss.from(AddressSet.of(loss.ends().isIpv6(), indirect)))
+                    .filter(loss -> !loss.kept().or(loss.lost()).isEmpty())
+                    .toList();
+            if (listener.protocol().equals("tcp")
+                    && !usable.isEmpty()
+                    && !listener.program().matches("|sshd|pveproxy|spiceproxy|rpc.*|ceph-.*")
+                    && listener.port() != 111) {
+                candidates.put(listener, usable);
+            }
+        }
+        if (candidates.keySet().stream().anyMatch(listener -> listener.port() == HTTPS)) {
+            candidates.keySet().removeIf(listener -> listener.port() != HTTPS);
+        }
+        candidates.forEach((listener, losses) -> {
+            if (losses.stream().allMatch(loss -> loss.kept().isEmpty() && !loss.isDeliberate())) {
+                refuse(listener, indirect);
+            }
+        });
+    }
+
+    /** A proxy in a guest or on another host is among the few hosts that pveproxy serves. One of them must remain. */
+    private void verifyRemoteProxy(ListeningSocket socket, List<Loss> losses) {
+        List<Loss> served = losses.stream()
+                .map(loss -> loss.from(clients(socket, loss.ends().isIpv6())))
+                .toList();
+        List<String> lost = served.stream()
+                .flatMap(loss -> loss.lost().networks(5).stream())
+                .map(Cidr::shortest)
+                .distinct()
+                .toList();
+        if (!lost.isEmpty() && served.stream().allMatch(loss -> loss.kept().isEmpty() && !loss.isDeliberate())) {
+            findings.refuse(
+                    "pveproxy on %s does not accept connections from the admin networks, and the firewall would block the hosts that it serves: %s"
+                            .formatted(access.node(), Plural.list(lost, 5)),
+                    List.of(
+                            RequiredAccess.hostAdvice(
+                                    access.node(),
+                                    "IN ACCEPT -source %s -p tcp -dport %d"
+                                            .formatted(
+                                                    served.stream()
+                                                                    .anyMatch(loss -> loss.lost()
+                                                                            .isMajority())
+                                                            ? "NETWORK"
+                                                            : lost.getFirst(),
+                                                    socket.port())),
+                            "or, if no other host needs that port: IN DROP -p tcp -dport " + socket.port()));
+        }
+    }
+
+    private boolean serves(ListeningSocket socket, Cidr admin) {
+        return !clients(socket, admin.isIpv6()).and(AddressSet.of(admin)).isEmpty();
+    }
+
+    /** An address on another interface is for that network, although the kernel would accept it on any. */
+    private AddressSet clients(ListeningSocket socket, boolean ipv6) {
+        return filter.links().stream()
+                .filter(link -> socket.address()
+                        .map(filter.addresses(link, ipv6)::contains)
+                        .orElse(true))
+                .flatMap(link -> filter.callers(socket, ipv6, link).stream()
+                        .map(callers -> callers.in().and(filter.behind(link, ipv6))))
+                .reduce(AddressSet.none(ipv6), AddressSet::or);
+    }
+
+    private void refuse(Listener listener, List<Cidr> admins) {
+        findings.refuse(
+                "pveproxy on %s does not accept connections from %s, and the firewall would block %s, which may lead to the web interface"
+                        .formatted(
+                                access.node(),
+                                Plural.list(admins.stream().map(Cidr::shortest).toList(), 5),
+                                listener.describe()),
+                Stream.concat(
+                                admins.stream()
+                                        .map(admin -> RequiredAccess.hostAdvice(
+                                                access.node(), RequiredAccess.rule(admin, listener.port()))),
+                                Stream.of("or, if administrators do not need that port: IN DROP -p tcp -dport "
+                                        + listener.port()))
+                        .toList());
+    }
+}
