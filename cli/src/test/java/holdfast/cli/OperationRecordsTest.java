@@ -72,6 +72,13 @@ final class OperationRecordsTest {
         compare("grant");
     }
 
+    /** A simulated node cannot count packets, so {@code FirewallObserveRealTest} applies the plan. */
+    @Test
+    void firewallObserve() throws IOException {
+        record("firewall observe --for 7d", List.of(List.of(" --check"), List.of("", "no")));
+        compare("observe");
+    }
+
     @Test
     void tokenCreateAndRevoke() throws IOException {
         threeWays(CREATE + " --secret-file " + directory.resolve("secret"));
@@ -103,7 +110,12 @@ final class OperationRecordsTest {
     }
 
     private void threeWays(String command) throws IOException {
-        for (List<String> way : List.of(List.of(" --check"), List.of("", "no"), List.of("", "yes"))) {
+        record(command, List.of(List.of(" --check"), List.of("", "no"), List.of("", "yes")));
+    }
+
+    /** Each way is a further option and the answers to the prompts. */
+    private void record(String command, List<List<String>> ways) throws IOException {
+        for (List<String> way : ways) {
             Invocation run = run(command + way.getFirst(), way.subList(1, way.size()));
             record.append("$ %s%s\n%s--- standard error\n%s--- exit code %d\n"
                     .formatted(command, way.getFirst(), run.out(), run.err(), run.code()));

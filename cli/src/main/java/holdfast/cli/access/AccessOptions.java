@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 
-/** The options of the {@code access} subcommands for selecting and connecting to clusters. */
+/** The options for selecting and connecting to clusters. */
 public final class AccessOptions {
 
     @Mixin

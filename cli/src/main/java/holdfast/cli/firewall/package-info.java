@@ -1,4 +1,4 @@
-/** The {@code firewall} command, which shows which addresses can reach a node. */
+/** The {@code firewall} command, which shows which addresses can reach a node, and counts those that do. */
 @NullMarked
 package holdfast.cli.firewall;
 

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Confirms a plan and applies it under rollback timers, for fix, undo and the commands that change access. */
+/** Confirms a plan and applies it under rollback timers, for fix, undo and each {@link DirectChange}. */
 public final class ChangeOperation {
 
     /** How long an interrupted run may take to roll back the changes in progress. */
@@ -44,7 +44,7 @@ public final class ChangeOperation {
         }
 
         /** Combines the outcomes with the exit code for the state after the change. */
-        int exitCode(int ofState) {
+        public int exitCode(int ofState) {
             if (outcomes.stream().anyMatch(outcome -> outcome.state() == State.UNCONFIRMED)) {
                 return 5;
             }

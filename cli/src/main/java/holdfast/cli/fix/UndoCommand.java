@@ -28,6 +28,7 @@ import holdfast.operation.fix.Undoer;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
+import holdfast.operation.observe.ObservationPlan;
 import holdfast.remote.session.Sessions;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -197,7 +198,8 @@ public final class UndoCommand implements Callable<Integer> {
         ChangeReport report = new ChangeReport(run, options, fixing, registry);
         report.plan(plan, List.of(), 0);
         boolean restartsNothing = in.recorded()
-                .filter(earlier -> earlier.started().command().startsWith("access "))
+                .map(earlier -> earlier.started().command())
+                .filter(command -> command.startsWith("access ") || command.equals(ObservationPlan.COMMAND))
                 .isPresent();
         Rollout.Settings settings = fixing.rollout(
                 run, options.forks.changes(), in.quorumOverrides(), /* clustersFirst= */ true, restartsNothing);

@@ -4,20 +4,14 @@ import holdfast.audit.poll.AccessPoll;
 import holdfast.audit.scan.Progress;
 import holdfast.cli.access.AccessOptions;
 import holdfast.cli.console.Notices;
-import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.fix.ChangeOperation;
-import holdfast.cli.fix.PlanView;
+import holdfast.cli.fix.DirectChange;
 import holdfast.cli.history.Archive;
 import holdfast.cli.operation.FleetContext;
 import holdfast.cli.operation.JournaledRun;
-import holdfast.cli.options.RunOptions;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
-import holdfast.operation.fix.InventoryLogins;
-import holdfast.operation.fix.Plan;
-import holdfast.operation.fix.Rollout;
-import holdfast.operation.fix.Serial;
 import holdfast.operation.fix.Share;
 import holdfast.operation.grant.AccessChange;
 import holdfast.operation.grant.AccessPlan;
@@ -25,7 +19,6 @@ import holdfast.operation.grant.FollowUp;
 import holdfast.operation.grant.Verification;
 import holdfast.operation.journal.Entry.State;
 import holdfast.remote.session.Sessions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
@@ -94,47 +87,18 @@ record AccessOperation(
                     : plan;
             int code = Math.max(verified, code(left, done, accept.isPresent()));
             view.remaining(left, accept);
-            run.end(code).ifPresent(fleet.notices());
-            run.store(
-                    archive,
-                    new RunOptions()
-                            .context(
-                                    fleet.inventory(),
-                                    fleet.hosts(),
-                                    fleet.environment().builtInChecks().get(),
-                                    ""));
-            return run.exitCode(code, archive);
+            return run.finish(code, archive);
         }
     }
 
     private ChangeOperation.Result execute(JournaledRun run, AccessChangeOptions options, AccessPlan plan)
             throws InterruptedException {
         FleetContext fleet = run.fleet();
-        Plan changes = new Plan(plan.targets(), List.of(), List.of());
         List<String> skipped =
                 fleet.hostNames().stream().filter(plan.skipped()::containsKey).toList();
-        Duration timer = ChangeOperation.defaultTimer(fleet.sessions().factor());
-        new PlanView(
-                        fleet.screen(),
-                        fleet.screen().out(),
-                        options.diff,
-                        false,
-                        timer,
-                        new RunOptions().typed(fleet.spec()))
-                .show(changes, skipped, 0);
-        Rollout.Settings settings = new Rollout.Settings(
-                run.id(),
-                Operator.name(),
-                Operator.machine(),
-                Serial.ALL,
-                maxFail,
-                options.access.forks.changes(),
-                timer,
-                List.of(),
-                clustersFirst,
-                /* restartsNothing= */ true);
-        return new ChangeOperation(run, options.confirmation(), settings, InventoryLogins.READ_ONLY)
-                .execute(changes, JournaledRun.Scope.of(fleet.hostNames()), skipped);
+        return new DirectChange(
+                        options.confirmation(), options.diff, options.access.forks.changes(), maxFail, clustersFirst)
+                .execute(run, plan.targets(), skipped);
     }
 
     /** The verifications of the nodes whose changes were all applied. A failure rolls nothing back: that could restore access. */

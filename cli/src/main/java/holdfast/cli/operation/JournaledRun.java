@@ -161,6 +161,20 @@ public final class JournaledRun implements AutoCloseable {
         archive.saveOperation(result(context, List.of(), List.of(), List.of()), id);
     }
 
+    /** Ends and stores a run without findings, and returns the process's exit code. */
+    public int finish(int code, Archive archive) {
+        end(code).ifPresent(fleet.notices());
+        store(
+                archive,
+                new RunOptions()
+                        .context(
+                                fleet.inventory(),
+                                fleet.hosts(),
+                                fleet.environment().builtInChecks().get(),
+                                ""));
+        return exitCode(code, archive);
+    }
+
     /** Returns the process's exit code for an outcome that has been printed and stored. */
     public int exitCode(int code, Archive archive) {
         return isInterrupted() ? 130 : archive.broken() ? Math.max(code, 3) : code;

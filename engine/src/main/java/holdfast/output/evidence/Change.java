@@ -63,7 +63,7 @@ record Change(Instant at, String run, String command, String who, String why, St
         Stream<String> parts = switch (journal.started().command()) {
             case "fix" -> plan.stream().flatMap(found -> found.checks().stream());
             case "undo" -> journal.started().undoes().map("undo of run "::concat).stream();
-            case "access grant", "access revoke", "access offboard" ->
+            case "access grant", "access revoke", "access offboard", "firewall observe" ->
                 grants.isEmpty() ? commands.stream().map(Entry.CommandChange::purpose) : grants.stream();
             // The message of a failure can quote a command's output.
             default ->

@@ -1,0 +1,52 @@
+package holdfast.cli.fix;
+
+import holdfast.cli.console.Operator;
+import holdfast.cli.operation.Confirmation;
+import holdfast.cli.operation.FleetContext;
+import holdfast.cli.operation.JournaledRun;
+import holdfast.cli.options.RunOptions;
+import holdfast.operation.fix.InventoryLogins;
+import holdfast.operation.fix.Plan;
+import holdfast.operation.fix.Rollout;
+import holdfast.operation.fix.Serial;
+import holdfast.operation.fix.Share;
+import holdfast.operation.fix.TargetPlan;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Shows and applies a change that no check proposes, and that restarts nothing.
+ *
+ * @param diff whether to show the exact commands and files
+ * @param maxFail how many targets may fail before the rest are skipped
+ * @param clustersFirst whether the change to a cluster precedes those to its nodes
+ */
+public record DirectChange(Confirmation confirmation, boolean diff, int forks, Share maxFail, boolean clustersFirst) {
+
+    /**
+     * Prints the plan, prompts, and applies it.
+     *
+     * @param skipped the nodes that could not be queried
+     */
+    public ChangeOperation.Result execute(JournaledRun run, List<TargetPlan> targets, List<String> skipped)
+            throws InterruptedException {
+        FleetContext fleet = run.fleet();
+        Plan changes = new Plan(targets, List.of(), List.of());
+        Duration timer = ChangeOperation.defaultTimer(fleet.sessions().factor());
+        new PlanView(fleet.screen(), fleet.screen().out(), diff, false, timer, new RunOptions().typed(fleet.spec()))
+                .show(changes, skipped, 0);
+        Rollout.Settings settings = new Rollout.Settings(
+                run.id(),
+                Operator.name(),
+                Operator.machine(),
+                Serial.ALL,
+                maxFail,
+                forks,
+                timer,
+                List.of(),
+                clustersFirst,
+                /* restartsNothing= */ true);
+        return new ChangeOperation(run, confirmation, settings, InventoryLogins.READ_ONLY)
+                .execute(changes, JournaledRun.Scope.of(fleet.hostNames()), skipped);
+    }
+}
