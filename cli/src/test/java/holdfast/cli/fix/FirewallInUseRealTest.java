@@ -28,9 +28,11 @@ final class FirewallInUseRealTest {
     private static final String BRIDGE_NETFILTER = "/proc/sys/net/bridge/bridge-nf-call-iptables";
 
     /** Only the settings of the container's own network namespace become writable. */
-    private static final String AS_SHIPPED = """
-            mount --bind /proc/sys/net /proc/sys/net && mount -o remount,bind,rw /proc/sys/net &&
-            ip link add vmbr1 type bridge && echo 0 >""" + BRIDGE_NETFILTER;
+    static final String WRITABLE_SETTINGS =
+            "mount --bind /proc/sys/net /proc/sys/net && mount -o remount,bind,rw /proc/sys/net";
+
+    private static final String AS_SHIPPED =
+            WRITABLE_SETTINGS + " && ip link add vmbr1 type bridge && echo 0 >" + BRIDGE_NETFILTER;
 
     /** A container with firewall=1, connected as PVE::Network::tap_plug does it. */
     private static final String NAT_GUEST = """
