@@ -23,9 +23,7 @@ final class FirewallObserveRealTest {
     private static final String NETFILTER =
             "iptables-legacy -S; nft list ruleset; cat /proc/sys/net/bridge/bridge-nf-call-ip*tables; sed -n /192.0.2.77/p /proc/net/nf_conntrack";
 
-    private RealFix fix;
-
-    private Invocation run(String command) {
+    private static Invocation run(RealFix fix, String command) {
         List<String> words = new ArrayList<>(List.of(command.split(" ")));
         words.addAll(fix.arguments("ops", TrafficMatrix.POLICY, "--time-factor", "3").stream()
                 .skip(1)
@@ -37,16 +35,16 @@ final class FirewallObserveRealTest {
     void planNamesCountedClientsAndUndoRemovesEverything(@TempDir Path directory) throws JournalException {
         try (RealCluster cluster = RealCluster.standalone(1, Release.BOOKWORM)) {
             RealNode node = cluster.nodes().getFirst();
-            fix = new RealFix(cluster, directory);
+            RealFix fix = new RealFix(cluster, directory);
             TrafficMatrix matrix = TrafficMatrix.on(node, "fresh");
             // The container engine's rules would turn connection tracking on.
             node.sh("nft flush ruleset && echo 0 | tee /proc/sys/net/bridge/bridge-nf-call-ip*tables");
             NodeState before = NodeState.withRuntime(node);
             String rules = node.sh(NETFILTER);
 
-            Invocation started = run("firewall observe --for 1h --yes");
+            Invocation started = run(fix, "firewall observe --for 1h --yes");
             assertThat(started.code()).as(started.out() + started.err()).isZero();
-            assertThat(run("firewall observe --for 1h --yes").out())
+            assertThat(run(fix, "firewall observe --for 1h --yes").out())
                     .contains(FixBench.journal(started).id());
             List<TrafficMatrix.Path> paths = TrafficMatrix.paths("fresh");
             assertThat(matrix.working(paths, 1)).isEqualTo(paths);
@@ -57,7 +55,7 @@ final class FirewallObserveRealTest {
             assertThat(node.sh("cat " + COUNTS))
                     .contains("tcp 9000 wan0 192.0.2.77 198.51.100.10 unicast 1\n", "udp 9001 wan0 2001:db8:f:")
                     .doesNotContain("request", "192.168.77.", "fd77:");
-            assertThat(run("fix --check --checks firewall.enabled")
+            assertThat(run(fix, "fix --check --checks firewall.enabled")
                             .out()
                             .lines()
                             .filter(line -> line.contains("observed")))
