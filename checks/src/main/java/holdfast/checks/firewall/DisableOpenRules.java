@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -216,26 +215,22 @@ final class DisableOpenRules {
         if (!rules.isEmpty()) {
             throw new Refusal(
                     "access is allowed by a security group, which guests may also use",
-                    rules.stream()
-                            .map(rule -> Clean.line(
-                                    "in cluster.fw, replace '%s' in [group %s] with%s: %s"
-                                            .formatted(
-                                                    rule.text(),
-                                                    rule.group().orElseThrow(),
-                                                    policy.firewall()
-                                                                            .adminNetworks()
-                                                                            .size()
-                                                                    > 1
-                                                            ? " these lines"
-                                                            : "",
-                                                    policy.firewall().adminNetworks().stream()
-                                                            .map(admin -> rule.text()
-                                                                            .replaceAll("\\s*#.*| --?source \\S+", "")
-                                                                    + " -source " + admin.shortest())
-                                                            .collect(Collectors.joining("; "))),
-                                    2000))
+                    Stream.concat(
+                                    Stream.of(
+                                            "if guests need the group's present rules, first give them a copy of the group"),
+                                    rules.stream().flatMap(rule -> replacement(rule, policy)))
+                            .map(Clean::line)
                             .toArray(String[]::new));
         }
+    }
+
+    private static Stream<String> replacement(Rule rule, Policy policy) {
+        String group = "[group %s] in cluster.fw".formatted(rule.group().orElseThrow());
+        String open = rule.text().replaceAll("\\s*#.*| --?source \\S+", "");
+        return Stream.concat(
+                policy.firewall().adminNetworks().stream()
+                        .map(admin -> "add to %s: %s -source %s".formatted(group, open, admin.shortest())),
+                Stream.of("then remove from %s: %s".formatted(group, rule.text())));
     }
 
     /** Its address would have to stay in the IP set 'management', and the check would still fail. */

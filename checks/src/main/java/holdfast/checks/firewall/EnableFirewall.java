@@ -168,9 +168,12 @@ final class EnableFirewall {
         List<String> rules = new ArrayList<>(present.missingRules());
         List<String> hostRules =
                 new ArrayList<>(services.map(ServiceRules::lines).orElse(List.of()));
-        if (!filters) {
+        List<String> ping = filters ? List.of() : present.pingRules();
+        // The first rules of host.fw come before a rule that blocks everything.
+        boolean pingFirst = present.reach().catchAlls().findAny().isPresent() && !ping.isEmpty();
+        if (!pingFirst) {
             // The other members' rules do not change if they filter already.
-            (on && !tooWeak ? hostRules : rules).addAll(present.pingRules());
+            (on && !tooWeak ? hostRules : rules).addAll(ping);
         }
         RequiredAccess planned = required.withRules(rules, hostRules);
         ServicesInUse inUse = new ServicesInUse(planned, planned.reach(targetPolicy));
@@ -180,11 +183,18 @@ final class EnableFirewall {
         refuseOutputPolicy();
 
         List<Change> changes = edits(additions, alias, rules, hostRules, targetPolicy);
+        if (pingFirst) {
+            changes.addFirst(new Change.EditFile(
+                    hostFile(membership), new AddRules(Kind.HOST, ping, true), facts.clusterLive()));
+        }
         FirewallPreview.Edited clusterText = edited(Kind.CLUSTER, changes);
         FirewallPreview.Edited hostText = edited(Kind.HOST, changes);
         Remedy.Steps steps = notes(
                 activated(changes, traffic),
-                Stream.concat(hostRules.stream(), rules.stream()).toList(),
+                Stream.of(hostRules, rules, ping)
+                        .flatMap(List::stream)
+                        .distinct()
+                        .toList(),
                 additions);
         steps = subnet.isPresent() ? subnet.get().described(steps) : withSubnet(steps);
         steps = guests(steps, inUse.endangersNat(traffic)).given(ManagementClients.ending(planned, inUse.reach()));

@@ -287,8 +287,16 @@ sealed interface FirewallEdit extends Edit {
         }
     }
 
-    /** Appends rules, unless they already exist. */
-    record AddRules(Kind kind, List<String> rules) implements FirewallEdit {
+    /**
+     * Adds rules, unless they already exist.
+     *
+     * @param first whether they go above the existing rules
+     */
+    record AddRules(Kind kind, List<String> rules, boolean first) implements FirewallEdit {
+
+        AddRules(Kind kind, List<String> rules) {
+            this(kind, rules, false);
+        }
 
         public AddRules {
             rules = List.copyOf(rules);
@@ -296,7 +304,7 @@ sealed interface FirewallEdit extends Edit {
 
         @Override
         public String purpose() {
-            return "add to [RULES]: "
+            return (first ? "add at the top of [RULES]: " : "add to [RULES]: ")
                     + rules.stream().map(rule -> rule.replaceFirst(" #.*", "")).collect(Collectors.joining("; "));
         }
 
@@ -313,7 +321,11 @@ sealed interface FirewallEdit extends Edit {
             }
             if (!section.isEmpty()) {
                 return insertedAtEnd(
-                        lines, line -> line.ordinal() == section.getLast().ordinal(), missing);
+                        lines,
+                        first
+                                ? section.getFirst()::equals
+                                : line -> line.ordinal() == section.getLast().ordinal(),
+                        missing);
             }
             List<String> added = new ArrayList<>(List.of("[RULES]", ""));
             added.addAll(missing);

@@ -1,5 +1,6 @@
 package holdfast.checks.firewall;
 
+import holdfast.base.text.Cidr;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
@@ -38,11 +39,12 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
         List<Bridge> bridges =
                 sections.required("bridges").lines().map(GuestTraffic::bridge).toList();
         List<Obstacle> obstacles = BridgedPaths.obstacles(preview, bridges);
-        obstacles.stream()
-                .filter(Obstacle::essential)
-                .collect(Collectors.groupingBy(Obstacle::harm, TreeMap::new, Collectors.toList()))
-                .values()
-                .forEach(this::refuse);
+        refuse(obstacles.stream().filter(Obstacle::essential).toList());
+        bridges.stream()
+                .filter(bridge -> BridgedPaths.needsHairpin(preview, bridge))
+                .forEach(bridge -> findings.ends(
+                        "connections from a guest on %s of %s to its own forwarded ports may end; to keep them, enable hairpin mode on its bridge port: bridge link set dev PORT hairpin on"
+                                .formatted(bridge.name(), access.node())));
         obstacles.stream()
                 .collect(Collectors.groupingBy(
                         one -> List.of(one.harm(), one.sure()), LinkedHashMap::new, Collectors.toList()))
@@ -114,7 +116,24 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
                         rules(same, 20)));
     }
 
-    private void refuse(List<Obstacle> same) {
+    private void refuse(List<Obstacle> all) {
+        if (!all.isEmpty()) {
+            findings.refuse(
+                    all.stream()
+                            .collect(Collectors.groupingBy(Obstacle::harm, TreeMap::new, Collectors.toList()))
+                            .values()
+                            .stream()
+                            .map(GuestTraffic::consequence)
+                            .collect(Collectors.joining(
+                                    ", and ",
+                                    "the firewall turns on bridge netfilter on %s, so ".formatted(access.node()),
+                                    "")),
+                    Stream.concat(all.stream().map(this::advice), all.stream().flatMap(GuestTraffic::alternative))
+                            .toList());
+        }
+    }
+
+    private static String consequence(List<Obstacle> same) {
         Harm harm = same.getFirst().harm();
         String effect = switch (harm) {
             case DROPPED -> "be dropped by";
@@ -122,17 +141,13 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
             case MASQUERADED -> "get another source address from";
             case NOT_TRANSLATED -> "need a conntrack zone to reach";
         };
-        findings.refuse(
-                "the firewall turns on bridge netfilter on %s, so the traffic of guests%s on %s %s %s %s"
-                        .formatted(
-                                access.node(),
-                                harm == Harm.NOT_TRANSLATED ? " behind NAT" : "",
-                                bridges(same),
-                                same.stream().anyMatch(Obstacle::sure) ? "would" : "may",
-                                effect,
-                                rules(same, 3)),
-                Stream.concat(same.stream().map(this::advice), same.stream().flatMap(GuestTraffic::alternative))
-                        .toList());
+        return "the traffic of guests%s on %s %s %s %s"
+                .formatted(
+                        harm == Harm.NOT_TRANSLATED ? " behind NAT" : "",
+                        bridges(same),
+                        same.stream().anyMatch(Obstacle::sure) ? "would" : "may",
+                        effect,
+                        rules(same, 3));
     }
 
     private String advice(Obstacle obstacle) {
@@ -144,8 +159,20 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
             return "on %s, limit this rule to the routed source networks and to their outgoing interface (saddr, oifname): %s"
                     .formatted(access.node(), obstacle.rule());
         }
-        if (obstacle.harm() == Harm.REDIRECTED && !nft) {
-            return "on %s, limit the rule to the node's own addresses, also where it is configured: %s"
+        // On an internal network, the rule must still apply to the traffic that the node routes.
+        String subnet = obstacle.harm() != Harm.REDIRECTED
+                        || bridge.isFirewallBridge()
+                        || preview.filter().isUplink(link)
+                ? ""
+                : preview.filter().networks(link).stream()
+                        .filter(network -> network.isIpv6() == chain.tool().startsWith("ip6") && !network.isLinkLocal())
+                        .map(Cidr::shortest)
+                        .collect(Collectors.joining(","));
+        if (obstacle.harm() == Harm.REDIRECTED
+                && !nft
+                && subnet.isEmpty()
+                && !preview.filter().isGateway(bridge.parent())) {
+            return "on %s, replace that rule, also where it is configured, with one for the node's own addresses: %s"
                     .formatted(
                             access.node(), obstacle.rule().replaceFirst(" -j ", " -m addrtype --dst-type LOCAL -j "));
         }
@@ -161,13 +188,15 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
         } else if (nft) {
             String match = chain.stage().equals("forward")
                     ? "iifname \"%1$s\" oifname \"%1$s\""
-                    : "iifname \"%s\" fib daddr type != local";
+                    : "iifname \"%s\"" + (subnet.isEmpty() ? "" : " ip daddr { " + subnet + " }")
+                            + " fib daddr type != local";
             command = "nft " + Shell.quote("insert rule %s %s accept".formatted(chain.name(), match.formatted(link)));
         } else {
             // Before routing, it is not known yet whether a packet is bridged.
             command = insert
                     + (chain.stage().equals("prerouting")
-                            ? " -i %s -m addrtype ! --dst-type LOCAL -j ACCEPT".formatted(Shell.word(link))
+                            ? " -i %s%s -m addrtype ! --dst-type LOCAL -j ACCEPT"
+                                    .formatted(Shell.word(link), subnet.isEmpty() ? "" : " -d " + subnet)
                             : " -m physdev --physdev-is-bridged -j ACCEPT");
         }
         return "run this on %s, and %s: %s"
@@ -184,7 +213,10 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
         return !obstacle.chain().shared()
                 ? Stream.empty()
                 : Stream.of(
-                        "a rule that accepts bridged traffic also bypasses the guests' own firewalls; to use those, set the forward policy of the other program to ACCEPT instead");
+                        "a rule that accepts bridged traffic also bypasses the guests' own firewalls; to use those, "
+                                + (obstacle.isPolicy()
+                                        ? "set the forward policy of the other program to ACCEPT instead"
+                                        : "limit the rule of the other program instead"));
     }
 
     private static String bridges(List<Obstacle> obstacles) {

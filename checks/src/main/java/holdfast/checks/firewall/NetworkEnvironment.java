@@ -59,6 +59,10 @@ record NetworkEnvironment(
             return new Listener(protocol, port, name).toString();
         }
 
+        boolean isWellKnown() {
+            return (protocol.equals("tcp") ? TCP : UDP).containsKey(port);
+        }
+
         @Override
         public String toString() {
             return "%s %d%s".formatted(protocol, port, program.isEmpty() ? "" : " (" + program + ")");

@@ -1,6 +1,7 @@
 package holdfast.checks.firewall;
 
 import holdfast.base.text.Cidr;
+import holdfast.base.text.Clean;
 import holdfast.checks.firewall.NetworkEnvironment.Listener;
 import holdfast.model.netfilter.AddressSet;
 import holdfast.model.netfilter.Connection;
@@ -63,8 +64,8 @@ record NodeTraffic(
         text.add(
                 "MLD queries",
                 filter.links().stream()
-                        .filter(link ->
-                                filter.addresses(link, true).stream().anyMatch(own -> !own.isLinkLocalAddress()))
+                        .filter(link -> filter.addresses(link, true).stream()
+                                .anyMatch(own -> !Cidr.of(own).isLinkLocal()))
                         .map(link -> paths.compare(
                                 PacketKind.LISTENER_QUERY,
                                 new Connection(Cidr.address("ff02::1").orElseThrow(), 0, link),
@@ -74,6 +75,7 @@ record NodeTraffic(
         reach.blocking("out")
                 .forEach(rule ->
                         findings.ends("outgoing traffic of %s that %s blocks".formatted(access.node(), rule.where())));
+        List.of(false, true).forEach(ipv6 -> paths.untrackedReplies(ipv6).forEach(this::refuseUntracked));
         new WebAccess(access, filter, findings).verify(tcp);
     }
 
@@ -111,6 +113,24 @@ record NodeTraffic(
         return loss.keeping(AddressSet.of(loss.ends().isIpv6(), peers));
     }
 
+    /** The node's connections to storage and to members would end too. */
+    private void refuseUntracked(String rule, AddressSet hosts) {
+        findings.refuse(
+                "the firewall would block the replies to connections of %s, because '%s' exempts them from connection tracking"
+                        .formatted(access.node(), Clean.line(rule, 200)),
+                Stream.concat(
+                                Stream.of(
+                                        "remove that rule on %s, also where it is configured".formatted(access.node())),
+                                hosts.isMajority()
+                                        ? Stream.empty()
+                                        : hosts.networks(5).stream()
+                                                .map(network -> "or "
+                                                        + RequiredAccess.hostAdvice(
+                                                                access.node(),
+                                                                "IN ACCEPT -source " + network.shortest())))
+                        .toList());
+    }
+
     private void ping(LossText text) {
         List<Loss> losses = Stream.of(false, true)
                 .flatMap(ipv6 -> paths.toNode(PacketKind.ping(ipv6), ipv6, 0).stream())
@@ -135,9 +155,16 @@ record NodeTraffic(
         int number = Integer.parseInt(row.group(2));
         int port = Integer.parseInt(row.group(3));
         boolean tunnel = row.group(5).startsWith("tunnel");
-        String service = "IP protocol %d%s (%s)".formatted(number, port == 0 ? "" : " port " + port, row.group(5));
+        boolean udp = number == PacketKind.UDP.protocol();
+        String match = udp ? "udp -dport " + port : Integer.toString(number);
+        String service = udp
+                ? "udp %d (%s)".formatted(port, row.group(5))
+                : "IP protocol %d%s (%s)".formatted(number, port == 0 ? "" : " port " + port, row.group(5));
         List<Loss> losses = paths.toNode(PacketKind.of(number), ipv6, port);
-        services.computeIfAbsent(service, key -> new ArrayList<>()).addAll(losses);
+        // A tunnel over UDP is already named with its socket.
+        if (!udp) {
+            services.computeIfAbsent(service, key -> new ArrayList<>()).addAll(losses);
+        }
         // Without a known peer, a rule for any source shows that the operator has decided on the protocol.
         Optional<Cidr> peer = Cidr.parse(row.group(4));
         AddressSet sources = peer.map(one -> AddressSet.of(ipv6, List.of(one))).orElse(AddressSet.all(ipv6));
@@ -153,8 +180,8 @@ record NodeTraffic(
                             .formatted(service, access.node()),
                     List.of(
                             RequiredAccess.hostAdvice(
-                                    access.node(), "IN ACCEPT -source %s -p %d".formatted(from, number)),
-                            "or, if no other host needs it: IN DROP -p " + number));
+                                    access.node(), "IN ACCEPT -source %s -p %s".formatted(from, match)),
+                            "or, if no other host needs it: IN DROP -p " + match));
         }
     }
 }

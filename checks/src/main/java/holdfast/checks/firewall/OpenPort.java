@@ -7,6 +7,7 @@ import holdfast.model.netfilter.Transport;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A service and the unapproved addresses that reach it in one address family.
@@ -45,10 +46,26 @@ record OpenPort(
     }
 
     String sources() {
-        return isPublic
-                ? "any address"
-                : untrusted.networks(3).stream().map(Cidr::shortest).collect(Collectors.joining(", "))
-                        + (untrusted.networks(4).size() > 3 ? " and others" : "");
+        if (isPublic) {
+            return "any address";
+        }
+        boolean isLong = untrusted.networks(4).size() > 3;
+        Optional<String> most = isLong ? mostOfOneNetwork() : Optional.empty();
+        return most.orElseGet(
+                () -> untrusted.networks(3).stream().map(Cidr::shortest).collect(Collectors.joining(", "))
+                        + (isLong ? " and others" : ""));
+    }
+
+    /** A subnet without the addresses of the node and the members consists of many small networks. */
+    private Optional<String> mostOfOneNetwork() {
+        Cidr first = untrusted.networks(1).getFirst();
+        return IntStream.iterate(first.prefix(), prefix -> prefix >= 0, prefix -> prefix - 1)
+                .mapToObj(prefix -> Cidr.enclosing(Cidr.of(first.address()).shortest() + "/" + prefix))
+                .flatMap(Optional::stream)
+                .filter(network -> untrusted.minus(AddressSet.of(network)).isEmpty())
+                .findFirst()
+                .filter(network -> untrusted.share(network) > 0.75)
+                .map(network -> "most of " + network.shortest());
     }
 
     /** The id for the fingerprint. A port that is open to the internet keeps its id when a blocklist changes. */

@@ -188,6 +188,14 @@ record ReachModel(
                         && rule.action().matches("DROP|REJECT"));
     }
 
+    /** Returns the rules that block everything from everywhere, as the last rule of a file often does. */
+    Stream<Rule> catchAlls() {
+        return blocking("in")
+                .filter(rule -> rule.macro().isEmpty()
+                        && Stream.of("proto", "source")
+                                .allMatch(key -> rule.parameter(key).isEmpty()));
+    }
+
     /** Returns the line of the files from which the kernel's rule for an open port was generated. */
     Optional<Rule> origin(OpenPort open) {
         String loaded =

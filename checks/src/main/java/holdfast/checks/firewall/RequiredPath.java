@@ -41,7 +41,8 @@ record RequiredPath(
     static List<RequiredPath> all(PacketFilter filter) {
         List<RequiredPath> paths = new ArrayList<>();
         for (String link : filter.links()) {
-            if (filter.addresses(link, true).stream().anyMatch(address -> !address.isLinkLocalAddress())) {
+            if (filter.addresses(link, true).stream()
+                    .anyMatch(address -> !Cidr.of(address).isLinkLocal())) {
                 for (PacketKind packets : List.of(PacketKind.NEIGHBOR_SOLICITATION, PacketKind.ROUTER_ADVERTISEMENT)) {
                     paths.add(new RequiredPath(
                             "IPv6 neighbor discovery",
@@ -71,7 +72,7 @@ record RequiredPath(
         if (LEASES.containsKey(port)) {
             boolean ipv6 = port == 546;
             return filter.addresses(link, ipv6).stream()
-                    .filter(own -> own.isLinkLocalAddress() == ipv6)
+                    .filter(own -> Cidr.of(own).isLinkLocal() == ipv6)
                     .limit(1)
                     .map(own -> new RequiredPath(
                             ipv6 ? "the node's DHCPv6 lease" : "the node's DHCP lease",
@@ -88,7 +89,7 @@ record RequiredPath(
                     PacketKind.UDP.to(Delivery.BROADCAST),
                     to("255.255.255.255", port, link),
                     network("0.0.0.0"),
-                    "IN DHCPfwd(ACCEPT) -i " + link,
+                    "IN DHCPfwd(ACCEPT)" + on(link),
                     true));
         }
         if (port == 547 && served(filter, socket).contains(link)) {
@@ -97,10 +98,15 @@ record RequiredPath(
                     PacketKind.UDP.to(Delivery.MULTICAST),
                     to("ff02::1:2", port, link),
                     NEIGHBORS,
-                    "IN DHCPv6(ACCEPT) -i " + link,
+                    "IN DHCPv6(ACCEPT)" + on(link),
                     true));
         }
         return port == 53 && !filter.isUplink(link) ? resolver(filter, socket, link) : Stream.empty();
+    }
+
+    /** Proxmox VE rejects a rule with an interface such as br-lan (JSONSchema.pm: pve_verify_iface). */
+    private static String on(String link) {
+        return link.matches("(?i)[a-z]\\w{1,20}([:.]\\d+)?") ? " -i " + link : "";
     }
 
     /** A DNS server is meant for an internal network if it is bound to it, or if the node also serves DHCP there. */
@@ -113,7 +119,10 @@ record RequiredPath(
                 .filter(network -> !NEIGHBORS.covers(network) && socket.acceptsFamily(network.isIpv6()))
                 .flatMap(network -> filter.addresses(link, network.isIpv6()).stream()
                         .filter(own -> network.contains(own)
-                                && socket.address().map(own::equals).orElse(withDhcp))
+                                && socket.address()
+                                        .map(Cidr::of)
+                                        .map(Cidr.of(own)::equals)
+                                        .orElse(withDhcp))
                         .limit(1)
                         .map(own -> new RequiredPath(
                                 "DNS",
@@ -130,8 +139,8 @@ record RequiredPath(
         List<String> links = filter.links().stream()
                 .filter(link -> server.link()
                         .map(link::equals)
-                        .orElseGet(
-                                () -> filter.addresses(link, ipv6).stream().anyMatch(own -> !own.isLinkLocalAddress())))
+                        .orElseGet(() -> filter.addresses(link, ipv6).stream()
+                                .anyMatch(own -> !Cidr.of(own).isLinkLocal())))
                 .toList();
         Set<InetAddress> bound = filter.sockets().stream()
                 .filter(socket -> socket.program().equals(server.program()))

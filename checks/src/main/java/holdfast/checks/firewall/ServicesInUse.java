@@ -43,7 +43,10 @@ record ServicesInUse(RequiredAccess callers, ReachModel reach) {
         return callers.pingClients().stream()
                 .filter(source -> switch (reach.decide("ping", source, 0)) {
                     case ReachModel.Decision.Allowed() -> false;
-                    case ReachModel.Decision.Blocked(var by, var surely) -> !surely;
+                    case ReachModel.Decision.Blocked(var by, var surely) ->
+                        !surely
+                                || reach.catchAlls()
+                                        .anyMatch(rule -> rule.where().equals(by));
                     case ReachModel.Decision.NoMatch() -> true;
                 })
                 .map(source -> "IN Ping(ACCEPT) -source %s # holdfast: ping".formatted(source.shortest()))

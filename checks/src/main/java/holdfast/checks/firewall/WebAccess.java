@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 
 /** Keeps a way to the web interface if pveproxy does not serve the administrators itself, as behind a reverse proxy. */
 record WebAccess(RequiredAccess access, PacketFilter filter, TrafficFindings findings) {
@@ -19,7 +18,7 @@ record WebAccess(RequiredAccess access, PacketFilter filter, TrafficFindings fin
     private static final int HTTPS = 443;
 
     /**
-     * Refuses the fix unless a rule has decided on each port that may lead to pveproxy.
+     * Refuses the fix unless each admin network keeps a port that may lead to pveproxy.
      *
      * @param tcp the results for all TCP sockets, by port
      */
@@ -39,27 +38,37 @@ record WebAccess(RequiredAccess access, PacketFilter filter, TrafficFindings fin
         if (indirect.equals(admins)) {
             api.forEach(socket -> verifyRemoteProxy(socket, tcp.getOrDefault(socket.port(), List.of())));
         }
+        indirect.forEach(admin -> verifyLocalProxy(admin, tcp));
+    }
+
+    /** Any port may belong to the proxy, unless a service is known by its port or program. */
+    private void verifyLocalProxy(Cidr admin, SortedMap<Integer, List<Loss>> tcp) {
         Map<Listener, List<Loss>> candidates = new LinkedHashMap<>();
         for (Listener listener : access.environment().listeners()) {
             List<Loss> usable = tcp.getOrDefault(listener.port(), List.of()).stream()
-                    .map(loss -> loss.from(AddressSet.of(loss.ends().isIpv6(), indirect)))
+                    .filter(loss -> loss.ends().isIpv6() == admin.isIpv6())
+                    .map(loss -> loss.from(AddressSet.of(admin)))
                     .filter(loss -> !loss.kept().or(loss.lost()).isEmpty())
                     .toList();
             if (listener.protocol().equals("tcp")
                     && !usable.isEmpty()
                     && !listener.program().matches("|sshd|pveproxy|spiceproxy|rpc.*|ceph-.*")
-                    && listener.port() != 111) {
+                    && !listener.isWellKnown()) {
                 candidates.put(listener, usable);
             }
         }
         if (candidates.keySet().stream().anyMatch(listener -> listener.port() == HTTPS)) {
             candidates.keySet().removeIf(listener -> listener.port() != HTTPS);
         }
-        candidates.forEach((listener, losses) -> {
-            if (losses.stream().allMatch(loss -> loss.kept().isEmpty() && !loss.isDeliberate())) {
-                refuse(listener, indirect);
-            }
-        });
+        if (candidates.values().stream()
+                .flatMap(List::stream)
+                .allMatch(loss -> loss.kept().isEmpty())) {
+            candidates.forEach((listener, losses) -> {
+                if (losses.stream().noneMatch(Loss::isDeliberate)) {
+                    refuse(listener, admin);
+                }
+            });
+        }
     }
 
     /** A proxy in a guest or on another host is among the few hosts that pveproxy serves. One of them must remain. */
@@ -106,19 +115,16 @@ record WebAccess(RequiredAccess access, PacketFilter filter, TrafficFindings fin
                 .reduce(AddressSet.none(ipv6), AddressSet::or);
     }
 
-    private void refuse(Listener listener, List<Cidr> admins) {
+    private void refuse(Listener listener, Cidr admin) {
         findings.refuse(
-                "pveproxy on %s does not accept connections from %s, and the firewall would block %s, which may lead to the web interface"
-                        .formatted(
-                                access.node(),
-                                Plural.list(admins.stream().map(Cidr::shortest).toList(), 5),
-                                listener.describe()),
-                Stream.concat(
-                                admins.stream()
-                                        .map(admin -> RequiredAccess.hostAdvice(
-                                                access.node(), RequiredAccess.rule(admin, listener.port()))),
-                                Stream.of("or, if administrators do not need that port: IN DROP -p tcp -dport "
-                                        + listener.port()))
-                        .toList());
+                "pveproxy on %s does not accept connections from every admin network, and the firewall would block %s, which may lead to the web interface"
+                        .formatted(access.node(), listener.describe()),
+                List.of(
+                        RequiredAccess.hostAdvice(access.node(), RequiredAccess.rule(admin, listener.port())),
+                        "or, if %s does not need that port: %s"
+                                .formatted(
+                                        admin.shortest(),
+                                        RequiredAccess.rule(admin, listener.port())
+                                                .replace("ACCEPT", "DROP"))));
     }
 }

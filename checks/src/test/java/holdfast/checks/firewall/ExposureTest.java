@@ -145,7 +145,8 @@ final class ExposureTest {
                 "-m mark --mark 0x80000000/0x80000000 -j RETURN");
         grouped.scan(new Exposure())
                 .fails("line 6 of cluster.fw (IN ACCEPT -p tcp -dport 8006 -log nolog) in the security group 'gui'")
-                .advising("IN ACCEPT -p tcp -dport 8006 -log nolog -source 203.0.113.0/24");
+                .advising(
+                        "add to [group gui] in cluster.fw: IN ACCEPT -p tcp -dport 8006 -log nolog -source 203.0.113.0/24");
     }
 
     @Test

@@ -35,7 +35,9 @@ final class LocalSubnetTest {
 
     @Test
     void publicSubnetFailsAndIsRestrictedAfterAdministratorsAreAdded() throws EditException {
-        node.scan(new Exposure()).fails("Proxmox VE's default for the node's own subnet 198.51.100.0/24");
+        node.scan(new Exposure())
+                .fails("most of 198.51.100.0/24 can reach")
+                .fails("Proxmox VE's default for the node's own subnet 198.51.100.0/24");
         assertThat(node.steps().advice()).satisfies(steps -> {
             assertThat(steps.get(0)).contains("203.0.113.0/24", "management");
             assertThat(steps.get(1)).contains("local_network 198.51.100.10");

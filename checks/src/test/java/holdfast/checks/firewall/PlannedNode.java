@@ -31,6 +31,8 @@ final class PlannedNode {
             .filter(line -> line.matches("(:|-A )PVEFW.*") && !line.matches(".*(HOST-IN -p tcp -m tcp|172\\.29\\.).*"))
             .collect(Collectors.joining("\n", "", "\n"));
 
+    String policy = POLICY;
+    String routes = "";
     String address = "10.1.0.11";
     String controller = "203.0.113.9";
     String clusterFw = "";
@@ -97,8 +99,8 @@ final class PlannedNode {
                 + absent("routes6")
                 + section(
                         "ways",
-                        "default via %s dev vmbr0\n%s dev vmbr0 scope link\n10.10.10.0/24 dev vmbr1 scope link"
-                                .formatted(address.replaceFirst("\\d+$", "1"), subnet()))
+                        "default via %s dev vmbr0\n%s dev vmbr0 scope link\n10.10.10.0/24 dev vmbr1 scope link%s"
+                                .formatted(address.replaceFirst("\\d+$", "1"), subnet(), routes))
                 + section("ways6", "")
                 + section("switches", "forwarding vmbr0\nforwarding vmbr1")
                 + section("finished", "");
@@ -131,7 +133,7 @@ final class PlannedNode {
                                                 + section("back-end", "", 1)
                                                 + section("finished", ""))
                                 .outputs("firewall.rules", kernel()))
-                .under(POLICY);
+                .under(policy);
     }
 
     /** Returns the fix after all queries that plan it again. */

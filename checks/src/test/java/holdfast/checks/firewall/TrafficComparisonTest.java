@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.checks.Queries;
 import holdfast.remote.remedy.EditException;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -210,6 +211,84 @@ final class TrafficComparisonTest {
         assertThat(node.refusal()).contains("IN ACCEPT -source 192.0.2.7 -p 47");
         node.compiled = List.of("-s 192.0.2.7 -p 47 -j RETURN");
         assertThat(node.ends()).contains("access to IP protocol 47 (tunnel gre1) on pve1: every host except 192.0.2.7");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"udp, 239.1.2.3", "udp, 10.1.0.255", "udp, 255.255.255.255", "tcp, 10.1.0.200"})
+    void socketOnGroupOrFloatingAddressIsNamed(String protocol, String address) {
+        node.sockets = listening(protocol, address + ":5001", "service");
+        assertThat(node.ends()).anyMatch(line -> line.contains(protocol + " 5001 (service)"));
+        node.compiled = List.of("-d %s -p %2$s -m %2$s --dport 5001 -j RETURN".formatted(address, protocol));
+        assertThat(node.ends()).noneMatch(line -> line.contains("5001"));
+    }
+
+    @Test
+    void tunnelOnAnyUdpPortRefuses() {
+        node.protocols = "4 17 8472 192.0.2.7 tunnel vx1";
+        assertThat(node.refusal()).contains("udp 8472 (tunnel vx1)", "IN ACCEPT -source 192.0.2.7 -p udp -dport 8472");
+        node.compiled = List.of("-s 192.0.2.7 -p udp -m udp --dport 8472 -j RETURN");
+        assertThat(node.ends()).isNotEmpty();
+    }
+
+    @Test
+    void untrackedRepliesRefuse() {
+        String raw = "*raw\n:PREROUTING ACCEPT\n-A PREROUTING ";
+        node.others = raw + "-p udp -m udp --dport 53 -j NOTRACK";
+        assertThat(node.ends()).isNotEmpty();
+        node.others = raw + "-p udp -m udp --sport 53 -j NOTRACK";
+        assertThat(node.refusal()).contains("replies", "--sport 53").doesNotContain("IN ACCEPT");
+        node.others = raw + "-s 192.0.2.77/32 -j CT --notrack";
+        assertThat(node.refusal()).endsWith("IN ACCEPT -source 192.0.2.77");
+        node.compiled = List.of("-s 192.0.2.77 -j RETURN");
+        assertThat(node.ends()).isNotEmpty();
+    }
+
+    @Test
+    void hairpinNatIsNamedAndAddressOfNatIsNoObstacle() {
+        String nat = "*nat\n:PREROUTING ACCEPT\n-A PREROUTING %s-d 10.1.0.250/32 -j DNAT --to-destination 10.10.10.5";
+        node.others = nat.formatted("");
+        assertThat(node.ends())
+                .anyMatch(line -> line.contains("guest on vmbr1 of pve1 to its own forwarded ports may end"));
+        node.others = nat.formatted("-i vmbr0 ");
+        assertThat(node.ends()).noneMatch(line -> line.contains("guest on") || line.contains("bridged"));
+    }
+
+    @Test
+    void adviceKeepsInterceptionOfRoutedTraffic() {
+        node.others =
+                "*nat\n:PREROUTING ACCEPT\n-A PREROUTING -i vmbr1 -p udp -m udp --dport 53 -j DNAT --to-destination 10.10.10.1";
+        String rule = "PREROUTING -i vmbr1 -d 10.10.10.0/24 -m addrtype ! --dst-type LOCAL -j ACCEPT";
+        assertThat(node.refusal()).contains("-t nat -I " + rule);
+        node.others = node.others.replace("-A ", "-A " + rule + "\n-A ");
+        assertThat(node.ends()).noneMatch(line -> line.contains("bridged"));
+    }
+
+    @Test
+    void natForRoutedVpnNetworkIsNoObstacle() {
+        node.routes = "\n10.8.0.0/24 via 10.8.0.2 dev tun0";
+        node.others = "*nat\n:POSTROUTING ACCEPT\n-A POSTROUTING -s 10.8.0.0/24 -o vmbr0 -j MASQUERADE";
+        assertThat(node.ends()).noneMatch(line -> line.contains("bridged"));
+    }
+
+    @Test
+    void eachAdminNetworkNeedsOneWayToTheProxy() {
+        node.api = "127.0.0.1";
+        node.sockets = listening("tcp", "0.0.0.0:8443", "caddy") + listening("tcp", "0.0.0.0:9200", "other");
+        node.compiled = List.of("-s 203.0.113.0/24 -p tcp -m tcp --dport 8443 -j RETURN");
+        assertThat(node.ends()).anyMatch(line -> line.contains("tcp 9200"));
+        node.policy = "firewall: { admin_networks: [203.0.113.0/24, 192.0.2.0/26] }";
+        assertThat(node.refusal())
+                .contains("IN ACCEPT -source 192.0.2.0/26 -p tcp -dport 8443")
+                .doesNotContain("203.0.113");
+    }
+
+    @Test
+    void pingGoesBeforeRuleThatBlocksEverything() throws EditException {
+        node.clusterFw = "[RULES]\nIN ACCEPT -source 203.0.113.0/24 -p tcp\nIN DROP -log nolog\n";
+        assertThat(node.edited("host.fw")).contains("IN Ping(ACCEPT) -source 203.0.113.0/24");
+        assertThat(new FirewallEdit.AddRules(FirewallLines.Kind.HOST, List.of("IN Ping(ACCEPT)"), true)
+                        .apply(Optional.of("[RULES]\nIN DROP\n")))
+                .isEqualTo("[RULES]\n\nIN Ping(ACCEPT)\nIN DROP\n");
     }
 
     @Test

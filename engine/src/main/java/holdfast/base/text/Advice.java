@@ -9,11 +9,14 @@ import java.util.regex.Pattern;
  * One step of advice. A command or policy snippet comes last, after a colon or on its own, and can be copied as is.
  *
  * @param instruction the instruction; empty if the command is self-explanatory
- * @param command a shell command for the node, a holdfast command or a policy snippet; empty if there is none
+ * @param command a shell command for the node, a holdfast command, a firewall rule or a policy snippet; empty if there is none
  */
 public record Advice(String instruction, String command) {
 
     private static final Pattern POLICY = Pattern.compile("[a-z_]+: \\{[^{}]*}");
+
+    private static final Pattern RULE =
+            Pattern.compile("IN (?:ACCEPT|DROP|\\w+\\(\\w+\\))(?: -[\\w-]+ [\\w.:/,+-]+)*+");
 
     /** The programs that advice refers to, as named on a Proxmox VE node. */
     private static final Set<String> PROGRAMS = Set.of(
@@ -38,11 +41,18 @@ public record Advice(String instruction, String command) {
             "holdfast",
             "install",
             "ip",
+            "ip6tables",
+            "ip6tables-legacy",
+            "ip6tables-nft",
+            "iptables",
+            "iptables-legacy",
+            "iptables-nft",
             "journalctl",
             "ls",
             "lvs",
             "mdadm",
             "mv",
+            "nft",
             "openssl",
             "printf",
             "proxmox-backup-client",
@@ -86,7 +96,7 @@ public record Advice(String instruction, String command) {
     public static Advice of(String step) {
         for (int at = 0; at >= 0; at = after(step, at)) {
             String rest = step.substring(at);
-            if (POLICY.matcher(rest).matches() || isCommand(rest)) {
+            if (POLICY.matcher(rest).matches() || RULE.matcher(rest).matches() || isCommand(rest)) {
                 return new Advice(at == 0 ? "" : step.substring(0, at - 2), rest);
             }
         }

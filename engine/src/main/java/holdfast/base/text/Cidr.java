@@ -150,6 +150,10 @@ public record Cidr(InetAddress address, int prefix) implements Printable {
         return address.isLoopbackAddress();
     }
 
+    public boolean isLinkLocal() {
+        return address.isLinkLocalAddress();
+    }
+
     /**
      * Returns the smallest ordered list of networks that covers {@code low} to {@code high}; empty if they are not
      * addresses of the same family in ascending order.

@@ -136,6 +136,24 @@ public final class BridgedPaths {
         return List.copyOf(found);
     }
 
+    /** Whether NAT sends connections from a bridge back to it. They are then bridged, but never to the sender's own port. */
+    public static boolean needsHairpin(FirewallPreview preview, Bridge bridge) {
+        Interfaces interfaces = preview.routing().interfaces();
+        return bridge.inUse()
+                && Stream.of(false, true)
+                        .filter(preview::startsBridgeNetfilter)
+                        .flatMap(ipv6 -> Stream.of(Transport.values())
+                                .map(transport -> preview.filter().netfilter(ipv6, transport)))
+                        .flatMap(rules -> rules.translations().stream())
+                        .filter(nat -> nat.conditions().stream()
+                                .noneMatch(condition ->
+                                        condition instanceof Condition.Link link && !link.matches(bridge.name())))
+                        .flatMap(nat -> nat.target().addresses().flatMap(AddressSet::first).stream())
+                        .anyMatch(to -> !interfaces.isOwn(to)
+                                && interfaces.exits(to).contains(bridge.name())
+                                && !to.isAnyLocalAddress());
+    }
+
     /** Whether another program's rule accepts bridged traffic before the guests' own firewalls see it. */
     public static boolean bypassesGuestFirewalls(FirewallPreview preview, Bridge bridge) {
         PacketKind packets = PacketKind.TCP.onBridge();
@@ -166,13 +184,11 @@ public final class BridgedPaths {
         AddressSet attached = attached(bridge.parent());
         boolean gateway = !attached.isEmpty() && !preview.filter().isUplink(bridge.parent());
         // The networks of the node's other interfaces are routed. Their traffic crosses only firewall bridges.
-        AddressSet elsewhere = AddressSet.of(
-                        ipv6,
-                        interfaces.attached().stream()
-                                .filter(route -> !preview.filter().isUplink(route.link())
-                                        && !route.link().startsWith(bridge.parent() + "."))
-                                .map(Interfaces.Route::network)
-                                .toList())
+        AddressSet elsewhere = interfaces.behind(ipv6).entrySet().stream()
+                .filter(link -> !preview.filter().isUplink(link.getKey())
+                        && !(link.getKey() + ".").startsWith(bridge.parent() + "."))
+                .map(Map.Entry::getValue)
+                .reduce(AddressSet.none(ipv6), AddressSet::or)
                 .minus(attached)
                 .minus(AddressSet.LINK_LOCAL.inFamily(ipv6));
         AddressSet hosts = (bridge.forGuests() ? AddressSet.all(ipv6).minus(elsewhere) : attached)
@@ -192,12 +208,23 @@ public final class BridgedPaths {
             return;
         }
         // Where the node is the gateway, traffic to other networks is routed as before.
-        for (AddressSet destinations : classes(gateway && !bridge.isFirewallBridge() ? hosts.and(attached) : hosts)) {
+        AddressSet targets = gateway && !bridge.isFirewallBridge() ? hosts.and(attached) : hosts;
+        for (AddressSet destinations : classes(targets.minus(natAddresses()))) {
             InetAddress to = destinations.first().orElseThrow();
             boolean essential = bridge.forGuests()
                     && (destinations.isMajority() || !destinations.and(local).isEmpty());
             sweep(bridge, to, hosts.minus(AddressSet.of(Cidr.of(to))), essential ? local : AddressSet.none(ipv6));
         }
+    }
+
+    /** A single address that a NAT rule names is routed to the node, and belongs to no bridged host. */
+    private AddressSet natAddresses() {
+        return netfilter.translations().stream()
+                .flatMap(nat -> nat.conditions().stream())
+                .flatMap(condition ->
+                        condition instanceof Condition.Destinations some ? Stream.of(some.where()) : Stream.empty())
+                .filter(AddressSet::isSingle)
+                .reduce(AddressSet.none(ipv6), AddressSet::or);
     }
 
     /**

@@ -66,6 +66,7 @@ public final class FirewallPreview {
 
     private final RuleSections loaded;
     private final PacketFilter filter;
+    private final Routing routing;
     private final boolean nftables;
     private final IpSets setsBefore;
     private final IpSets setsAfter;
@@ -74,6 +75,7 @@ public final class FirewallPreview {
     private FirewallPreview(RuleSections loaded, PacketFilter filter, boolean nftables) {
         this.loaded = loaded;
         this.filter = filter;
+        this.routing = withFloatingAddresses(filter);
         this.nftables = nftables;
         this.setsBefore = loaded.sets();
         Map<String, AddressSet> sets = new HashMap<>(setsBefore.addresses());
@@ -134,7 +136,21 @@ public final class FirewallPreview {
     }
 
     Routing routing() {
-        return filter.netfilter(false, Transport.TCP).routing();
+        return routing;
+    }
+
+    /** A service can listen on a floating address before the node gets it. */
+    private static Routing withFloatingAddresses(PacketFilter filter) {
+        Routing present = filter.netfilter(false, Transport.TCP).routing();
+        Interfaces interfaces = present.interfaces();
+        return new Routing(
+                interfaces.with(filter.sockets().stream()
+                        .flatMap(socket -> socket.address().stream())
+                        .filter(address -> !interfaces.isOwn(address)
+                                && interfaces.delivery(address) == PacketKind.Delivery.UNICAST)
+                        .toList()),
+                present.switches(),
+                present.transparent());
     }
 
     Netfilter netfilter(boolean ipv6, PacketKind packets, Collection<Ruleset> rulesets) {

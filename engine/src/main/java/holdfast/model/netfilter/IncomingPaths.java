@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Compares the traffic that is addressed to the node, before and after a change to its firewall. */
@@ -46,7 +47,9 @@ public final class IncomingPaths {
     public SortedMap<Integer, List<Loss>> toSocket(ListeningSocket socket) {
         SortedMap<Integer, List<Loss>> losses = new TreeMap<>();
         for (boolean ipv6 : List.of(false, true)) {
-            PacketKind packets = socket.transport().kind();
+            PacketKind packets = socket.transport()
+                    .kind()
+                    .to(socket.address().map(interfaces::delivery).orElse(PacketKind.Delivery.UNICAST));
             boolean translated = !rules(ipv6, packets).before().translations().isEmpty();
             Set<Integer> ports = translated
                     ? preview.filter()
@@ -60,6 +63,53 @@ public final class IncomingPaths {
             }
         }
         return losses;
+    }
+
+    /**
+     * Returns the hosts whose replies to the node's own connections get blocked, by the rule that exempts them from
+     * connection tracking.
+     */
+    public Map<String, AddressSet> untrackedReplies(boolean ipv6) {
+        Map<String, AddressSet> lost = new TreeMap<>();
+        for (Transport transport : Transport.values()) {
+            Rules rules = rules(ipv6, transport.kind());
+            for (Rule rule : rules.before()
+                    .rules()
+                    .filter(one -> one.action() instanceof Action.Untrack)
+                    .toList()) {
+                int server = IntStream.rangeClosed(1, Condition.Ports.ALL.to())
+                        .filter(port -> rule.conditions().stream()
+                                .noneMatch(condition -> condition instanceof Condition.Port tested
+                                        && tested.side() == Condition.Side.SOURCE
+                                        && !tested.matches(port)))
+                        .findFirst()
+                        .orElse(1);
+                AddressSet named = rule.sources().stream().reduce(AddressSet.all(ipv6), AddressSet::and);
+                interfaces
+                        .behind(ipv6)
+                        .forEach((link, behind) -> interfaces.own(link, ipv6).stream()
+                                .limit(1)
+                                .forEach(own -> {
+                                    Connection reply = new Connection(own, FirewallPreview.CLIENT_PORT, link);
+                                    Goal goal = new Goal(
+                                            new Endpoint(own, reply.port()),
+                                            packet -> !packet.isForwarded()
+                                                    && packet.tracking() == Packet.Tracking.UNTRACKED);
+                                    AddressSet hosts = rules.before()
+                                            .evaluate(reply, goal, server)
+                                            .in()
+                                            .minus(rules.after()
+                                                    .evaluate(reply, goal, server)
+                                                    .in())
+                                            .and(behind)
+                                            .and(named);
+                                    if (!hosts.isEmpty()) {
+                                        lost.merge(rule.texts().getFirst().text(), hosts, AddressSet::or);
+                                    }
+                                }));
+            }
+        }
+        return lost;
     }
 
     /** Returns the results for each address of the node. */

@@ -2,6 +2,7 @@ package holdfast.model.netfilter;
 
 import holdfast.base.text.Cidr;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -137,6 +138,34 @@ record Interfaces(
 
     Map<String, AddressSet> behind(boolean wantsIpv6) {
         return wantsIpv6 ? ipv6 : ipv4;
+    }
+
+    /** The same if the node also had these addresses. */
+    Interfaces with(List<InetAddress> more) {
+        Map<String, List<InetAddress>> all = new HashMap<>(addresses);
+        all.put(
+                "lo",
+                Stream.concat(addresses.getOrDefault("lo", List.of()).stream(), more.stream())
+                        .toList());
+        return new Interfaces(all, ipv4, ipv6, attached, unrecognized);
+    }
+
+    /** The type of a destination address. */
+    PacketKind.Delivery delivery(InetAddress to) {
+        if (to.isMulticastAddress()) {
+            return PacketKind.Delivery.MULTICAST;
+        }
+        byte[] bytes = to.getAddress();
+        int value = bytes.length == 4 ? ByteBuffer.wrap(bytes).getInt() : 0;
+        return value == -1
+                        || attached.stream()
+                                .map(Route::network)
+                                .anyMatch(network -> network.isIpv4()
+                                        && network.prefix() < 31
+                                        && network.contains(to)
+                                        && (~value << network.prefix()) == 0)
+                ? PacketKind.Delivery.BROADCAST
+                : PacketKind.Delivery.UNICAST;
     }
 
     boolean isOwn(InetAddress address) {

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 public record Loss(InetAddress to, AddressSet kept, AddressSet ends, AddressSet mayEnd, Reachability after) {
 
     private static final Pattern NAMED_TRAFFIC =
-            Pattern.compile("-A (PVEFW-HOST-IN|GROUP-\\S+) .*(--dports? |-p \\d).*");
+            Pattern.compile("-A (PVEFW-HOST-IN|GROUP-\\S+) .*(--dports? |-p \\d|-p sctp).*");
 
     /** The addresses that do or may lose the path. */
     public AddressSet lost() {

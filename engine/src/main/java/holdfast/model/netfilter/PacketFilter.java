@@ -97,6 +97,13 @@ public final class PacketFilter {
         return behind(link, false).isMajority() || behind(link, true).isMajority();
     }
 
+    /** Whether the node has an address in an internal network on this interface. */
+    public boolean isGateway(String link) {
+        return !isUplink(link)
+                && networks(link).stream()
+                        .anyMatch(network -> !network.address().isLinkLocalAddress());
+    }
+
     /** The node's addresses on an interface. */
     public List<InetAddress> addresses(String link, boolean ipv6) {
         return interfaces.addresses(link, ipv6);

@@ -55,7 +55,7 @@ record Rule(List<Text> texts, List<Condition> conditions, Action action) {
         return new Rule(texts, conditions, rules.getFirst().action);
     }
 
-    private List<AddressSet> sources() {
+    List<AddressSet> sources() {
         return conditions.stream()
                 .flatMap(condition -> condition instanceof Condition.Sources(AddressSet who)
                         ? List.of(who).stream()

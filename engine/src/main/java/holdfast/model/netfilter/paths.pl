@@ -1,4 +1,4 @@
-# The paths that rules.pl does not list: bridges, and IP protocols other than TCP and UDP. Requires sections.pl.
+# The paths that rules.pl does not list: bridges, and tunnels and IP protocols other than TCP and UDP. Requires sections.pl.
 sub entries { my ($directory) = @_; opendir(my $all, $directory) or return; my @names = sort grep { !/^\./ } readdir $all; return @names }
 sub is_set { my ($setting) = @_; return (slurp("/proc/sys/net/$setting") // "") =~ /^[1-9]/ }
 section("bridge-netfilter", join " ", grep { is_set("bridge/bridge-nf-call-$_") } "iptables", "ip6tables");
@@ -45,8 +45,18 @@ for my $version (4, 6) {
 my ($links, $failed) = output(qw(ip -d -o link show up));
 my %tunnels = (ipip => [4], sit => [41], ip6tnl => [4, 41], map { ($_ => [47], "ip6$_" => [47]) } qw(gre gretap erspan));
 for my $line (split /\n/, $links) {
+    if (my ($name, $options, $port) = $line =~ /^\d+: ([^:\@\s]+).*\\\s+(?:vxlan|geneve) (.*)dstport (\d+)/) {
+        my $peer = $options =~ /\bremote (\S+)/ ? $1 : "any";
+        $protocols{($options =~ /:/ ? 6 : 4) . " 17 $port $peer tunnel $name"} = 1;
+        next;
+    }
     my ($name, $kind, $peer) = $line =~ /^\d+: ([^:\@\s]+).*\\\s+(\w+) (?:\S+ )?remote (\S+)/ or next;
     $protocols{($kind =~ /^ip6/ ? 6 : 4) . " $_ 0 $peer tunnel $name"} = 1 for @{$tunnels{$kind} // []};
+}
+# A WireGuard client has a random port, and gets only replies.
+if ($links =~ /\\\s+wireguard / && installed("wg")) {
+    my %ports = (output(qw(wg show all listen-port)))[0] =~ /^(\S+)\s+(\d+)$/mg;
+    $protocols{"4 17 $ports{$_} any tunnel $_"} = 1 for grep { $ports{$_} < 32_768 || $ports{$_} =~ /^518[2-9]/ } keys %ports;
 }
 # Policies contain no keys. Without the module there are none, and a query would load it.
 if (-d "/sys/module/xfrm_user") {
