@@ -41,10 +41,14 @@ record GuestTraffic(RequiredAccess access, FirewallPreview preview, TrafficFindi
         List<Obstacle> obstacles = BridgedPaths.obstacles(preview, bridges);
         refuse(obstacles.stream().filter(Obstacle::essential).toList());
         bridges.stream()
-                .filter(bridge -> BridgedPaths.needsHairpin(preview, bridge))
-                .forEach(bridge -> findings.ends(
-                        "connections from a guest on %s of %s to its own forwarded ports may end; to keep them, enable hairpin mode on its bridge port: bridge link set dev PORT hairpin on"
-                                .formatted(bridge.name(), access.node())));
+                .filter(bridge -> BridgedPaths.losesForwardedPorts(preview, bridge))
+                .map(bridge -> bridge.isFirewallBridge()
+                        ? "connections from guests with firewall=1 on %s to forwarded ports may end; to keep them, exempt their bridges from NAT: iptables -t nat -I PREROUTING -i fwbr+ -j ACCEPT"
+                                .formatted(access.node())
+                        : "connections from a guest on %s of %s to its own forwarded ports may end; to keep them, enable hairpin mode on its bridge port: bridge link set dev PORT hairpin on"
+                                .formatted(bridge.name(), access.node()))
+                .distinct()
+                .forEach(findings::ends);
         obstacles.stream()
                 .collect(Collectors.groupingBy(
                         one -> List.of(one.harm(), one.sure()), LinkedHashMap::new, Collectors.toList()))

@@ -79,7 +79,7 @@ final class LossText {
         if (families.stream().map(affected).anyMatch(AddressSet::isMajority)
                 && families.stream().map(others).noneMatch(AddressSet::isMajority)) {
             String except = networks(families.stream().map(others), own);
-            return except.isEmpty() ? "every other host" : "every host except " + except;
+            return except.isEmpty() ? "every remote host" : "every host except " + except;
         }
         return families.stream()
                 .map(loss -> {

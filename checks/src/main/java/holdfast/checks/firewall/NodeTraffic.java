@@ -124,7 +124,7 @@ record NodeTraffic(
                                 hosts.isMajority()
                                         ? Stream.empty()
                                         : hosts.networks(5).stream()
-                                                .map(network -> "or "
+                                                .map(network -> "or, if that host may reach every port, "
                                                         + RequiredAccess.hostAdvice(
                                                                 access.node(),
                                                                 "IN ACCEPT -source " + network.shortest())))
@@ -140,7 +140,7 @@ record NodeTraffic(
                 .filter(loss -> !Cidr.of(loss.to()).isPrivate() && !loss.lost().isEmpty())
                 .findFirst()
                 .ifPresent(loss -> findings.note(
-                        "%s has a public address. Providers monitor servers by ping, and may restart one that does not reply. To reply to any address, %s"
+                        "the address of %s is public. Providers monitor servers by ping, and may restart one that does not reply. To reply to any address, %s"
                                 .formatted(
                                         access.node(), RequiredAccess.hostAdvice(access.node(), "IN Ping(ACCEPT)"))));
     }

@@ -31,7 +31,7 @@ final class TrafficComparisonTest {
                 .containsExactly(
                         "access to ping on pve1: every host except 203.0.113.0/24",
                         "access to tcp 22 (sshd), tcp 8006 (pveproxy) on pve1: every host except 10.1.0.0/24, 203.0.113.0/24",
-                        "access to tcp 111 (portmapper), ICMP timestamps on pve1: every other host");
+                        "access to tcp 111 (portmapper), ICMP timestamps on pve1: every remote host");
         assertThat(node.steps().notes())
                 .contains("Proxmox VE lets the node's own subnet 10.1.0.0/24 reach SSH and the API")
                 .noneMatch(note -> note.contains("Providers"));
@@ -50,7 +50,7 @@ final class TrafficComparisonTest {
         assertThat(node.ends())
                 .contains("access to udp 123 (NTP) on pve1: every host except 10.9.0.0/16")
                 .anyMatch(line ->
-                        line.matches(".*tcp 8007 \\(Proxmox Backup Server\\), udp 161 \\(SNMP\\).*: every other host"))
+                        line.matches(".*tcp 8007 \\(Proxmox Backup Server\\), udp 161 \\(SNMP\\).*: every remote host"))
                 .noneMatch(line -> line.contains("2049"));
     }
 
@@ -200,7 +200,7 @@ final class TrafficComparisonTest {
                 -A INPUT -p tcp -m tcp --dport 9002 -m geoip --source-country DE -j ACCEPT""";
         assertThat(node.ends())
                 .filteredOn(line -> line.contains("tcp 900"))
-                .containsExactly("access to tcp 9002 (unknown) on pve1 may end: every other host");
+                .containsExactly("access to tcp 9002 (unknown) on pve1 may end: every remote host");
     }
 
     @Test
@@ -251,6 +251,10 @@ final class TrafficComparisonTest {
                 .anyMatch(line -> line.contains("guest on vmbr1 of pve1 to its own forwarded ports may end"));
         node.others = nat.formatted("-i vmbr0 ");
         assertThat(node.ends()).noneMatch(line -> line.contains("guest on") || line.contains("bridged"));
+        node.bridges += "\nfwbr100i0 vmbr0 used";
+        assertThat(node.ends()).noneMatch(line -> line.contains("forwarded ports"));
+        node.others = nat.formatted("");
+        assertThat(node.ends()).anyMatch(line -> line.endsWith("-t nat -I PREROUTING -i fwbr+ -j ACCEPT"));
     }
 
     @Test

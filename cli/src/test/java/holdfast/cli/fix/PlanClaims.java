@@ -60,8 +60,8 @@ record PlanClaims(String plan) {
     }
 
     private static boolean includes(String who, String source) {
-        Matcher every =
-                Pattern.compile("every (other |IPv[46] )?host(?: except (.*))?").matcher(who);
+        Matcher every = Pattern.compile("every (remote |IPv[46] )?host(?: except (.*))?")
+                .matcher(who);
         if (!every.matches()) {
             return lists(who, source);
         }

@@ -136,8 +136,11 @@ public final class BridgedPaths {
         return List.copyOf(found);
     }
 
-    /** Whether NAT sends connections from a bridge back to it. They are then bridged, but never to the sender's own port. */
-    public static boolean needsHairpin(FirewallPreview preview, Bridge bridge) {
+    /**
+     * Whether port forwarding starts to fail for a bridge's guests. A connection that NAT sends back to the bridge is
+     * bridged, but never to the sender's own port. A firewall bridge has no address, so nothing can be routed from it.
+     */
+    public static boolean losesForwardedPorts(FirewallPreview preview, Bridge bridge) {
         Interfaces interfaces = preview.routing().interfaces();
         return bridge.inUse()
                 && Stream.of(false, true)
@@ -150,7 +153,8 @@ public final class BridgedPaths {
                                         condition instanceof Condition.Link link && !link.matches(bridge.name())))
                         .flatMap(nat -> nat.target().addresses().flatMap(AddressSet::first).stream())
                         .anyMatch(to -> !interfaces.isOwn(to)
-                                && interfaces.exits(to).contains(bridge.name())
+                                && (bridge.isFirewallBridge()
+                                        || interfaces.exits(to).contains(bridge.name()))
                                 && !to.isAnyLocalAddress());
     }
 
