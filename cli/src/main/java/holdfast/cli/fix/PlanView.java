@@ -77,6 +77,11 @@ public final class PlanView {
             plan.aliases().forEach(this::alias);
             out.println();
         }
+        MemberLines members = new MemberLines(plan.targets().stream()
+                .filter(target -> target.cluster().isPresent())
+                .flatMap(target -> verifiedOn(target).stream())
+                .distinct()
+                .toList());
         Map<String, PlanGroups> parts = new LinkedHashMap<>();
         for (TargetPlan target : plan.targets()) {
             PlanGroups groups = parts.computeIfAbsent(part(target), unused -> new PlanGroups());
@@ -86,13 +91,13 @@ public final class PlanView {
                 PlanSteps.brief(target).forEach(line -> groups.add(heading(target), List.of(line)));
             }
         }
-        parts.forEach((part, groups) -> groups.byTargets().forEach(group -> group(group, part)));
+        parts.forEach((part, groups) -> groups.byTargets().forEach(group -> group(group, part, members)));
         List<Refusal> refusals = plan.refusals().stream()
                 .filter(refusal -> !isFixedIndirectly(refusal, plan))
                 .toList();
         refusals(refusals);
         if (!plan.changing().isEmpty()) {
-            summary(plan.changing(), refusals, unreachable, unknown);
+            summary(plan.changing(), members, refusals, unreachable, unknown);
         }
     }
 
@@ -140,11 +145,11 @@ public final class PlanView {
         return target.verifiedOn().stream().map(node -> node.target().name()).toList();
     }
 
-    private void group(PlanGroups.Group group, String part) {
+    private void group(PlanGroups.Group group, String part, MemberLines members) {
         String names = group.targets().stream().map(Clean::line).collect(Collectors.joining(", "));
         Text.wrap(names + part, terminal.columns()).forEach(line -> out.println(terminal.bold(line)));
         List<PlanLine> diff = new ArrayList<>();
-        for (PlanLine line : exact ? longPlan.withNamedScripts(group.lines()) : brief(group.lines())) {
+        for (PlanLine line : exact ? longPlan.withNamedScripts(group.lines()) : brief(group.lines(), members)) {
             if (line.label().equals(PlanLine.DIFF)) {
                 diff.add(line);
             } else {
@@ -156,7 +161,7 @@ public final class PlanView {
         out.println();
     }
 
-    private static List<PlanLine> brief(List<PlanLine> all) {
+    private static List<PlanLine> brief(List<PlanLine> all, MemberLines members) {
         boolean isLong = LongPlan.isLong(all);
         List<PlanLine> lines = isLong ? LongPlan.condensed(all) : all;
         Map<String, List<String>> byLabel = new LinkedHashMap<>();
@@ -165,7 +170,8 @@ public final class PlanView {
         List<PlanLine> joined = new ArrayList<>();
         byLabel.forEach((label, texts) -> {
             String separator = isLong && label.equals("run") ? null : JOINED.get(label);
-            (separator == null ? texts : List.of(String.join(separator, texts)))
+            List<String> separate = List.of("ends", "note").contains(label) ? members.joined(texts) : texts;
+            (separator == null ? separate : List.of(String.join(separator, texts)))
                     .forEach(text -> joined.add(new PlanLine(label, text)));
         });
         return joined;
@@ -221,7 +227,12 @@ public final class PlanView {
     }
 
     /** The summary's length does not grow with the number of nodes. */
-    private void summary(List<TargetPlan> targets, List<Refusal> refusals, List<String> unreachable, long unknown) {
+    private void summary(
+            List<TargetPlan> targets,
+            MemberLines members,
+            List<Refusal> refusals,
+            List<String> unreachable,
+            long unknown) {
         long checks = targets.stream()
                 .flatMap(target -> PlanSteps.checks(target).stream())
                 .distinct()
@@ -229,19 +240,23 @@ public final class PlanView {
         out.println(terminal.bold("Summary: "
                 + (checks == 0 ? "changes to " : Plural.count(checks, "check") + " to fix on ") + count(targets)));
         line("risk", PlanSteps.risk(targets, confirm));
-        List<String> ends = targets.stream()
+        List<String> ends = members.joined(targets.stream()
                 .flatMap(target -> PlanSteps.ends(target).stream())
                 .distinct()
-                .toList();
+                .toList());
         List<String> shown = targets.stream()
                 .flatMap(target -> target.checks().stream())
                 .collect(Collectors.groupingBy(check -> check.check().id(), LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .stream()
-                .flatMap(same -> same.stream()
-                        .flatMap(check -> check.ends().stream())
-                        .distinct()
-                        .limit(ENDS_SHOWN))
+                .flatMap(same ->
+                        members
+                                .joined(same.stream()
+                                        .flatMap(check -> check.ends().stream())
+                                        .distinct()
+                                        .toList())
+                                .stream()
+                                .limit(ENDS_SHOWN))
                 .distinct()
                 .toList();
         shown.forEach(access -> line("ends", access));

@@ -56,7 +56,7 @@ final class ShortPlanTest {
     private static void assertShort(SimulatedCluster cluster, String... command) {
         for (int columns : List.of(80, 100)) {
             Invocation run = run(cluster, columns, command);
-            assertThat((run.err() + run.out()).lines()).hasSizeLessThan(60);
+            assertThat((run.err() + run.out()).lines()).hasSizeLessThan(70);
             assertThat(run.out().lines()).allMatch(line -> line.length() <= columns || line.contains("holdfast fix"));
             assertThat(run.out().substring(run.out().indexOf("Summary: ")).lines())
                     .hasSizeLessThanOrEqualTo(15);
@@ -78,6 +78,8 @@ final class ShortPlanTest {
                             "host.admin-account",
                             "ansible_user: admin",
                             "pve1, pve2, pve3\n  fixes",
+                            "tcp 8006 (pveproxy) on pve1, pve2, pve3: every host except",
+                            "/etc/pve/nodes/NODE/host.fw",
                             "are not encrypted")
                     .doesNotContain("checks passed");
             assertThat(run(cluster, 400, "fix", "--check", "-v").out())
