@@ -133,7 +133,7 @@ public final class FirewallObserveCommand implements Callable<Integer> {
             }
             if (done.outcomes().stream().anyMatch(outcome -> outcome.state() == State.APPLIED)) {
                 out.println(
-                        "to see what the firewall would end: %s fix --checks firewall.enabled,firewall.exposure --check"
+                        "counting has started. The next plan of '%s fix' names the clients that the firewall would block"
                                 .formatted(program));
             }
             return run.finish(done.exitCode(plan.unread().isEmpty() ? 0 : 3), archive);
