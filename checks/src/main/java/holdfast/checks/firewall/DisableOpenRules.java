@@ -191,7 +191,8 @@ final class DisableOpenRules {
         @Override
         public Remedy apply(List<String> output) {
             TrafficFindings findings = new TrafficFindings();
-            new ObservedTraffic(access, Sections.parse(String.join("\n", output)), findings).name(this::ends, true);
+            new ObservedTraffic(access, Sections.parse(String.join("\n", output)), findings)
+                    .name(this::ends, flow -> true, true);
             return findings.addTo(steps);
         }
 

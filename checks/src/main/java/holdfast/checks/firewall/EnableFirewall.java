@@ -517,7 +517,7 @@ final class EnableFirewall {
 
     private Remedy.Steps notes(Remedy.Steps steps, List<String> rules, List<Entry> additions) {
         Remedy.Steps noted = steps.noting(
-                "existing connections survive only if the kernel tracks them, and new connections need a rule that allows them");
+                "existing connections survive only if the kernel tracks them; to keep a service, first add a rule such as 'IN ACCEPT -source NETWORK -p tcp -dport PORT'");
         String out = cluster.options().getOrDefault("policy_out", "ACCEPT");
         if (!out.equalsIgnoreCase("ACCEPT")) {
             noted = noted.noting(
@@ -549,6 +549,10 @@ final class EnableFirewall {
                                     .map(rule -> rule.replaceFirst(" #.*", ""))
                                     .toList(),
                             12));
+        }
+        if (rules.stream()
+                .anyMatch(rule -> RequiredPath.LEASES.values().stream().anyMatch(rule::startsWith))) {
+            noted = noted.noting("the rules for UDP port 68 or 546 keep the node's own DHCP and DHCPv6 leases");
         }
         if (nftables && environment.insecureMigration()) {
             noted = noted.noting(

@@ -59,6 +59,13 @@ record NetworkEnvironment(
             return new Listener(protocol, port, name).toString();
         }
 
+        /** Any program can use a well-known port. The kernel cuts a program's name off at 15 characters. */
+        String describeByProgram() {
+            return program.matches("|systemd|.{15,}")
+                    ? describe()
+                    : new Listener(protocol, port, Clean.line(program, 20)).toString();
+        }
+
         boolean isWellKnown() {
             return (protocol.equals("tcp") ? TCP : UDP).containsKey(port);
         }

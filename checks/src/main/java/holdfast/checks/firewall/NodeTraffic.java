@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -49,8 +50,9 @@ record NodeTraffic(
                         socket.transport() == Transport.TCP || !RequiredPath.LEASES.containsKey(socket.port()))
                 .sorted(Comparator.comparing(ListeningSocket::transport).thenComparingInt(ListeningSocket::port))
                 .forEach(socket -> paths.toSocket(socket).forEach((port, losses) -> {
-                    String service = new Listener(socket.transport().word(), socket.port(), socket.program()).describe()
-                            + (port == socket.port() ? "" : " through port " + port);
+                    String service =
+                            new Listener(socket.transport().word(), socket.port(), socket.program()).describeByProgram()
+                                    + (port == socket.port() ? "" : " through port " + port);
                     losses.forEach(loss -> services.computeIfAbsent(service, key -> new ArrayList<>())
                             .add(isCorosync(socket) ? keeping(loss, members) : loss));
                     if (socket.transport() == Transport.TCP) {
@@ -94,8 +96,12 @@ record NodeTraffic(
                     ? keeping(loss, members)
                     : loss;
         });
-        observed.name(flow -> result.apply(flow).ends().contains(flow.source()), true);
-        observed.name(flow -> result.apply(flow).mayEnd().contains(flow.source()), false);
+        Predicate<Flow> inFamily = flow -> filter.sockets().stream()
+                .anyMatch(socket -> socket.port() == flow.connection().port()
+                        && !socket.isLocal()
+                        && socket.acceptsFamily(Cidr.of(flow.source()).isIpv6()));
+        observed.name(flow -> result.apply(flow).ends().contains(flow.source()), inFamily, true);
+        observed.name(flow -> result.apply(flow).mayEnd().contains(flow.source()), inFamily, false);
     }
 
     private List<Cidr> members() throws Refusal {

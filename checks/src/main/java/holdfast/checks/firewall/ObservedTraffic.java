@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -25,6 +26,8 @@ import java.util.stream.Collectors;
 final class ObservedTraffic {
 
     private static final int SHOWN = 10;
+
+    private static final int FEW_HOSTS = 3;
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm").withZone(ZoneOffset.UTC);
@@ -63,11 +66,12 @@ final class ObservedTraffic {
                     default -> part.replace("ping 0", "ping");
                 })
                 .toList();
-        return "traffic to %s was observed from %s to %s UTC%s%s%s; all counts are in /%s/%s%s/counts"
+        String start = TIME.format(observation.start());
+        String last = TIME.format(observation.last());
+        return "traffic to %s was observed %s UTC%s%s%s; all counts are in /%s/%s%s/counts"
                 .formatted(
                         access.node(),
-                        TIME.format(observation.start()),
-                        TIME.format(observation.last()),
+                        start.equals(last) ? "at " + start : "from %s to %s".formatted(start, last),
                         !observation.last().isBefore(observation.end())
                                 ? ""
                                 : (observation.running() ? "; counting continues until " : "; counting stopped before ")
@@ -88,32 +92,28 @@ final class ObservedTraffic {
     /**
      * Adds a line for each service.
      *
+     * @param inFamily whether the port's listener accepts the flow's address family
      * @param sure false if these flows only may end
      */
-    void name(Predicate<Flow> lost, boolean sure) {
+    void name(Predicate<Flow> lost, Predicate<Flow> inFamily, boolean sure) {
         String where = " on %s%s: ".formatted(access.node(), sure ? "" : " may end");
         List<List<Flow>> closed = new ArrayList<>();
         for (List<Flow> port : grouped(
                 flows.stream().filter(lost).toList(),
-                flow -> "%s %05d".formatted(flow.protocol(), flow.connection().port()))) {
+                flow -> "%s %05d %s"
+                        .formatted(flow.protocol(), flow.connection().port(), service(flow, inFamily)))) {
             Flow first = port.getFirst();
-            List<String> services = first.protocol().equals("ping")
-                    ? List.of("ping")
-                    : access.environment().listeners().stream()
-                            .filter(listener -> listener.protocol().equals(first.protocol())
-                                    && listener.port() == first.connection().port())
-                            .map(Listener::describe)
-                            .toList();
-            if (services.isEmpty()) {
-                closed.add(port);
-            } else {
-                // The counts do not show which side sent the first packet.
-                findings.ends("observed access to " + services.getFirst() + where + networks(port, SHOWN)
-                        + (first.protocol().equals("udp") ? "; replies to the node still pass" : ""));
-            }
+            // The counts do not show which side sent the first packet.
+            String replies = first.protocol().equals("udp") ? "; replies to the node still pass" : "";
+            service(first, inFamily)
+                    .ifPresentOrElse(
+                            name -> findings.ends(
+                                    "observed access to " + name + where + networks(port, SHOWN) + replies),
+                            () -> closed.add(port));
         }
         if (!closed.isEmpty()) {
-            findings.ends("observed attempts to reach ports that are closed now" + where
+            findings.note("nothing listens now for these observed attempts on %s, which the firewall %s block: "
+                            .formatted(access.node(), sure ? "will" : "may")
                     + Plural.list(
                             closed.stream()
                                     .sorted(RELEVANCE)
@@ -127,6 +127,17 @@ final class ObservedTraffic {
         }
     }
 
+    private Optional<String> service(Flow flow, Predicate<Flow> inFamily) {
+        return flow.protocol().equals("ping")
+                ? Optional.of("ping")
+                : access.environment().listeners().stream()
+                        .filter(listener -> listener.protocol().equals(flow.protocol())
+                                && listener.port() == flow.connection().port()
+                                && inFamily.test(flow))
+                        .map(Listener::describeByProgram)
+                        .findFirst();
+    }
+
     private static String networks(List<Flow> port, int shown) {
         return Plural.list(
                 grouped(port, flow -> network(flow) + " " + flow.connection().arrival()).stream()
@@ -138,12 +149,16 @@ final class ObservedTraffic {
 
     private static String sources(List<Flow> network) {
         Flow first = network.getFirst();
-        long hosts = network.stream().map(Flow::source).distinct().count();
+        List<String> hosts = network.stream()
+                .map(flow -> Cidr.of(flow.source()).shortest())
+                .distinct()
+                .toList();
+        boolean few = hosts.size() <= FEW_HOSTS;
         return "%s on %s (%s%s)"
                 .formatted(
-                        hosts == 1 ? Cidr.of(first.source()).shortest() : network(first),
+                        few ? String.join(" and ", hosts) : network(first),
                         first.connection().arrival(),
-                        hosts == 1 ? "" : hosts + " hosts, ",
+                        few ? "" : hosts.size() + " hosts, ",
                         Plural.count(packets(network), first.protocol().equals("tcp") ? "attempt" : "packet"));
     }
 

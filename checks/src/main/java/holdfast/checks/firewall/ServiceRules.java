@@ -249,7 +249,8 @@ final class ServiceRules {
                                             .formatted(grant.source().shortest(), grant.protocol(), grant.port()))
                                     .toList()),
                     "allow their networks under [RULES] in cluster.fw: "
-                            + missing.getFirst().rule());
+                            + missing.getFirst().rule(),
+                    "or stop these clients and try again later. A client counts as recent for a minute after a TCP connection, and for a day after a time request");
         }
     }
 

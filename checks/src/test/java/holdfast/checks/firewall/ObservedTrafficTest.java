@@ -21,22 +21,27 @@ final class ObservedTrafficTest {
 
     @Test
     void blockedSourcesAreGroupedByPortAndNetworkAndChangeNoRule() {
-        node.sockets = listening("tcp", "0.0.0.0:9100", "node_exporter");
+        node.sockets = listening("tcp", "0.0.0.0:9100", "node_exporter") + listening("tcp", "[::]:9200", "java");
         List<Change> without = Queries.actions(node.steps());
         node.observations = section("counted 20261230T000000Z-a1b2c3", DAY + """
                 tcp 9100 vmbr0 192.0.2.7 10.1.0.11 unicast 900
                 tcp 9100 vmbr0 10.9.0.5 10.1.0.11 unicast 2
                 tcp 9100 vmbr0 10.9.0.6 10.1.0.11 unicast 3
+                tcp 9100 vmbr0 10.8.0.1 10.1.0.11 unicast 1
+                tcp 9100 vmbr0 10.8.0.2 10.1.0.11 unicast 1
+                tcp 9100 vmbr0 10.8.0.3 10.1.0.11 unicast 1
+                tcp 9100 vmbr0 10.8.0.4 10.1.0.11 unicast 1
+                tcp 9200 vmbr0 192.0.2.7 10.1.0.11 unicast 2
                 tcp 22 vmbr0 203.0.113.9 10.1.0.11 unicast 4
                 tcp 9000 vmbr1 10.10.10.5 10.10.10.1 unicast 1
                 ping 0 vmbr0 192.0.2.7 10.1.0.11 unicast 60""");
         assertThat(observed())
                 .containsExactly(
                         "observed access to ping on pve1: 192.0.2.7 on vmbr0 (60 packets)",
-                        "observed access to tcp 9100 (node exporter) on pve1: 10.9.0.0/24 on vmbr0 (2 hosts, 5 attempts), 192.0.2.7 on vmbr0 (900 attempts)",
-                        "observed attempts to reach ports that are closed now on pve1: tcp 9000 from 10.10.10.5 on vmbr1 (1 attempt)");
+                        "observed access to tcp 9100 (node_exporter) on pve1: 10.9.0.5 and 10.9.0.6 on vmbr0 (5 attempts), 10.8.0.0/24 on vmbr0 (4 hosts, 4 attempts), 192.0.2.7 on vmbr0 (900 attempts)");
         assertThat(node.steps().notes())
                 .contains(
+                        "nothing listens now for these observed attempts on pve1, which the firewall will block: tcp 9000 from 10.10.10.5 on vmbr1 (1 attempt), tcp 9200 from 192.0.2.7 on vmbr0 (2 attempts)",
                         "traffic to pve1 was observed from 2026-12-30 00:00 to 2026-12-31 00:00 UTC; all counts are in /var/lib/holdfast-observe-20261230T000000Z-a1b2c3/counts");
         assertThat(Queries.actions(node.steps())).isEqualTo(without);
     }

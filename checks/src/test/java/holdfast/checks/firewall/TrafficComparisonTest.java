@@ -31,7 +31,7 @@ final class TrafficComparisonTest {
                 .containsExactly(
                         "access to ping on pve1: every host except 203.0.113.0/24",
                         "access to tcp 22 (sshd), tcp 8006 (pveproxy) on pve1: every host except 10.1.0.0/24, 203.0.113.0/24",
-                        "access to tcp 111 (portmapper), ICMP timestamps on pve1: every remote host");
+                        "access to tcp 111 (rpcbind), ICMP timestamps on pve1: every remote host");
         assertThat(node.steps().notes())
                 .contains("Proxmox VE lets the node's own subnet 10.1.0.0/24 reach SSH and the API")
                 .noneMatch(note -> note.contains("Providers"));
@@ -48,7 +48,7 @@ final class TrafficComparisonTest {
         node.compiled =
                 List.of("-p tcp -m tcp --dport 2049 -j RETURN", "-s 10.9.0.0/16 -p udp -m udp --dport 123 -j RETURN");
         assertThat(node.ends())
-                .contains("access to udp 123 (NTP) on pve1: every host except 10.9.0.0/16")
+                .contains("access to udp 123 (chronyd) on pve1: every host except 10.9.0.0/16")
                 .anyMatch(line ->
                         line.matches(".*tcp 8007 \\(Proxmox Backup Server\\), udp 161 \\(SNMP\\).*: every remote host"))
                 .noneMatch(line -> line.contains("2049"));
@@ -62,7 +62,7 @@ final class TrafficComparisonTest {
         assertThat(node.ends())
                 .filteredOn(line -> line.contains("3300"))
                 .containsExactly(
-                        "access to tcp 3300 (Ceph), tcp 6801 (ceph-osd) on pve1: every host except 10.30.0.0/24");
+                        "access to tcp 3300 (ceph-mon), tcp 6801 (ceph-osd) on pve1: every host except 10.30.0.0/24");
         assertThat(node.steps().notes())
                 .filteredOn(note -> note.contains("Ceph"))
                 .singleElement()
@@ -255,6 +255,8 @@ final class TrafficComparisonTest {
         assertThat(node.ends()).noneMatch(line -> line.contains("forwarded ports"));
         node.others = nat.formatted("");
         assertThat(node.ends()).anyMatch(line -> line.endsWith("-t nat -I PREROUTING -i fwbr+ -j ACCEPT"));
+        node.others = node.others.replace("-A ", "-A PREROUTING -i fwbr+ -j ACCEPT\n-A ");
+        assertThat(node.ends()).noneMatch(line -> line.contains("guests with firewall=1"));
     }
 
     @Test

@@ -96,7 +96,7 @@ public final class FirewallObserveCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (duration.compareTo(SHORTEST) < 0 || duration.compareTo(LONGEST) > 0) {
-            throw new UsageError("--for must be between 1m and 35d");
+            throw new UsageError("--for must be between 1m and 35d, with one unit, such as 90m or 7d");
         }
         Terminal screen = fleet.screen.on(environment.terminal());
         confirm.confirmation().requireTerminal(screen, "start counting");

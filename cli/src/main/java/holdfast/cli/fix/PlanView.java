@@ -27,7 +27,7 @@ public final class PlanView {
     /** A diff with more lines than this is shown only once. */
     private static final int LONG_DIFF = 20;
 
-    /** For each check, so that one with a line per node does not hide the others. */
+    /** For each check, so that one with a line per node does not hide the others. One node's lines always fit. */
     private static final int ENDS_SHOWN = 6;
 
     private static final int INDENT = 11;
@@ -256,7 +256,9 @@ public final class PlanView {
                                         .distinct()
                                         .toList())
                                 .stream()
-                                .limit(ENDS_SHOWN))
+                                .limit(same.stream()
+                                        .mapToInt(check -> check.ends().size())
+                                        .reduce(ENDS_SHOWN, Math::max)))
                 .distinct()
                 .toList();
         shown.forEach(access -> line("ends", access));

@@ -147,6 +147,7 @@ public final class BridgedPaths {
                         .filter(preview::startsBridgeNetfilter)
                         .flatMap(ipv6 -> Stream.of(Transport.values())
                                 .map(transport -> preview.filter().netfilter(ipv6, transport)))
+                        .filter(rules -> !isExemptFromNat(rules, bridge))
                         .flatMap(rules -> rules.translations().stream())
                         .filter(nat -> nat.conditions().stream()
                                 .noneMatch(condition ->
@@ -156,6 +157,19 @@ public final class BridgedPaths {
                                 && (bridge.isFirewallBridge()
                                         || interfaces.exits(to).contains(bridge.name()))
                                 && !to.isAnyLocalAddress());
+    }
+
+    /** Whether every NAT chain before routing starts with a rule that accepts all that arrives on the bridge. */
+    private static boolean isExemptFromNat(Netfilter rules, Bridge bridge) {
+        return rules.baseChains().stream()
+                .filter(base -> base.hook().nat() && base.hook().stage() == Stage.PREROUTING)
+                .flatMap(
+                        base -> base.rules().chain(base.hook().chain()).stream().limit(1))
+                .allMatch(rule -> rule.action() instanceof Action.Accept
+                        && rule.conditions().stream()
+                                .allMatch(condition -> condition instanceof Condition.Link link
+                                        && !link.outgoing()
+                                        && link.matches(bridge.name())));
     }
 
     /** Whether another program's rule accepts bridged traffic before the guests' own firewalls see it. */
