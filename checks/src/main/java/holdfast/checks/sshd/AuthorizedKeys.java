@@ -82,6 +82,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
     private static final int MAX_LISTED = 8;
 
     private static final String FORMER_MEMBER = "former-member-key";
+    private static final String DUPLICATE = "duplicate-member-key";
     private static final String WEAK = "weak-key";
 
     @Override
@@ -149,14 +150,20 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .sorted(Comparator.comparing(FailingKey::severity).reversed())
                 .toList();
         if (!all.isEmpty()) {
-            return FaultId.addTo(
+            Verdict.Fail failure = FaultId.addTo(
                             fail("%s%s", all.getFirst().describe(), Plural.moreClauses(all.size(), 1)),
                             all.stream().map(FailingKey::id))
                     .severity(all.getFirst().severity())
                     .expected("only the keys of cluster members, and strong keys listed in sshd.authorized_keys")
                     .actual(all.size() == 1 ? "1 other key" : "%d other keys".formatted(all.size()))
-                    .evidence(all.stream().map(FailingKey::describe).toList())
-                    .remedy(remedy(facts.sshd(), membership, all, listed));
+                    .evidence(all.stream().map(FailingKey::describe).toList());
+            // Only the member itself knows its current key. A refusal here would block the removal that it proposes.
+            List<FailingKey> decided = all.stream()
+                    .filter(failing -> !failing.kind().equals(DUPLICATE))
+                    .toList();
+            return decided.isEmpty()
+                    ? failure.advice("run the fix on all members; do not list these keys in the policy")
+                    : failure.remedy(remedy(facts.sshd(), membership, decided, listed));
         }
         facts.accounts().withUnknownRules().stream()
                 .filter(user -> !keys.of(user).isEmpty() || !keys.commands(user).isEmpty())
@@ -262,11 +269,11 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         !listed.isEmpty()));
             } else if (claimed > 1 && isUnapproved && !member.equals(Optional.of(membership.nodeName()))) {
                 failingKeys.add(new FailingKey(
-                        "duplicate-member-key",
+                        DUPLICATE,
                         user,
                         file,
                         key,
-                        "is one of %d keys that claim to belong to the same member".formatted(claimed),
+                        "is one of %d keys that claim to belong to the same member, whose own result names the outdated one".formatted(claimed),
                         Severity.MEDIUM,
                         false));
             } else if (key.weakness().isPresent()) {
@@ -336,6 +343,19 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .map(failing -> failing.key().fingerprint())
                 .distinct()
                 .toList();
+        List<String> ambiguous = failingKeys.stream()
+                .filter(failing -> !failing.isRemovable() && isOneOfSeveral(failing, membership))
+                .flatMap(failing -> member(failing.key()).stream()
+                        .map(name ->
+                                "keep only the key root@%s in %s that this command shows on %s: ssh-keygen -lf /root/.ssh/id_rsa.pub"
+                                        .formatted(name, failing.file().path(), name)))
+                .distinct()
+                .toList();
+        if (!ambiguous.isEmpty()) {
+            // Approving these keys would keep the access of the machine that was replaced.
+            return Remedy.refused("a member has several keys, as after a reinstallation, and only one is current")
+                    .advising(ambiguous);
+        }
         if (!needDecision.isEmpty()) {
             return undecided(failingKeys, listed, needDecision);
         }
@@ -392,6 +412,17 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         Remedy.Steps steps =
                 Remedy.steps(changes.toArray(Change[]::new)).guarded().needing(Remedy.Need.BREAK_GLASS);
         return byFile.keySet().stream().anyMatch(KeyFile::isShared) ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps;
+    }
+
+    /** Whether the key is one of several that claim to belong to the same member. */
+    private static boolean isOneOfSeveral(FailingKey failing, Membership membership) {
+        List<LoginKey> claims = failing.file().keys().stream()
+                .filter(key -> key.type().equals("RSA") && member(key).equals(member(failing.key())))
+                .toList();
+        return failing.file().isShared()
+                && isOfNode(failing.key(), membership)
+                && claims.size() > 1
+                && claims.contains(failing.key());
     }
 
     private static Remedy undecided(List<FailingKey> failingKeys, List<String> listed, List<String> needDecision) {

@@ -132,12 +132,25 @@ final class AuthorizedKeysTest {
                         Severity.MEDIUM,
                         "SHA256:pve2 (root@pve2), for root, is one of 2 keys that claim to belong to the same member")
                 .under(LIST.formatted(MINE))
-                .refusesToFix("cannot determine which of these keys are legitimate");
+                .notAdvising("SHA256:other");
         // A node can identify its own key.
         on(with(key("RSA", 4096, "SHA256:other", "member", "root@pve1"))
                         .keys("=", "/root/.ssh/id_rsa.pub", "read\t-", PVE1))
                 .failsAs(Severity.LOW, "SHA256:other (root@pve1)")
-                .notShowing("SHA256:pve1");
+                .notAdvising("'SHA256:other'")
+                .notShowing("SHA256:pve1")
+                .refusesToFix("only one is current")
+                .under(LIST.formatted(MINE))
+                .fixedBy(steps -> assertThat(steps.advice()).anyMatch(step -> step.contains("SHA256:other")));
+    }
+
+    @Test
+    void duplicateMemberKeysDoNotBlockOtherRemovals() {
+        on(with(key("RSA", 4096, "SHA256:other", "member", "root@pve2"), ANNA))
+                .under(LIST.formatted(MINE))
+                .fixedBy(steps -> assertThat(steps.advice())
+                        .anyMatch(step -> step.contains(ANNAS))
+                        .noneMatch(step -> step.contains("SHA256:other") || step.contains("SHA256:pve2")));
     }
 
     @Test
