@@ -115,11 +115,18 @@ public final class PasswordAuthentication implements Check.OfNode<Sshd> {
                                 ? "PasswordAuthentication yes"
                                 : "KbdInteractiveAuthentication yes with UsePAM yes")
                 .evidence(Sshd.evidence(open, "passwordauthentication", "kbdinteractiveauthentication"))
-                .remedy(remedy(facts, open));
+                .remedy(remedy(facts, policy, open));
     }
 
-    private static Remedy remedy(Sshd facts, List<Sshd.Caller> open) {
+    private static Remedy remedy(Sshd facts, Policy policy, List<Sshd.Caller> open) {
         Remedy fix = fix(facts, open);
+        if (fix instanceof Remedy.Steps steps
+                && !facts.login().byKey()
+                && facts.login().user().equals("root")
+                && policy.host().accountOf(facts.login()).isPresent()) {
+            // The run continues with the operator's account, which logs in with a key.
+            return steps.needing(Remedy.Need.ADMIN_LOGIN);
+        }
         return fix instanceof Remedy.Steps steps && !facts.login().byKey()
                 ? Remedy.refused(
                                 "holdfast logged in with a password, so this fix would lock it out",

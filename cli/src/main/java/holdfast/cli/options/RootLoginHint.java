@@ -77,7 +77,7 @@ final class RootLoginHint implements Connector {
                 : new NodeException(
                         e,
                         e.phase(),
-                        "%s): run %s disabled root's SSH login. In the inventory, set ansible_user to another user and ansible_become to true",
+                        "%s): run %s disabled root's SSH login. In the inventory, set ansible_user to another user and ansible_become to true. If the node was reinstalled since: holdfast fix -k",
                         why.substring(0, advice),
                         run);
     }

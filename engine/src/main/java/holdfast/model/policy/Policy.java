@@ -223,10 +223,7 @@ public record Policy(
         public Optional<Admin> accountOf(LoginUsed login) {
             return Stream.of(
                             accounts().stream().filter(admin -> admin.name().equals(login.user())),
-                            admins.stream()
-                                    .filter(admin -> login.key()
-                                            .filter(admin.fingerprints()::contains)
-                                            .isPresent()),
+                            admins.stream().filter(admin -> login.hasAnyOf(admin.fingerprints())),
                             adminUser.map(user -> new Admin(user, adminKeys)).stream())
                     .flatMap(found -> found)
                     .findFirst();

@@ -1,6 +1,7 @@
 package holdfast.remote.node;
 
 import holdfast.remote.probe.OfferedAlgorithms;
+import java.util.List;
 import java.util.Optional;
 
 /** An open connection to a node. Commands run one at a time. */
@@ -26,6 +27,11 @@ public interface Connection extends AutoCloseable {
     /** The fingerprint of the key used to authenticate, such as {@code SHA256:…}, if any. */
     default Optional<String> key() {
         return Optional.empty();
+    }
+
+    /** The fingerprints of this machine's keys that the server refused before it accepted a password. */
+    default List<String> refusedKeys() {
+        return List.of();
     }
 
     /** The key used to authenticate, as a line of {@code authorized_keys}; empty for a certificate or a password. */

@@ -1,6 +1,9 @@
 package holdfast.remote.probe;
 
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How this run logged in to a node.
@@ -9,10 +12,20 @@ import java.util.Optional;
  * @param byKey true for a key, a certificate or a local connection; false for a password
  * @param key the key's fingerprint, such as {@code SHA256:…}; empty if unknown
  * @param offered the algorithms that the server offered in the key exchange; empty for a local connection
+ * @param refusedKeys after a password login, the fingerprints of this machine's keys, which identify the operator
  */
-public record LoginUsed(String user, boolean byKey, Optional<String> key, Optional<OfferedAlgorithms> offered) {
+public record LoginUsed(String user, boolean byKey, Optional<String> key, Optional<OfferedAlgorithms> offered, List<String> refusedKeys) {
+
+    public LoginUsed(String user, boolean byKey, Optional<String> key, Optional<OfferedAlgorithms> offered) {
+        this(user, byKey, key, offered, List.of());
+    }
 
     public LoginUsed(String user, boolean byKey) {
         this(user, byKey, Optional.empty(), Optional.empty());
+    }
+
+    /** Whether the operator has one of these keys. */
+    public boolean hasAnyOf(Collection<String> fingerprints) {
+        return Stream.concat(key.stream(), refusedKeys.stream()).anyMatch(fingerprints::contains);
     }
 }

@@ -34,6 +34,16 @@ final class CachingPrompter {
         }
     }
 
+    /** Whether a user's password was already entered. */
+    boolean has(String user) {
+        terminal.lock();
+        try {
+            return passwords.containsKey(user);
+        } finally {
+            terminal.unlock();
+        }
+    }
+
     Secret passphrase(java.nio.file.Path file, int attempt) throws IOException {
         terminal.lock();
         try {

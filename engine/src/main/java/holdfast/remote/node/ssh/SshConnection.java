@@ -186,6 +186,15 @@ final class SshConnection implements Connection {
     }
 
     @Override
+    public List<String> refusedKeys() {
+        return byKey()
+                ? List.of()
+                : context.identities.stream()
+                        .map(identity -> Blobs.fingerprint(identity.offered()))
+                        .toList();
+    }
+
+    @Override
     public Optional<String> publicKey() {
         // A certificate is offered before its key and has the same fingerprint.
         return key().flatMap(used -> context.identities.stream()

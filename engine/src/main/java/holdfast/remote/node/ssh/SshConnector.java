@@ -210,6 +210,11 @@ public final class SshConnector implements Connector, HostKeyScanner {
         });
     }
 
+    @Override
+    public List<java.nio.file.Path> knownHostsFiles(Target target) throws NodeException {
+        return configured(target, () -> configs.resolve(target).userKnownHosts());
+    }
+
     private HostSettings settings(Target target, OptionalInt defaultPort)
             throws SshConfigException, InterruptedException {
         HostSettings host = configs.resolve(target);
@@ -367,6 +372,19 @@ public final class SshConnector implements Connector, HostKeyScanner {
             Consumer<Phase> progress)
             throws NodeException {
         try {
+            // An administrator account has no password, so -k must not prompt for one while a key works.
+            if (options.askPassword() && host.publicKeys() && !host.user().equals("root") && !prompter.has(host.user())) {
+                List<Identity> keys = identities.of(host, privateKey, Identities.OFFER_LIMIT);
+                try {
+                    if (!keys.isEmpty()) {
+                        return connect(host, keys, Optional.empty(), via, progress);
+                    }
+                } catch (NodeException e) {
+                    if (!(e.getCause() instanceof LoginRefused)) {
+                        throw e;
+                    }
+                }
+            }
             // Prompt and read files first, before the server's login timer starts.
             Optional<Secret> password = options.askPassword() ? Optional.of(password(host)) : Optional.empty();
             List<Identity> keys = host.publicKeys()
@@ -571,7 +589,7 @@ public final class SshConnector implements Connector, HostKeyScanner {
             advice =
                     "if this login worked before, check pve-cluster (root's keys are stored in /etc/pve) and PermitRootLogin, or log in as another user with -e ansible_user=NAME -b; otherwise add the key to root's authorized_keys"
                             + (accepted.contains("password") || accepted.contains("keyboard-interactive")
-                                    ? ", or use -k to log in with a password"
+                                    ? ", or use -k to log in with a password; for a new or reinstalled node: holdfast fix -k"
                                     : "");
         } else if (accepted.contains("password") || accepted.contains("keyboard-interactive")) {
             advice = options.askPassword()

@@ -95,6 +95,23 @@ class EmbeddedServerTest {
     }
 
     @Test
+    void passwordIsRequestedOnlyAfterTheKeysWereRefused() throws Exception {
+        Files.createDirectories(home.resolve(".ssh"));
+        String key = newKey(".ssh/id_ecdsa");
+        serve(UserAuthPublicKeyFactory.INSTANCE, UserAuthPasswordFactory.INSTANCE);
+        try (SshConnector connector = SshConnector.of(options("right").withAskPassword(true))) {
+            server.setPublickeyAuthenticator((user, offered, session) -> true);
+            connector.open(target(server.getPort()), phase -> {}).close();
+            assertThat(prompts).hasValue(0);
+            server.setPublickeyAuthenticator((user, offered, session) -> false);
+            try (Connection connection = connector.open(target(server.getPort()), phase -> {})) {
+                assertThat(connection.refusedKeys()).containsExactly(key);
+            }
+        }
+        assertThat(prompts).hasValue(1);
+    }
+
+    @Test
     void testLoginOffersOneListedKeyAndNoPassword() throws Exception {
         Files.createDirectories(home.resolve(".ssh"));
         newKey(".ssh/id_rsa");
