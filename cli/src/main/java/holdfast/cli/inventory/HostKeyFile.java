@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** A {@code known_hosts} file to which verified keys are added. A key that it has is never replaced. */
+/** A {@code known_hosts} file to which verified keys are added. Only {@link #replace} removes a key. */
 record HostKeyFile(OutputFile output) {
 
     /** Returns why some of these lines cannot be added. */
@@ -41,6 +41,25 @@ record HostKeyFile(OutputFile output) {
             }
         }
         return added.size();
+    }
+
+    /** Replaces the keys that the file has for the line's host, and returns whether it had any. */
+    boolean replace(String line) {
+        if (!Files.isRegularFile(output.file())) {
+            return false;
+        }
+        try {
+            String before = Files.readString(output.file(), StandardCharsets.ISO_8859_1);
+            String rest = KnownKeys.without(before, host(line));
+            if (rest.equals(before) || read().keysOf(host(line)).contains(key(line))) {
+                return false;
+            }
+            String between = rest.isEmpty() || rest.endsWith("\n") ? "" : "\n";
+            output.edit((rest + between + line + "\n").getBytes(StandardCharsets.ISO_8859_1));
+            return true;
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
     }
 
     private Optional<String> conflict(KnownKeys existing, String line) {

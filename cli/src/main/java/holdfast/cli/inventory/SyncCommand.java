@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,6 +53,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "It changes nothing on the nodes, and does not log in to a new member. A member is added only if its host key matches the cluster's record.",
+            "The changed host key of a reinstalled node is replaced only after a prompt, even with --yes.",
             "",
             "Examples:",
             "  holdfast inventory sync",
@@ -84,6 +86,8 @@ final class SyncCommand implements Callable<Integer> {
     private final Environment environment;
     private final Terminal terminal;
     private boolean isIncomplete;
+    private boolean usesRoot;
+    private boolean isEdited;
 
     SyncCommand(Environment environment) {
         this.environment = environment;
@@ -94,7 +98,23 @@ final class SyncCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ssh.validate();
         addresses.byNode();
-        Notices notices = new Notices(environment, false);
+        int code = sync(new Notices(environment, false), List.of());
+        if (isEdited) {
+            new SyncView(terminal).next(usesRoot);
+        }
+        return code;
+    }
+
+    /** The result of reading the clusters. */
+    private record Found(List<SyncPlan> plans, ChangedHostKeys changed, List<Host> withoutAccount) {}
+
+    /**
+     * Compares and edits. After a host key was replaced, it starts again, because that node can now be read.
+     *
+     * @param replaced the nodes whose host keys this command has replaced
+     */
+    private int sync(Notices notices, List<ChangedHostKeys.Replacement> replaced) throws InterruptedException {
+        isIncomplete = false;
         Inventory loaded = inventory.load();
         List<Host> hosts = inventory.select(loaded).stream()
                 .filter(host -> !host.access().foreign())
@@ -106,7 +126,7 @@ final class SyncCommand implements Callable<Integer> {
                 Optional.ofNullable(knownHosts)
                         .or(() -> Settings.ofProcess().file(SettingKey.KNOWN_HOSTS))
                         .orElseGet(() -> Path.of(System.getProperty("user.home", ""), ".ssh", "known_hosts"))));
-        List<SyncPlan> plans = ssh.on(hosts, notices, (sessions, nodes, progress) -> {
+        Found found = ssh.on(hosts, notices, (sessions, nodes, progress) -> {
             Scan.Result scan = new Scan(
                             sessions,
                             List.of(),
@@ -115,11 +135,28 @@ final class SyncCommand implements Callable<Integer> {
                             new Templates(getClass().getClassLoader()))
                     .run(nodes);
             progress.close();
-            return plans(sessions, loaded, scan, keys, notices);
+            ChangedHostKeys changed = new ChangedHostKeys(sessions, loaded, scan);
+            List<Host> withoutAccount = withoutAccount(scan, loaded, replaced);
+            return new Found(plans(sessions, loaded, scan, keys, changed, withoutAccount, notices), changed, withoutAccount);
         });
         SyncView view = new SyncView(terminal);
+        if (replaced.isEmpty()) {
+            List<ChangedHostKeys.Replacement> done = found.changed().replacements().stream()
+                    .filter(change -> replace(change, keys, view))
+                    .toList();
+            if (!done.isEmpty()) {
+                return sync(notices, done);
+            }
+        }
+        found.changed().refusals().forEach(view::line);
+        List<SyncPlan> plans = found.plans();
         plans.forEach(view::plan);
-        boolean differs = plans.stream().anyMatch(plan -> !plan.left().isEmpty());
+        boolean differs = plans.stream().anyMatch(plan -> !plan.left().isEmpty())
+                || !found.changed().refusals().isEmpty()
+                || !found.changed().replacements().isEmpty();
+        for (Host host : found.withoutAccount()) {
+            differs |= !logInAsRoot(host, view);
+        }
         if (plans.stream().anyMatch(SyncPlan::hasChanges)) {
             boolean isConfirmed = confirm.confirmation().confirmsAction(terminal, "change the inventory");
             if (!isConfirmed) {
@@ -130,8 +167,64 @@ final class SyncCommand implements Callable<Integer> {
         return isIncomplete ? 3 : differs ? 1 : 0;
     }
 
+    /** Returns whether the operator confirmed the new key, and it was stored. */
+    private boolean replace(ChangedHostKeys.Replacement change, HostKeyFile keys, SyncView view) {
+        view.replacement(change);
+        boolean isDryRun = confirm.confirmation().isDryRun();
+        if (isDryRun
+                || !terminal.canPrompt()
+                || !terminal.readLine("Type 'yes' to replace the host key: ").equals("yes")) {
+            view.line("the host key was not replaced; --yes does not confirm this, so run the command in a terminal and answer its prompt");
+            return false;
+        }
+        Stream.concat(Stream.of(keys), change.files().stream().map(file -> new HostKeyFile(new OutputFile("known_hosts", file))))
+                .filter(file -> file.replace(change.line()))
+                .forEach(file -> view.line("replaced the host key of %s in %s".formatted(change.name(), file.output().file())));
+        keys.add(List.of(change.line()));
+        change.former().ifPresent(host -> remove(host, view));
+        return true;
+    }
+
+    /** Returns the hosts with a replaced key that refuse the login. A colleague may already have fixed the others. */
+    private static List<Host> withoutAccount(
+            Scan.Result scan, Inventory loaded, List<ChangedHostKeys.Replacement> replaced) {
+        return scan.seen().stream()
+                .filter(node -> node.membership() instanceof Reading.Unknown<Membership>(var why)
+                        && why.contains(": permission denied ("))
+                .flatMap(node -> loaded.host(node.assignment().target().name()).stream())
+                .filter(host -> replaced.stream()
+                        .flatMap(change -> change.host().stream())
+                        .anyMatch(old -> old.name().equals(host.name())))
+                .toList();
+    }
+
+    private boolean logInAsRoot(Host host, SyncView view) {
+        try {
+            new MemberEditor(inventory::load).logInAsRoot(host);
+            view.line("%s refuses your login, so its entry has ansible_user: root until the fix".formatted(host.name()));
+            isEdited = true;
+            usesRoot = true;
+            return true;
+        } catch (EditException e) {
+            view.line("%s refuses your login, and its entry was not changed: %s. Set ansible_user: root at %s"
+                    .formatted(host.name(), e.why(), host.where()));
+            return false;
+        }
+    }
+
+    private boolean remove(Host host, SyncView view) {
+        try {
+            new MemberEditor(inventory::load).remove(host);
+            view.removed(host);
+            return true;
+        } catch (EditException e) {
+            view.toRemove(host, e.why());
+            return false;
+        }
+    }
+
     private List<SyncPlan> plans(
-            Sessions sessions, Inventory loaded, Scan.Result scan, HostKeyFile keys, Notices notices)
+            Sessions sessions, Inventory loaded, Scan.Result scan, HostKeyFile keys, ChangedHostKeys changed, List<Host> withoutAccount, Notices notices)
             throws InterruptedException {
         InventoryGaps gaps = new InventoryGaps(loaded.hosts(), scan);
         Map<String, Scan.Seen> seen = new HashMap<>();
@@ -148,6 +241,7 @@ final class SyncCommand implements Callable<Integer> {
                             .flatMap(member -> member.membership().stream())
                             .toList(),
                     gaps.unasked(cluster));
+            changed.compare(cluster, members, gap.missing(), objection, discovery(sessions));
             if (gap.differs() && objection.isPresent()) {
                 plans.add(SyncPlan.refused(cluster.name(), "nothing is changed: " + objection.get()));
                 continue;
@@ -161,15 +255,17 @@ final class SyncCommand implements Callable<Integer> {
                 plans.add(SyncPlan.refused(cluster.name(), "its host keys could not be read: " + e.why()));
             }
         }
-        reportUnread(scan, gaps, notices);
+        changed.compareStandalone();
+        reportUnread(scan, gaps, withoutAccount, notices);
         return plans;
     }
 
     /** An unread host leaves the result open only if it may belong to a cluster that was not read at all. */
-    private void reportUnread(Scan.Result scan, InventoryGaps gaps, Notices notices) {
+    private void reportUnread(Scan.Result scan, InventoryGaps gaps, List<Host> withoutAccount, Notices notices) {
         for (Scan.Seen node : scan.seen()) {
             String name = node.assignment().target().name();
-            if (node.membership() instanceof Reading.Unknown<Membership>(var why)) {
+            if (node.membership() instanceof Reading.Unknown<Membership>(var why)
+                    && withoutAccount.stream().noneMatch(host -> host.name().equals(name))) {
                 notices.accept("%s could not be read: %s".formatted(name, why));
                 isIncomplete |= !gaps.isInGroupOfCluster(name);
             }
@@ -181,15 +277,14 @@ final class SyncCommand implements Callable<Integer> {
 
     private List<Discovered.Member> discover(Sessions sessions, Scan.Seen member, Notices notices)
             throws NodeException, InterruptedException {
-        Discovered found = new Discovery(
-                        sessions,
-                        sessions.connector().scanner().orElseThrow(),
-                        forks.reads(),
-                        Progress.NONE,
-                        addresses.byNode())
-                .run(member.assignment().target());
+        Discovered found = discovery(sessions).run(member.assignment().target());
         addresses.reportUnused(found, notices);
         return found.members();
+    }
+
+    private Discovery discovery(Sessions sessions) {
+        return new Discovery(
+                sessions, sessions.connector().scanner().orElseThrow(), forks.reads(), Progress.NONE, addresses.byNode());
     }
 
     /** Returns whether every change was made. */
@@ -203,23 +298,17 @@ final class SyncCommand implements Callable<Integer> {
                 try {
                     editor.add(member.name(), variables, plan.siblings());
                     view.added(member);
+                    usesRoot |= "root".equals(variables.get("ansible_user"));
                 } catch (EditException e) {
                     isComplete = false;
                     view.toAdd(member, variables, plan.siblings().getLast(), e.why());
                 }
             }
             for (InventoryGap.Former former : plan.removed()) {
-                Host host = loaded.host(former.host()).orElseThrow();
-                try {
-                    editor.remove(host);
-                    view.removed(host);
-                } catch (EditException e) {
-                    isComplete = false;
-                    view.toRemove(host, e.why());
-                }
+                isComplete &= remove(loaded.host(former.host()).orElseThrow(), view);
             }
         }
-        view.next();
+        isEdited = true;
         return isComplete;
     }
 }

@@ -69,8 +69,26 @@ record SyncView(Terminal terminal) {
                         .formatted(host.name(), why, host.where()));
     }
 
-    void next() {
-        terminal.out().println("next: %s fix".formatted(RunOptions.program()));
+    void replacement(ChangedHostKeys.Replacement change) {
+        print("", "the host key of %s at %s has changed to %s".formatted(change.name(), change.knownAs(), change.key()));
+        if (change.witnesses().isEmpty()) {
+            print("  ! ", "no cluster member can verify it; compare the fingerprint on the node's console:");
+            terminal.out().println("    for key in /etc/ssh/ssh_host_*.pub; do ssh-keygen -lf $key; done");
+        } else {
+            print("  * ", "it matches the cluster's record on " + Plural.list(change.witnesses(), 5));
+        }
+        change.former().ifPresent(host -> print("  - ", host.name() + ": the member that had this address"));
+    }
+
+    void line(String text) {
+        print("", text);
+    }
+
+    void next(boolean usesRoot) {
+        if (usesRoot) {
+            print("", "-k prompts for root's password; omit it if root accepts your key");
+        }
+        terminal.out().println("next: %s fix%s".formatted(RunOptions.program(), usesRoot ? " -k" : ""));
     }
 
     private void print(String prefix, String text) {

@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 final class SyncTest extends OwnState {
 
-    private Invocation run(SimulatedCluster cluster, int code, String line) {
+    private Invocation run(SimulatedCluster cluster, int code, String line, String... answers) {
         List<String> words = new ArrayList<>(List.of(line.split(" ")));
         words.addAll(
                 List.of("-i", inventory().toString(), "-F", cluster.sshConfig().toString(), "-T", "20"));
         if (line.startsWith("inventory")) {
             words.addAll(List.of("--known-hosts", directory.resolve("keys").toString()));
         }
-        Invocation run = program().run(words);
+        Invocation run = answers.length == 0 ? program().run(words) : program().answering(List.of(answers), words.toArray(String[]::new));
         assertThat(run.code()).as(run.out() + run.err()).isEqualTo(code);
         return run;
     }
@@ -82,6 +82,71 @@ final class SyncTest extends OwnState {
             cluster.partition(cluster.node(1));
             assertThat(run(cluster, 1, "inventory sync --yes").out()).contains("quorum");
             assertThat(inventory()).hasContent(before);
+        }
+    }
+
+    /** Gives a node an outdated key in the operator's known_hosts, and returns that file. */
+    private static Path outdate(SimulatedCluster cluster, int number) throws IOException {
+        Path file = cluster.directory().resolve("known_hosts");
+        return Files.writeString(file, Files.readString(file).replace(key(cluster, number), key(cluster, 1)));
+    }
+
+    private static String key(SimulatedCluster cluster, int number) {
+        return cluster.node(number).knownHostsLine().split(" ", -1)[2];
+    }
+
+    @Test
+    void changedHostKeyIsReplacedOnlyAtThePrompt() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            String before = hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3);
+            Path known = outdate(cluster, 3);
+            run(cluster, 1, "inventory sync --yes");
+            run(cluster, 1, "inventory sync --yes", "no");
+            run(cluster, 1, "inventory sync --check", "yes");
+            assertThat(known).content().doesNotContain(key(cluster, 3));
+
+            run(cluster, 0, "inventory sync", "yes");
+
+            assertThat(known).content().contains(key(cluster, 2), key(cluster, 3));
+            assertThat(directory.resolve("keys")).content().contains(key(cluster, 3));
+            assertThat(inventory()).hasContent(before);
+        }
+    }
+
+    @Test
+    void hostKeyThatTheMembersDoNotHaveIsNeverOffered() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3);
+            Path known = outdate(cluster, 3);
+            cluster.share("/etc/pve/nodes/pve3/ssh_known_hosts", "pve3 ssh-ed25519 %s\n".formatted(key(cluster, 1)));
+
+            assertThat(run(cluster, 1, "inventory sync", "yes").out()).contains("updatecerts");
+            assertThat(known).content().doesNotContain(key(cluster, 3));
+        }
+    }
+
+    @Test
+    void memberWithANewNameReplacesTheEntryAtItsAddress() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            Files.writeString(inventory(), hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3).replace("pve3:", "old3:"));
+            outdate(cluster, 3);
+
+            run(cluster, 0, "inventory sync", "yes", "yes");
+
+            assertThat(inventory()).content().contains("pve3:").doesNotContain("old3");
+        }
+    }
+
+    @Test
+    void hostWithoutAClusterNeedsTheFingerprintFromItsConsole() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
+            hosts("", 2);
+            Path known = outdate(cluster, 2);
+
+            assertThat(run(cluster, 3, "inventory sync --yes").out()).contains("ssh-keygen -lf");
+            run(cluster, 1, "inventory sync", "yes", "no");
+
+            assertThat(known).content().contains(key(cluster, 2));
         }
     }
 

@@ -77,6 +77,18 @@ public final class Discovery {
         return new Discovered(firstMember.roster(), firstMember.address(), firstMember.user(), members);
     }
 
+    /** Returns what one member has on record, without contacting the others. */
+    public Roster roster(Target member) throws NodeException {
+        return readFirstMember(member).roster();
+    }
+
+    /** Returns how to reach a member like {@code sibling}; empty if its address is unknown. */
+    public Optional<Target> target(Roster.Entry entry, Target sibling) {
+        return Optional.ofNullable(addresses.get(entry.name()))
+                .or(entry::address)
+                .map(host -> target(entry.name(), host, sibling, "root"));
+    }
+
     private FirstMember readFirstMember(Target first) throws NodeException {
         List<ProbeCommand> commands = Stream.of(
                         NodeFacts.PROBE, Membership.PROBE, ClusterKeys.PROBE, Certificates.PROBE)

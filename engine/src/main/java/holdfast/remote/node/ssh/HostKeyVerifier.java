@@ -4,6 +4,7 @@ import holdfast.base.text.Clean;
 import holdfast.base.text.Glob;
 import holdfast.base.text.Reasons;
 import holdfast.base.text.Shell;
+import holdfast.remote.node.HostKeyScanner;
 import holdfast.remote.node.ScannedHostKeys;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -189,15 +190,14 @@ final class HostKeyVerifier {
                 .findFirst()
                 .orElse(plain.get(0));
         throw new UntrustedKeyException(
-                "host key changed for %s: expected %s in known_hosts %s, got %s %s; if the host was reinstalled, remove the old key: ssh-keygen -f %s -R '%s'"
+                "%s%s: expected %s in known_hosts %s, got %s %s; if the node was reinstalled, verify and replace the key: holdfast inventory sync"
                         .formatted(
+                                HostKeyScanner.CHANGED,
                                 host.alias(),
                                 Blobs.fingerprint(expected.blob()),
                                 expected.place(),
                                 type,
-                                Blobs.fingerprint(blob),
-                                expected.file(),
-                                host.knownHostsName()));
+                                Blobs.fingerprint(blob)));
     }
 
     private void refuseRevoked(

@@ -29,6 +29,15 @@ public final class KnownKeys {
         return new KnownKeys(KnownHosts.read(file));
     }
 
+    /** Returns the text without the lines that have a plain key for the name, as {@code ssh-keygen -R} does. */
+    public static String without(String text, String name) {
+        List<String> lines = new ArrayList<>(List.of(text.split("(?<=\n)", -1)));
+        of(text).lines.find(name).stream()
+                .filter(entry -> entry.marker() == KnownHosts.Marker.PLAIN)
+                .forEach(entry -> lines.set(entry.line() - 1, ""));
+        return String.join("", lines);
+    }
+
     /** Whether this key is marked as revoked for the name. */
     public boolean revokes(String name, HostKey key) {
         return lines.find(name).stream()

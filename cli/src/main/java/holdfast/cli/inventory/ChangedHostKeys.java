@@ -1,0 +1,217 @@
+package holdfast.cli.inventory;
+
+import holdfast.audit.result.ClusterResult;
+import holdfast.audit.scan.Discovery;
+import holdfast.audit.scan.Scan;
+import holdfast.inventory.Host;
+import holdfast.inventory.Inventory;
+import holdfast.inventory.discovery.KeyCheck;
+import holdfast.inventory.discovery.Roster;
+import holdfast.model.proxmox.Membership;
+import holdfast.remote.node.HostKey;
+import holdfast.remote.node.HostKeyScanner;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.node.ScannedHostKeys;
+import holdfast.remote.node.Target;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.session.Sessions;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds the nodes whose host key has changed, and decides which of the new keys the operator may confirm. */
+final class ChangedHostKeys {
+
+    /**
+     * A host key that may replace the known ones.
+     *
+     * @param host the inventory entry at that address, if any
+     * @param witnesses the members that have the key on record; empty for a standalone node
+     * @param files the user's own {@code known_hosts} files for the node
+     */
+    record Replacement(
+            String name, Optional<Host> host, String knownAs, HostKey key, List<String> witnesses, List<Path> files) {
+
+        String line() {
+            return "%s %s %s".formatted(knownAs, key.type(), key.base64());
+        }
+
+        /** Returns the entry of the member that had this address before. Without ring addresses, it may be an alias. */
+        Optional<Host> former() {
+            return host.filter(entry ->
+                    !witnesses.isEmpty() && !entry.ringAddresses().isEmpty() && !hasName(entry, name));
+        }
+    }
+
+    private final List<Replacement> replacements = new ArrayList<>();
+    private final List<String> refusals = new ArrayList<>();
+    private final Set<String> matched = new HashSet<>();
+    private final Sessions sessions;
+    private final Inventory inventory;
+    private final List<Scan.Seen> changed;
+
+    ChangedHostKeys(Sessions sessions, Inventory inventory, Scan.Result scan) {
+        this.sessions = sessions;
+        this.inventory = inventory;
+        this.changed = scan.seen().stream()
+                .filter(node -> node.membership() instanceof Reading.Unknown<Membership>(var why)
+                        && why.contains(HostKeyScanner.CHANGED))
+                .toList();
+    }
+
+    List<Replacement> replacements() {
+        return replacements;
+    }
+
+    List<String> refusals() {
+        return refusals;
+    }
+
+    /**
+     * Compares the changed keys with the records of one cluster.
+     *
+     * @param members the members that were read
+     * @param missing the members without an inventory entry, whose addresses may still have an old key
+     * @param objection why the members cannot be relied on
+     */
+    void compare(
+            ClusterResult cluster,
+            List<Scan.Seen> members,
+            List<String> missing,
+            Optional<String> objection,
+            Discovery discovery) {
+        if (members.isEmpty() || (changed.isEmpty() && missing.isEmpty())) {
+            return;
+        }
+        List<Roster> rosters = new ArrayList<>();
+        try {
+            for (Scan.Seen member : members) {
+                rosters.add(discovery.roster(member.assignment().target()));
+            }
+        } catch (NodeException e) {
+            changed.forEach(node -> matched.add(host(node).name()));
+            refusals.add("no host key is replaced in %s: %s".formatted(cluster.name(), e.why()));
+            return;
+        }
+        for (Roster.Entry entry : rosters.getFirst().entries()) {
+            if (rosters.stream().anyMatch(roster -> roster.self().equals(entry.name()))) {
+                continue;
+            }
+            Optional<Scan.Seen> node = changed.stream()
+                    .filter(one -> isAt(host(one), one.assignment().target(), entry))
+                    .findFirst();
+            node.ifPresent(one -> matched.add(host(one).name()));
+            Optional<Target> target = node.map(one -> one.assignment().target())
+                    .or(() -> missing.contains(entry.name())
+                            ? discovery.target(entry, members.getLast().assignment().target())
+                            : Optional.empty());
+            if (objection.isEmpty()) {
+                target.ifPresent(one -> compare(entry, one, node.map(this::host), rosters));
+            } else if (node.isPresent()) {
+                refuse(entry.name(), objection.get());
+            }
+        }
+    }
+
+    private void compare(Roster.Entry entry, Target target, Optional<Host> host, List<Roster> rosters) {
+        try {
+            List<ScannedHostKeys.Shown> shown = shown(target, KeyCheck.types(entry));
+            if (host.isEmpty() && shown.stream().noneMatch(ChangedHostKeys::isChanged)) {
+                return;
+            }
+            Optional<HostKey> key = shown.stream()
+                    .map(ScannedHostKeys.Shown::key)
+                    .filter(one -> rosters.stream().allMatch(roster -> records(roster, entry.name(), one)))
+                    .findFirst();
+            if (key.isPresent()) {
+                add(entry.name(), host, target, key.get(), rosters.stream().map(Roster::self).toList());
+            } else {
+                refuse(
+                        entry.name(),
+                        "the other members do not have the key that it presents, which could be a man-in-the-middle attack; if you reinstalled it, join it with 'pvecm add' or run 'pvecm updatecerts' on its console, then try again");
+            }
+        } catch (NodeException e) {
+            // The plan for a missing member reports the same error.
+            host.ifPresent(one -> refuse(entry.name(), e.why()));
+        }
+    }
+
+    /** Handles the hosts that no cluster lists. Call it after all clusters were compared. */
+    void compareStandalone() {
+        for (Scan.Seen node : changed) {
+            Host host = host(node);
+            Target target = node.assignment().target();
+            if (matched.contains(host.name())) {
+                continue;
+            }
+            if (!host.ringAddresses().isEmpty()) {
+                refuse(
+                        host.name(),
+                        "its entry is that of a cluster member, but no member that was read lists it; select all hosts of its cluster, or join it with 'pvecm add', then try again");
+                continue;
+            }
+            try {
+                shown(target, List.of("ssh-ed25519", "ssh-rsa", "ecdsa-sha2-nistp256")).stream()
+                        .findFirst()
+                        .map(ScannedHostKeys.Shown::key)
+                        .ifPresent(key -> add(host.name(), Optional.of(host), target, key, List.of()));
+            } catch (NodeException e) {
+                refuse(host.name(), e.why());
+            }
+        }
+    }
+
+    private void add(String name, Optional<Host> host, Target target, HostKey key, List<String> witnesses) {
+        try {
+            String knownAs = scanner().endpoint(target, OptionalInt.empty()).knownAs();
+            replacements.add(
+                    new Replacement(name, host, knownAs, key, witnesses, scanner().knownHostsFiles(target)));
+        } catch (NodeException e) {
+            refuse(name, e.why());
+        }
+    }
+
+    private void refuse(String name, String why) {
+        refusals.add("the host key of %s is not replaced: %s".formatted(name, why));
+    }
+
+    private List<ScannedHostKeys.Shown> shown(Target target, List<String> types) throws NodeException {
+        return scanner().scanKeys(target, OptionalInt.empty(), types, phase -> {}).keys().values().stream()
+                .flatMap(result -> result instanceof ScannedHostKeys.Shown shown ? Stream.of(shown) : Stream.empty())
+                .toList();
+    }
+
+    private HostKeyScanner scanner() {
+        return sessions.connector().scanner().orElseThrow();
+    }
+
+    private Host host(Scan.Seen node) {
+        return inventory.host(node.assignment().target().name()).orElseThrow();
+    }
+
+    private static boolean isChanged(ScannedHostKeys.Shown shown) {
+        return shown.status() instanceof ScannedHostKeys.Refused(var why) && why.startsWith(HostKeyScanner.CHANGED);
+    }
+
+    private static boolean records(Roster roster, String name, HostKey key) {
+        return roster.entries().stream()
+                .anyMatch(entry -> entry.name().equals(name) && entry.known().contains(key));
+    }
+
+    /** Another cluster may use the same node name, so the name counts only for an entry without ring addresses. */
+    private static boolean isAt(Host host, Target target, Roster.Entry entry) {
+        return Stream.concat(Stream.of(target.host()), host.ringAddresses().stream())
+                        .anyMatch(address ->
+                                entry.rings().contains(address) || entry.address().equals(Optional.of(address)))
+                || (host.ringAddresses().isEmpty() && hasName(host, entry.name()));
+    }
+
+    private static boolean hasName(Host host, String name) {
+        return host.name().replaceFirst("\\..*", "").equalsIgnoreCase(name);
+    }
+}
