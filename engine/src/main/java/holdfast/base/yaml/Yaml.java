@@ -95,7 +95,12 @@ public final class Yaml {
             root = new org.yaml.snakeyaml.Yaml(new SafeConstructor(options)).compose(new StringReader(body));
         } catch (MarkedYAMLException e) {
             Mark mark = e.getProblemMark() == null ? e.getContextMark() : e.getProblemMark();
-            if (mark == null || !reportConfusable(e.getContextMark(), mark)) {
+            int conflict = body.lines().map(line -> line.startsWith("<<<<<<< ")).toList().indexOf(true);
+            if (conflict >= 0) {
+                problems.add(
+                        where(conflict, 0),
+                        "unresolved merge conflict: keep the correct lines, and remove the markers <<<<<<<, ======= and >>>>>>>");
+            } else if (mark == null || !reportConfusable(e.getContextMark(), mark)) {
                 problems.add(mark == null ? SourceLocation.in(start.file()) : where(mark), explain(e, body, mark));
             }
             return Optional.empty();

@@ -1,6 +1,7 @@
 package holdfast.base.yaml;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import holdfast.base.problem.Problem;
@@ -200,5 +201,12 @@ final class YamlTest {
 
     private static String shown(Problems problems) {
         return problems.list().stream().map(Problem::toString).collect(Collectors.joining("\n"));
+    }
+
+    @Test
+    void mergeConflictIsReportedAtItsFirstMarker() {
+        Problems found = new Problems();
+        Yaml.read("p", "a: 1\n<<<<<<< HEAD\nb: 2\n=======\nb: 3\n>>>>>>> main\n", found);
+        assertThatThrownBy(found::throwIfAny).hasMessageContaining("p:2:1: unresolved merge conflict");
     }
 }
