@@ -17,7 +17,7 @@ final class TokenId implements ITypeConverter<Principal> {
         return Principal.parse(text)
                 .filter(subject -> subject.kind() == Principal.Kind.TOKEN)
                 .orElseThrow(() -> new UsageError(
-                        "'%s' is not a valid token ID; use USER@REALM!NAME, such as 'ci@pve!deploy' (quoted, because ! is special in the shell)"
+                        "'%s' is not a valid token ID; use USER@REALM!NAME, such as 'ci@pve!deploy' (quoted, because ! is special in the shell); NAME starts with a letter and has at least two characters"
                                 .formatted(text)));
     }
 }

@@ -371,6 +371,7 @@ final class TokenCommandTest extends OwnState {
     static Stream<Arguments> usageErrors() {
         return Stream.of(
                 Arguments.of("'ci@pve' is not a valid token ID", TokenNodes.create("ci@pve")),
+                Arguments.of("has at least two characters", TokenNodes.create("ci@pve!x")),
                 Arguments.of("'@ops' is not a valid token ID", TokenNodes.create("@ops")),
                 Arguments.of("'ci!x' is not a valid token ID", new String[] {"revoke", "ci!x", "--yes"}),
                 Arguments.of("quoted, because ! is special in the shell", new String[] {"rotate", "ci@pve"}),
