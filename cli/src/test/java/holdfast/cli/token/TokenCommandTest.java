@@ -101,7 +101,7 @@ final class TokenCommandTest extends OwnState {
                     .contains(
                             HealthyAccess.TOKEN, ID, "nightly deploy", "192.0.2.200", "PVEVMUser", "/pool/production");
 
-            output(cluster, 0, "rotate", ID, "--secret-file", file("two"));
+            output(cluster, 0, "rotate", ID, "--secret-file", file("two"), "--yes");
             output(cluster, 1, "rotate", ID);
             used(cluster.node(2), ID + "-r2", "198.51.100.7", Instant.now(), "GET /api2/json/nodes", 200);
             assertThat(output(cluster, 0, "rotate", ID))
