@@ -174,7 +174,7 @@ final class SyncCommand implements Callable<Integer> {
         if (isDryRun
                 || !terminal.canPrompt()
                 || !terminal.readLine("Type 'yes' to replace the host key: ").equals("yes")) {
-            view.line("the host key was not replaced; --yes does not confirm this, so run the command in a terminal and answer its prompt");
+            view.line("the host key was not replaced; --yes does not confirm this, so run the command in a terminal and confirm the key there");
             return false;
         }
         Stream.concat(Stream.of(keys), change.files().stream().map(file -> new HostKeyFile(new OutputFile("known_hosts", file))))
