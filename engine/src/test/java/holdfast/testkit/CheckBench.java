@@ -252,6 +252,7 @@ public final class CheckBench {
                     case Change.Precondition precondition -> "/";
                     case Change.Rescue rescue -> "/";
                     case Change.SideEffect effect -> "/";
+                    case Change.Gain gain -> "/";
                 };
                 assertThat(path).startsWith("/").doesNotContain("..").doesNotContain("/etc/pve/local");
             });

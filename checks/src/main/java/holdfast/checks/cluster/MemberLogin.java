@@ -176,16 +176,19 @@ public final class MemberLogin implements Check.OfCluster<MemberLogins> {
                 && refusals.stream().allMatch(refusal -> explains(causes.get(0).logins(), refusal))
                 && Names.isNodeName(causes.get(0).logins().name())) {
             UnknownKeyMember suspect = causes.get(0);
-            return Remedy.steps(new Change.Run(
-                            "pvecm updatecerts",
-                            "publish the SSH keys of %s to the cluster"
-                                    .formatted(suspect.logins().name()),
-                            "",
-                            List.of(
-                                    "/etc/pve/priv/authorized_keys",
-                                    "/etc/pve/nodes/%s/ssh_known_hosts"
-                                            .formatted(suspect.logins().name())),
-                            UPDATECERTS))
+            return Remedy.steps(
+                            new Change.Run(
+                                    "pvecm updatecerts",
+                                    "publish the SSH keys of %s to the cluster"
+                                            .formatted(suspect.logins().name()),
+                                    "",
+                                    List.of(
+                                            "/etc/pve/priv/authorized_keys",
+                                            "/etc/pve/nodes/%s/ssh_known_hosts"
+                                                    .formatted(suspect.logins().name())),
+                                    UPDATECERTS),
+                            new Change.Gain("root access on all members for the SSH key of root on "
+                                    + suspect.logins().name()))
                     .guarded()
                     .needing(Remedy.Need.EVERY_MEMBER)
                     .on(suspect.node())

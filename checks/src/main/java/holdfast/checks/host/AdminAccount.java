@@ -88,6 +88,7 @@ public final class AdminAccount implements Check.OfNode<Optional<AdminAccount.Fa
             return notApplicable("the policy sets no host.admin_user or host.admins");
         }
         List<Verdict> all = policy.host().accounts().stream()
+                .filter(admin -> !policy.host().held().contains(admin.name()))
                 .map(admin -> new AdminAssessment(admin, read.get(), policy).verdict(isAfterFix))
                 .toList();
         List<Verdict.Fail> failures = all.stream()

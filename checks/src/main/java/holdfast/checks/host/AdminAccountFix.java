@@ -133,13 +133,26 @@ final class AdminAccountFix {
                         "create the account %s without a password".formatted(user),
                         LIMIT)
                 .manual("useradd -m -s /bin/bash -p '*' -K PASS_MAX_DAYS=99999 -f -1 -e '' " + user);
-        return naming(steps(List.of(sudo(user), account, keys(user, keys), rule(user))), user, keys)
+        return steps(List.of(
+                        sudo(user),
+                        account,
+                        keys(user, keys),
+                        rule(user),
+                        new Change.Gain(Change.Gain.describe(
+                                user,
+                                true,
+                                true,
+                                keys.stream().map(PublicKeyLine::describe).toList()))))
                 .noting("an undo ends the sessions of %s and removes the account", user);
     }
 
     /** Adds what an existing account lacks, and removes keys. */
     static Remedy.Steps complete(
-            String user, List<PublicKeyLine> added, List<KeyAccess.Key> removed, boolean needsRule) {
+            String user,
+            List<PublicKeyLine> added,
+            List<KeyAccess.Key> removed,
+            boolean needsRule,
+            Optional<String> gain) {
         List<Change> changes = new ArrayList<>();
         // An undo requires an edited file to be unchanged, so the first edit also adds the keys.
         List<String> fingerprints =
@@ -159,15 +172,8 @@ final class AdminAccountFix {
             changes.add(sudo(user));
             changes.add(rule(user));
         }
-        return naming(steps(changes), user, added);
-    }
-
-    private static Remedy.Steps naming(Remedy.Steps steps, String user, List<PublicKeyLine> added) {
-        Remedy.Steps named = steps;
-        for (PublicKeyLine key : added) {
-            named = named.noting("%s gets the key %s", user, key.describe());
-        }
-        return named;
+        gain.map(Change.Gain::new).ifPresent(changes::add);
+        return steps(changes);
     }
 
     /** Returns one fix for several accounts. The check passes only if all are fixed, so a refusal applies to all. */

@@ -15,11 +15,13 @@ import holdfast.model.policy.Admin;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Reading;
+import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Evaluates one administrator account. Only an account in {@code host.admins} loses the keys that are not listed. */
 record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
@@ -154,7 +156,22 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
     }
 
     private Remedy completion(List<PublicKeyLine> missing, List<KeyAccess.Key> unlisted, boolean hasSudo) {
-        Remedy.Steps steps = AdminAccountFix.complete(user(), missing, removable(unlisted), !hasSudo);
+        boolean isPrivileged = facts.accounts().privileged().contains(user());
+        List<String> gaining = Stream.concat(
+                        access().keys().stream()
+                                .filter(key ->
+                                        !isPrivileged && !removable(unlisted).contains(key))
+                                .map(KeyAccess.Key::description),
+                        missing.stream().map(PublicKeyLine::describe))
+                .distinct()
+                .toList();
+        Remedy.Steps steps = AdminAccountFix.complete(
+                user(),
+                missing,
+                removable(unlisted),
+                !hasSudo,
+                Optional.of(Change.Gain.describe(user(), true, !isPrivileged, gaining))
+                        .filter(gain -> !isPrivileged || !gaining.isEmpty()));
         return unlisted.equals(removable(unlisted))
                 ? steps
                 : steps.noting(
@@ -173,7 +190,8 @@ record AdminAssessment(Admin admin, AdminAccount.Facts facts, Policy policy) {
         if (account.isExpired()) {
             return Optional.of(refused(
                     "the account %s has expired, and holdfast never renews an account".formatted(user()),
-                    "remove it from the policy, or renew it on the node: chage -E -1 " + user()));
+                    "if it was offboarded, update your clone or remove it from the policy",
+                    "otherwise renew it on the node: chage -E -1 " + user()));
         }
         if (missing.stream().anyMatch(access().listed()::contains)) {
             return Optional.of(refused(

@@ -95,7 +95,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
-        Verdict written = evaluateWritten(facts, policy);
+        Verdict written = evaluate(facts, policy, policy.host().held());
         // A running sshd that has not read its configuration may use other key files.
         return written instanceof Verdict.Pass
                 ? facts.sshd().ifLoaded(facts.sshd().ofOnlyServer(written))
@@ -109,6 +109,25 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
 
     @Override
     public Verdict evaluateWritten(Facts facts, Policy policy) {
+        return evaluate(facts, policy, leftToAdminAccount(facts.sshd(), policy));
+    }
+
+    /** The accounts that would lose their last key. host.admin-account adds the listed ones when it removes the others. */
+    private static Set<String> leftToAdminAccount(Sshd sshd, Policy policy) {
+        Set<String> users = new HashSet<>(policy.host().held());
+        policy.host().admins().stream()
+                .filter(admin -> keysOf(sshd, admin.name()).noneMatch(admin.fingerprints()::contains))
+                .forEach(admin -> users.add(admin.name()));
+        return users;
+    }
+
+    private static Stream<String> keysOf(Sshd sshd, String user) {
+        return sshd.keys().of(user).stream()
+                .flatMap(file -> file.keys().stream())
+                .map(LoginKey::fingerprint);
+    }
+
+    private static Verdict evaluate(Facts facts, Policy policy, Set<String> ignored) {
         LoginKeys keys = facts.sshd().keys();
         if (!(facts.membership() instanceof Reading.Known<Membership>(var membership))) {
             return unknown("the cluster members are unknown, so their keys cannot be identified");
@@ -147,6 +166,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         }
         List<FailingKey> all = failingKeys.values().stream()
                 .flatMap(List::stream)
+                .filter(failing -> !ignored.contains(failing.user()))
                 .sorted(Comparator.comparing(FailingKey::severity).reversed())
                 .toList();
         if (!all.isEmpty()) {
@@ -161,9 +181,17 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
             List<FailingKey> decided = all.stream()
                     .filter(failing -> !failing.kind().equals(DUPLICATE))
                     .toList();
-            return decided.isEmpty()
-                    ? failure.advice("run the fix on all members; do not list these keys in the policy")
-                    : failure.remedy(remedy(facts.sshd(), membership, decided, listed));
+            if (decided.isEmpty()) {
+                return failure.advice("run the fix on all members; do not list these keys in the policy");
+            }
+            Set<String> replaced = leftToAdminAccount(facts.sshd(), policy);
+            List<FailingKey> rest = decided.stream()
+                    .filter(failing -> !replaced.contains(failing.user()))
+                    .toList();
+            return rest.isEmpty()
+                    ? failure.advice(
+                            "replace these keys with those in host.admins: holdfast fix --checks host.admin-account")
+                    : failure.remedy(remedy(facts.sshd(), membership, rest, policy));
         }
         facts.accounts().withUnknownRules().stream()
                 .filter(user -> !keys.of(user).isEmpty() || !keys.commands(user).isEmpty())
@@ -273,7 +301,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         user,
                         file,
                         key,
-                        "is one of %d keys that claim to belong to the same member, whose own result names the outdated one".formatted(claimed),
+                        "is one of %d keys that claim to belong to the same member, whose own result names the outdated one"
+                                .formatted(claimed),
                         Severity.MEDIUM,
                         false));
             } else if (key.weakness().isPresent()) {
@@ -307,7 +336,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
     }
 
     /** The key of a removed member is never offered for approval. */
-    private static Remedy remedy(Sshd sshd, Membership membership, List<FailingKey> failingKeys, List<String> listed) {
+    private static Remedy remedy(Sshd sshd, Membership membership, List<FailingKey> failingKeys, Policy policy) {
         Map<Boolean, List<FailingKey>> removed = failingKeys.stream()
                 .collect(Collectors.partitioningBy(
                         failing -> failing.kind().equals(FORMER_MEMBER) && !failing.isRemovable()));
@@ -317,14 +346,14 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .toList();
         List<FailingKey> others = removed.getOrDefault(false, List.of());
         if (steps.isEmpty()) {
-            return removal(sshd, membership, others, listed);
+            return removal(sshd, membership, others, policy);
         }
         return Remedy.refused("the fix does not remove any keys while sshd.authorized_keys is empty")
                 .advising(Stream.concat(
                                 steps.stream(),
                                 others.isEmpty()
                                         ? Stream.empty()
-                                        : removal(sshd, membership, others, listed).advice().stream())
+                                        : removal(sshd, membership, others, policy).advice().stream())
                         .toList());
     }
 
@@ -337,7 +366,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                 .isPresent();
     }
 
-    private static Remedy removal(Sshd sshd, Membership membership, List<FailingKey> failingKeys, List<String> listed) {
+    private static Remedy removal(Sshd sshd, Membership membership, List<FailingKey> failingKeys, Policy policy) {
         List<String> needDecision = failingKeys.stream()
                 .filter(failing -> !failing.isRemovable())
                 .map(failing -> failing.key().fingerprint())
@@ -357,7 +386,7 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                     .advising(ambiguous);
         }
         if (!needDecision.isEmpty()) {
-            return undecided(failingKeys, listed, needDecision);
+            return undecided(failingKeys, policy.sshd().authorizedKeys(), needDecision);
         }
         Map<KeyFile, List<FailingKey>> byFile = failingKeys.stream()
                 .collect(Collectors.groupingBy(FailingKey::file, LinkedHashMap::new, Collectors.toList()));
@@ -381,12 +410,15 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         "users may depend on certificates from this authority to log in",
                         "list the authority in sshd.authorized_keys, or remove it from %s".formatted(file.path()));
             }
-            if (sshd.keys().of(user).stream()
-                    .filter(other -> other.state() == State.READ)
-                    .flatMap(other -> other.keys().stream())
-                    .noneMatch(key -> key.givesShell()
-                            && !out.contains(key.fingerprint())
-                            && !(file.isShared() && isOfNode(key, membership)))) {
+            // With personal accounts, root needs no key of its own. The fix verifies a login to such an account.
+            boolean needsKey = !user.equals("root") || policy.host().admins().isEmpty();
+            if (needsKey
+                    && sshd.keys().of(user).stream()
+                            .filter(other -> other.state() == State.READ)
+                            .flatMap(other -> other.keys().stream())
+                            .noneMatch(key -> key.givesShell()
+                                    && !out.contains(key.fingerprint())
+                                    && !(file.isShared() && isOfNode(key, membership)))) {
                 return refused(
                         "no administrator key would remain for %s".formatted(user),
                         "add a trusted key first: ssh-copy-id %s@NODE".formatted(user));
@@ -411,7 +443,15 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
         }
         Remedy.Steps steps =
                 Remedy.steps(changes.toArray(Change[]::new)).guarded().needing(Remedy.Need.BREAK_GLASS);
-        return byFile.keySet().stream().anyMatch(KeyFile::isShared) ? steps.needing(Remedy.Need.EVERY_MEMBER) : steps;
+        // A key that an administrator loses too may be stolen, so its removal does not wait for a member that is down.
+        Set<String> personal = policy.host().admins().stream()
+                .flatMap(admin -> keysOf(sshd, admin.name()))
+                .collect(Collectors.toSet());
+        return failingKeys.stream()
+                        .anyMatch(failing -> failing.file().isShared()
+                                && !personal.contains(failing.key().fingerprint()))
+                ? steps.needing(Remedy.Need.EVERY_MEMBER)
+                : steps;
     }
 
     /** Whether the key is one of several that claim to belong to the same member. */

@@ -558,6 +558,7 @@ final class EnabledTest {
                     case Change.Reload reload -> "reload " + reload.command();
                     case Change.Precondition precondition -> "only if " + precondition.command();
                     case Change.Rescue rescue -> "rescue " + rescue.command();
+                    case Change.Gain gain -> "gain " + gain.access();
                     case Change.SideEffect effect -> "effect " + effect.purpose();
                 })
                 .toList();

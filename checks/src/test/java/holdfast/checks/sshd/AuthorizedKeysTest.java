@@ -65,6 +65,21 @@ final class AuthorizedKeysTest {
     }
 
     @Test
+    void lostKeyOfAdministratorLeavesRootWithoutWaitingForEveryMember() {
+        String policy = LIST.formatted(MINE)
+                + "\nhost: { admins: [{ name: anna, keys: ['%s'] }] }".formatted(AdminLoginTest.LINE);
+        SshdNode node = new SshdNode()
+                .user("anna", 1, "set", "0\t0", "asked")
+                .keys("anna", "/home/anna/.ssh/authorized_keys", "read\t-", ANNA);
+        on(node).under(policy).fails("for anna").advising("holdfast fix --checks host.admin-account");
+
+        on(node.keys("root", SHARED, "read\t-", PVE1, PVE2, ANNA)).under(policy).fixedBy(steps -> {
+            assertThat(steps.changes().stream().flatMap(Change::paths)).containsExactly(SHARED);
+            assertThat(steps.needs()).containsExactly(Remedy.Need.BREAK_GLASS);
+        });
+    }
+
+    @Test
     void unlistedKeyIsReported() {
         on(with(ANNA))
                 .failsAs(

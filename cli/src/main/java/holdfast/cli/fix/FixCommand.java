@@ -7,8 +7,10 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.audit.scan.Scan;
 import holdfast.base.template.Templates;
+import holdfast.base.text.Clean;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
@@ -25,6 +27,7 @@ import holdfast.cli.scan.Waivers;
 import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
+import holdfast.operation.fix.KeyRemovals;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Planner;
@@ -33,8 +36,10 @@ import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.remote.session.Sessions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -106,6 +111,12 @@ public final class FixCommand implements Callable<Integer> {
                     "Also remove API tokens marked in_use in the policy's access list. Their clients lose access immediately, and the secrets cannot be restored")
     private boolean revoke;
 
+    @Option(
+            names = "--restore-key",
+            paramLabel = "FINGERPRINT",
+            description = "Restore this administrator key although a run has removed it; repeatable")
+    private List<String> restoredKeys = new ArrayList<>();
+
     @Spec
     @SuppressWarnings("NullAway.Init") // injected by picocli
     private CommandSpec spec;
@@ -124,6 +135,13 @@ public final class FixCommand implements Callable<Integer> {
         Terminal screen = options.screen.on(terminal);
         options.validate();
         fixing.validate(terminal);
+        for (String key : restoredKeys) {
+            if (!key.matches("SHA256:[A-Za-z0-9+/]{43}")) {
+                throw new UsageError(
+                        "--restore-key: '%s' is not a key's fingerprint; copy the SHA256:... value from the refusal"
+                                .formatted(Clean.line(key, 80)));
+            }
+        }
         List<RunOptions.ReportFile> files = options.files();
         recorded = resume == null ? RecordedOptions.NONE : resume(resume);
         ssh.validate();
@@ -186,13 +204,20 @@ public final class FixCommand implements Callable<Integer> {
         InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load, ssh.personalUser());
         Scan.Result before = fleet.withProgress(size, () -> scan.run(in.nodes()));
         Planner planner = new Planner(fleet.sessions(), in.checks(), in.templates(), options.forks.changes());
-        Plan plan = fleet.withProgress(size, () -> planner.plan(before, editor));
+        boolean isDryRun = fixing.confirmation().isDryRun();
+        KeyRemovals removals = new KeyRemovals(
+                fleet.sessions(),
+                options.forks.changes(),
+                Operator.name(),
+                in.quorumOverrides(),
+                "%s fix --resume %s".formatted(RunOptions.program(), isDryRun ? "RUN" : run.id()));
+        Plan plan = fleet.withProgress(
+                size, () -> removals.describe(planner.plan(before, editor, Set.copyOf(restoredKeys)), before));
         List<String> unreachable = before.nodes().stream()
                 .filter(node -> node.state() != NodeResult.State.OK)
                 .map(NodeResult::name)
                 .toList();
         ChangeReport report = new ChangeReport(run, options, fixing, in.registry());
-        boolean isDryRun = fixing.confirmation().isDryRun();
         if (!isDryRun) {
             report.plan(plan, unreachable, unknownResults(before));
         }

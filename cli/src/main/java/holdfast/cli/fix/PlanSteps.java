@@ -9,6 +9,7 @@ import holdfast.operation.fix.TargetPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Describes the plan of one target, briefly or with the exact commands. */
 final class PlanSteps {
@@ -34,7 +35,7 @@ final class PlanSteps {
             // The recorded purposes describe the fix, not its reversal.
             lines.add(new PlanLine("run", "reload the affected services"));
         }
-        ends(target).forEach(access -> lines.add(new PlanLine("ends", access)));
+        addAccess(target, lines);
         target.notes().forEach(note -> lines.add(new PlanLine("note", note)));
         return lines;
     }
@@ -101,7 +102,7 @@ final class PlanSteps {
                         lines.add(new PlanLine("rescue", "%s   (%s)".formatted(rescue.command(), rescue.purpose()))));
         lines.add(new PlanLine("verify", verification(target)));
         lines.add(new PlanLine("risk", risk(List.of(target), confirm)));
-        ends(target).forEach(access -> lines.add(new PlanLine("ends", access)));
+        addAccess(target, lines);
         target.notes().forEach(note -> lines.add(new PlanLine("note", note)));
         return lines;
     }
@@ -141,10 +142,17 @@ final class PlanSteps {
 
     /** Returns each access that the plan ends, with its users. */
     static List<String> ends(TargetPlan target) {
-        return target.checks().stream()
-                .flatMap(check -> check.ends().stream())
+        return Stream.concat(
+                        target.checks().stream().flatMap(check -> check.ends().stream()),
+                        target.access().ends().stream())
                 .distinct()
                 .toList();
+    }
+
+    /** What remains of a removed key is only in the summary. */
+    private static void addAccess(TargetPlan target, List<PlanLine> lines) {
+        target.access().gains().forEach(access -> lines.add(new PlanLine("grants", access)));
+        ends(target).forEach(access -> lines.add(new PlanLine("ends", access)));
     }
 
     /** Describes a plan that runs no steps of its own on a node, and returns whether this is one. */

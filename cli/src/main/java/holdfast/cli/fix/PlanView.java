@@ -8,6 +8,7 @@ import holdfast.cli.console.StepPrinter;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.Text;
 import holdfast.cli.console.TypedCommand;
+import holdfast.operation.fix.AccessSummary;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Refusal;
 import holdfast.operation.fix.TargetPlan;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -240,8 +242,40 @@ public final class PlanView {
         out.println(terminal.bold("Summary: "
                 + (checks == 0 ? "changes to " : Plural.count(checks, "check") + " to fix on ") + count(targets)));
         line("risk", PlanSteps.risk(targets, confirm));
+        access(targets, AccessSummary::gains).forEach(text -> line("grants", text));
+        access(targets, AccessSummary::ends).forEach(text -> line("ends", text));
+        endsOfChecks(targets, members);
+        new MemberLines(targets.stream()
+                        .flatMap(target -> verifiedOn(target).stream())
+                        .distinct()
+                        .toList())
+                .joined(access(targets, AccessSummary::remains))
+                .forEach(text -> line("remains", text));
+        names("skipped", refusals.stream().map(Refusal::check).distinct().toList());
+        names("not read", unreachable);
+        if (unknown > 0) {
+            line("unknown", Plural.count(unknown, "result") + ", so there may be further failures");
+        }
+        if (!diffs) {
+            line(
+                    "details",
+                    exact ? "--diff shows the exact files" : "-v shows the exact commands, and --diff the exact files");
+        }
+        out.println();
+    }
+
+    /** Never shortened, because each line is an access that the operator must know about. */
+    private static List<String> access(List<TargetPlan> targets, Function<AccessSummary, List<String>> part) {
+        return targets.stream()
+                .flatMap(target -> part.apply(target.access()).stream())
+                .distinct()
+                .toList();
+    }
+
+    private void endsOfChecks(List<TargetPlan> targets, MemberLines members) {
         List<String> ends = members.joined(targets.stream()
-                .flatMap(target -> PlanSteps.ends(target).stream())
+                .flatMap(target -> target.checks().stream())
+                .flatMap(check -> check.ends().stream())
                 .distinct()
                 .toList());
         List<String> shown = targets.stream()
@@ -265,17 +299,6 @@ public final class PlanView {
         if (ends.size() > shown.size()) {
             line("ends", "%d more, listed above".formatted(ends.size() - shown.size()));
         }
-        names("skipped", refusals.stream().map(Refusal::check).distinct().toList());
-        names("not read", unreachable);
-        if (unknown > 0) {
-            line("unknown", Plural.count(unknown, "result") + ", so there may be further failures");
-        }
-        if (!diffs) {
-            line(
-                    "details",
-                    exact ? "--diff shows the exact files" : "-v shows the exact commands, and --diff the exact files");
-        }
-        out.println();
     }
 
     private void names(String label, List<String> names) {

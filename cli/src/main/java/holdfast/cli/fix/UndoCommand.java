@@ -6,6 +6,7 @@ import holdfast.audit.result.NodeResult;
 import holdfast.audit.result.Run;
 import holdfast.cli.console.Environment;
 import holdfast.cli.console.Notices;
+import holdfast.cli.console.Operator;
 import holdfast.cli.console.Terminal;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.history.Archive;
@@ -20,12 +21,14 @@ import holdfast.inventory.Assignment;
 import holdfast.inventory.Host;
 import holdfast.inventory.Inventory;
 import holdfast.model.record.NodeRecord;
+import holdfast.operation.fix.KeyRemovals;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.Rollout;
 import holdfast.operation.fix.UndoFromNodes;
 import holdfast.operation.fix.Undoer;
 import holdfast.operation.journal.Entry;
+import holdfast.operation.journal.JournalDirectory;
 import holdfast.operation.journal.JournalException;
 import holdfast.operation.journal.RecordedRun;
 import holdfast.operation.observe.ObservationPlan;
@@ -183,16 +186,26 @@ public final class UndoCommand implements Callable<Integer> {
         Set<String> selected = new LinkedHashSet<>(fleet.hostNames());
         InventoryEditor editor = new InventoryEditor(in.inventory(), inventory::load, ssh.personalUser());
         List<String> unread = new ArrayList<>();
+        KeyRemovals removals = new KeyRemovals(
+                fleet.sessions(),
+                options.forks.changes(),
+                Operator.name(),
+                in.quorumOverrides(),
+                "%s undo %s".formatted(RunOptions.program(), undone));
         Plan plan = fleet.withProgress(
                 selected.size(),
-                () -> in.recorded().isEmpty()
-                        ? planFromNodes(fleet, in.nodes(), unread)
-                        : new Undoer(fleet.sessions(), editor)
-                                .plan(
-                                        in.recorded().get(),
-                                        in.superseded(),
-                                        Undoer.byName(in.nodes()),
-                                        inventory.limit == null ? Optional.empty() : Optional.of(selected)));
+                () -> removals.describe(
+                        in.recorded().isEmpty()
+                                ? planFromNodes(fleet, in.nodes(), unread)
+                                : new Undoer(fleet.sessions(), editor)
+                                        .plan(
+                                                in.recorded().get(),
+                                                in.superseded(),
+                                                Undoer.byName(in.nodes()),
+                                                inventory.limit == null ? Optional.empty() : Optional.of(selected)),
+                        in.nodes(),
+                        // A node of the run that cannot be reached has its own refusal.
+                        member -> true));
         // The journal has everything that an undo needs, so no check file is read.
         CheckRegistry registry = environment.builtInChecks().get();
         ChangeReport report = new ChangeReport(run, options, fixing, registry);
@@ -252,11 +265,21 @@ public final class UndoCommand implements Callable<Integer> {
                             recorded.started().command(),
                             recorded.started().operator()));
         }
-        Map<String, String> superseded = superseded(recorded);
-        superseded.forEach((target, later) -> notices.accept(
-                "%s: run %s was already undone; the current state comes from run %s, so undo that run instead"
-                        .formatted(target, recorded.id(), later)));
-        return superseded.keySet();
+        Map<String, JournalDirectory.UndoneTarget> undone = new TreeMap<>(undone(recorded));
+        // An undo that finishes a partial one skips what is done. Otherwise the nodes refuse it.
+        if (recorded.planned().keySet().stream()
+                .noneMatch(target -> !undone.containsKey(target)
+                        && recorded.stateOf(target).equals(Optional.of(Entry.State.APPLIED)))) {
+            undone.values().removeIf(target -> target.changedAgain().isEmpty());
+        }
+        undone.forEach((target, how) -> notices.accept("%s: run %s was already undone%s"
+                .formatted(
+                        target,
+                        recorded.id(),
+                        how.changedAgain()
+                                .map("; the current state comes from run %s, so undo that run instead"::formatted)
+                                .orElse(" by run " + how.undo()))));
+        return undone.keySet();
     }
 
     private RecordedRun recorded() {
@@ -273,16 +296,9 @@ public final class UndoCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns the targets that were undone and changed again later, with the latest run that changed each. */
-    private Map<String, String> superseded(RecordedRun run) {
+    private Map<String, JournalDirectory.UndoneTarget> undone(RecordedRun run) {
         try {
-            Map<String, String> superseded = new TreeMap<>();
-            environment
-                    .runs()
-                    .undone(run)
-                    .forEach((target, undone) ->
-                            undone.changedAgain().ifPresent(later -> superseded.put(target, later)));
-            return superseded;
+            return environment.runs().undone(run);
         } catch (JournalException e) {
             throw new UsageError(e.why());
         }

@@ -43,8 +43,8 @@ final class ChangedHostKeys {
 
         /** Returns the entry of the member that had this address before. Without ring addresses, it may be an alias. */
         Optional<Host> former() {
-            return host.filter(entry ->
-                    !witnesses.isEmpty() && !entry.ringAddresses().isEmpty() && !hasName(entry, name));
+            return host.filter(
+                    entry -> !witnesses.isEmpty() && !entry.ringAddresses().isEmpty() && !hasName(entry, name));
         }
     }
 
@@ -108,7 +108,8 @@ final class ChangedHostKeys {
             node.ifPresent(one -> matched.add(host(one).name()));
             Optional<Target> target = node.map(one -> one.assignment().target())
                     .or(() -> missing.contains(entry.name())
-                            ? discovery.target(entry, members.getLast().assignment().target())
+                            ? discovery.target(
+                                    entry, members.getLast().assignment().target())
                             : Optional.empty());
             if (objection.isEmpty()) {
                 target.ifPresent(one -> compare(entry, one, node.map(this::host), rosters));
@@ -129,7 +130,12 @@ final class ChangedHostKeys {
                     .filter(one -> rosters.stream().allMatch(roster -> records(roster, entry.name(), one)))
                     .findFirst();
             if (key.isPresent()) {
-                add(entry.name(), host, target, key.get(), rosters.stream().map(Roster::self).toList());
+                add(
+                        entry.name(),
+                        host,
+                        target,
+                        key.get(),
+                        rosters.stream().map(Roster::self).toList());
             } else {
                 refuse(
                         entry.name(),
@@ -169,8 +175,8 @@ final class ChangedHostKeys {
     private void add(String name, Optional<Host> host, Target target, HostKey key, List<String> witnesses) {
         try {
             String knownAs = scanner().endpoint(target, OptionalInt.empty()).knownAs();
-            replacements.add(
-                    new Replacement(name, host, knownAs, key, witnesses, scanner().knownHostsFiles(target)));
+            replacements.add(new Replacement(
+                    name, host, knownAs, key, witnesses, scanner().knownHostsFiles(target)));
         } catch (NodeException e) {
             refuse(name, e.why());
         }
@@ -206,8 +212,8 @@ final class ChangedHostKeys {
     /** Another cluster may use the same node name, so the name counts only for an entry without ring addresses. */
     private static boolean isAt(Host host, Target target, Roster.Entry entry) {
         return Stream.concat(Stream.of(target.host()), host.ringAddresses().stream())
-                        .anyMatch(address ->
-                                entry.rings().contains(address) || entry.address().equals(Optional.of(address)))
+                        .anyMatch(address -> entry.rings().contains(address)
+                                || entry.address().equals(Optional.of(address)))
                 || (host.ringAddresses().isEmpty() && hasName(host, entry.name()));
     }
 

@@ -96,7 +96,7 @@ final class TokenOperation {
                     context.progress(),
                     run::add,
                     NodeRecord.note(run.id(), command, Operator.name(), Operator.machine()))) {
-                code = change.run(operator, cluster, access);
+                code = change.run(operator.recordingAccess(run.id()), cluster, access);
             } catch (TokenException e) {
                 code = context.failed(e);
             }

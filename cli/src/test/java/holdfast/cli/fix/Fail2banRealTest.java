@@ -6,6 +6,7 @@ import holdfast.lab.container.RealCluster;
 import holdfast.lab.container.RealNode;
 import holdfast.lab.container.Release;
 import holdfast.lab.container.SharedCluster;
+import holdfast.operation.fix.AccessSummary;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Plan;
 import holdfast.operation.fix.PlannedFile;
@@ -187,7 +188,8 @@ final class Fail2banRealTest {
                 List.of(),
                 List.of(),
                 Optional.empty(),
-                false);
+                false,
+                AccessSummary.NONE);
         return new Plan(List.of(old), List.of(), List.of());
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import holdfast.cli.console.Terminal;
 import holdfast.inventory.Assignment;
 import holdfast.model.policy.Policies;
+import holdfast.operation.fix.AccessSummary;
 import holdfast.operation.fix.Outcome;
 import holdfast.operation.fix.Peers;
 import holdfast.operation.fix.TargetPlan;
@@ -38,7 +39,8 @@ final class FixViewTest {
                 List.of(),
                 List.of(),
                 Optional.empty(),
-                false);
+                false,
+                AccessSummary.NONE);
         return new Outcome(plan, state, "a message");
     }
 

@@ -179,7 +179,8 @@ final class RealFix {
                     .run(Arrays.stream(nodes)
                             .map(node -> new Assignment(target(node, user), wanted))
                             .toList());
-            return new Planner(sessions(connector), selected, templates, 4).plan(scanned, InventoryLogins.READ_ONLY);
+            return new Planner(sessions(connector), selected, templates, 4)
+                    .plan(scanned, InventoryLogins.READ_ONLY, Set.of());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);

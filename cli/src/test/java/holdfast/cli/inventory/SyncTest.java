@@ -23,7 +23,9 @@ final class SyncTest extends OwnState {
         if (line.startsWith("inventory")) {
             words.addAll(List.of("--known-hosts", directory.resolve("keys").toString()));
         }
-        Invocation run = answers.length == 0 ? program().run(words) : program().answering(List.of(answers), words.toArray(String[]::new));
+        Invocation run = answers.length == 0
+                ? program().run(words)
+                : program().answering(List.of(answers), words.toArray(String[]::new));
         assertThat(run.code()).as(run.out() + run.err()).isEqualTo(code);
         return run;
     }
@@ -128,7 +130,8 @@ final class SyncTest extends OwnState {
     @Test
     void memberWithANewNameReplacesTheEntryAtItsAddress() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
-            Files.writeString(inventory(), hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3).replace("pve3:", "old3:"));
+            Files.writeString(
+                    inventory(), hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3).replace("pve3:", "old3:"));
             outdate(cluster, 3);
 
             run(cluster, 0, "inventory sync", "yes", "yes");

@@ -23,6 +23,8 @@ public final class PublicKeyLine {
 
     private static final Pattern LINE = Pattern.compile(SYNTAX);
 
+    private static final Pattern IN_FILE = Pattern.compile("(?<!\\S)([a-z][a-z0-9@.-]++)\\h++(AAAA\\S++)\\h*+(.*)");
+
     /** The number of fields in each type of key, including the type (RFC 4253, 5656 and 8709, PROTOCOL.u2f). */
     private static final Map<String, Integer> FIELDS = Map.of(
             "ssh-ed25519", 2,
@@ -57,6 +59,19 @@ public final class PublicKeyLine {
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    /** Returns the keys in the text of an authorized_keys file, without their options. */
+    public static List<PublicKeyLine> in(String text) {
+        return text.lines()
+                .filter(line -> line.contains("AAAA") && !line.strip().startsWith("#"))
+                .flatMap(line -> IN_FILE.matcher(line).results().limit(1))
+                .flatMap(key ->
+                        parse("%s %s %s"
+                                        .formatted(key.group(1), key.group(2), Clean.line(key.group(3), 100))
+                                        .strip())
+                                .stream())
+                .toList();
     }
 
     /** Returns the text of an authorized_keys file without the lines that have a key with one of these fingerprints. */
@@ -108,8 +123,12 @@ public final class PublicKeyLine {
 
     /** The fingerprint and the comment. */
     public String describe() {
+        return fingerprint + (comment().isEmpty() ? "" : " (%s)".formatted(Clean.line(comment(), 60)));
+    }
+
+    public String comment() {
         String[] words = text.strip().split(" ", 3);
-        return fingerprint + (words.length < 3 ? "" : " (%s)".formatted(Clean.line(words[2], 60)));
+        return words.length < 3 ? "" : words[2];
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -68,6 +69,37 @@ public record Policy(
                 firewall,
                 certificates,
                 host,
+                logging,
+                cluster,
+                access,
+                backup,
+                waivers,
+                vars,
+                frameworks,
+                updates,
+                guests,
+                storage,
+                checksVersion);
+    }
+
+    /** Returns a copy with which a fix leaves these administrator accounts unchanged. */
+    public Policy holding(Set<String> accounts) {
+        Host other = new Host(
+                host.rootUsers(),
+                host.acceptedSudoCommands(),
+                host.adminUser(),
+                host.adminKeys(),
+                host.admins(),
+                host.rootPasswordDays(),
+                accounts);
+        return new Policy(
+                profile,
+                sshd,
+                time,
+                pveproxy,
+                firewall,
+                certificates,
+                other,
                 logging,
                 cluster,
                 access,
@@ -192,6 +224,7 @@ public record Policy(
      * @param adminKeys its SSH keys
      * @param admins the personal administrator accounts, whose keys a fix keeps current
      * @param rootPasswordDays the maximum age of root's password; 0 for no limit
+     * @param held the administrator accounts that this run must not change; no policy file sets them
      */
     public record Host(
             List<String> rootUsers,
@@ -199,8 +232,20 @@ public record Policy(
             Optional<String> adminUser,
             List<PublicKeyLine> adminKeys,
             List<Admin> admins,
-            int rootPasswordDays) {
+            int rootPasswordDays,
+            Set<String> held) {
+        public Host(
+                List<String> rootUsers,
+                List<String> acceptedSudoCommands,
+                Optional<String> adminUser,
+                List<PublicKeyLine> adminKeys,
+                List<Admin> admins,
+                int rootPasswordDays) {
+            this(rootUsers, acceptedSudoCommands, adminUser, adminKeys, admins, rootPasswordDays, Set.of());
+        }
+
         public Host {
+            held = Set.copyOf(held);
             adminKeys = List.copyOf(adminKeys);
             acceptedSudoCommands = List.copyOf(acceptedSudoCommands);
             rootUsers = List.copyOf(rootUsers);

@@ -73,9 +73,15 @@ public record NodeRecord(
     private Optional<NodeRecord> latestUndo(List<NodeRecord> all) {
         return all.stream()
                 .filter(other -> other.undoes.equals(Optional.of(run))
-                        && other.part.equals(part)
+                        // A run without rollback data has one record for all stages.
+                        && (other.part.equals(part) || state == State.NONE)
                         && other.state == State.CONFIRMED)
                 .findFirst();
+    }
+
+    /** Returns the directory in which {@link #note} records a run. */
+    public static String directoryOfNote(String run) {
+        return "/var/lib/holdfast/other/" + run;
     }
 
     public static boolean isRunId(String text) {

@@ -6,6 +6,7 @@ import holdfast.audit.check.Verdict;
 import holdfast.base.text.Clean;
 import holdfast.base.text.Shell;
 import holdfast.model.policy.Policy;
+import holdfast.operation.access.AccessRecord;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.Entry.State;
 import holdfast.operation.journal.JournalException;
@@ -149,11 +150,12 @@ final class Applier {
             List<Health.Baseline> healthy = plan.guarded()
                     ? health.before(attempt, session, note -> watcher.note(plan.target(), note))
                     : List.of();
+            Optional<AccessRecord.Start> access = readAccess(attempt, session);
             prepare(attempt, session);
             validate(attempt, session);
             activate(attempt, session);
             verifier.verify(attempt, healthy);
-            return confirm(attempt);
+            return confirm(attempt, access);
         } catch (StepFailedException e) {
             if (e.refused) {
                 return new Outcome(plan, State.REFUSED, "%s: %s".formatted(attempt.step, e.why()));
@@ -223,6 +225,26 @@ final class Applier {
                         + cluster.filter(name -> !settings.restartsNothing())
                                 .map(name -> "; to override: --ignore-quorum " + Shell.quote(Clean.line(name, 100)))
                                 .orElse(""));
+    }
+
+    /** Another operator may have changed an account while the prompt was open. */
+    private Optional<AccessRecord.Start> readAccess(Attempt attempt, RootSession session) throws StepFailedException {
+        TargetPlan plan = attempt.plan;
+        if (!plan.mayChangeAccess()) {
+            return Optional.empty();
+        }
+        AccessRecord.Start start = AccessRecord.Start.of(
+                session,
+                plan.executor().policy(),
+                AccessRecord.changesUsers(plan.entry(time.instant()).commands()));
+        Optional<String> modified =
+                plan.access().reversal().flatMap(undo -> start.before().flatMap(undo::modified));
+        if (modified.isPresent()) {
+            attempt.step("compare access");
+            throw new StepFailedException(
+                    true, "the %s has been modified since the plan was created".formatted(modified.get()));
+        }
+        return Optional.of(start);
     }
 
     private void prepare(Attempt attempt, RootSession session)
@@ -444,10 +466,13 @@ final class Applier {
     // ------------------------------------------------------------------ confirmation and rollback
 
     /** Confirms over a new login: the session that made the change does not show that access still works. */
-    private Outcome confirm(Attempt attempt) throws NodeException, StepFailedException, InterruptedException {
+    private Outcome confirm(Attempt attempt, Optional<AccessRecord.Start> access)
+            throws NodeException, StepFailedException, InterruptedException {
         attempt.step("confirm");
         try (RootSession session = logins.open(attempt.target, attempt.connectDeadline)) {
             attempt.call(session, attempt.script().call("confirm"), STEP_LIMIT);
+            // After the confirmation, so that a slow home directory cannot cause a rollback.
+            access.ifPresent(start -> start.finish(session, NodeScript.BASE + "/" + attempt.state()));
         }
         return new Outcome(attempt.plan, State.APPLIED, "changed, verified and confirmed");
     }

@@ -54,7 +54,8 @@ public final class DirectPlans {
                 List.of(),
                 steps.notes(),
                 Optional.empty(),
-                false);
+                false,
+                AccessSummary.NONE);
     }
 
     /** Reads existing files, and plans an edit that takes effect immediately. */

@@ -42,7 +42,8 @@ final class LoginSwitch {
                 List.of(),
                 List.of(),
                 Optional.empty(),
-                isUndo);
+                isUndo,
+                AccessSummary.NONE);
     }
 
     /** Root logs in without sudo, which an undo may remove. */

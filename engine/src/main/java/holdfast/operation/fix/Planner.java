@@ -64,10 +64,12 @@ public final class Planner {
     /**
      * Plans the fixes for a scan.
      *
+     * @param restored the fingerprints of the keys that may be restored although a run has removed them
      * @throws InterruptedException if the thread is interrupted; nothing was changed
      */
-    public Plan plan(Scan.Result scanned, InventoryLogins inventory) throws InterruptedException {
+    public Plan plan(Scan.Result scan, InventoryLogins inventory, Set<String> restored) throws InterruptedException {
         List<Refusal> refusals = new ArrayList<>();
+        Scan.Result scanned = new EndedAccess(sessions, checks, restored, forks).withheld(scan, refusals);
         List<Draft> drafts = Drafts.of(AliasMerger.of(scanned), checks, refusals);
         Predicate<Draft> isAccount = draft -> Stage.user(draft.target()).isPresent();
         List<TargetPlan> accounts = make(drafts.stream().filter(isAccount).toList(), Map.of(), refusals);
@@ -87,7 +89,7 @@ public final class Planner {
                     .getOrDefault(node.target().name(), AdminHandover.NONE)
                     .applyTo(node)));
         }
-        return new Plan(targets, refusals, scanned.aliases());
+        return new Plan(targets, refusals.stream().distinct().toList(), scanned.aliases());
     }
 
     private List<TargetPlan> make(List<Draft> drafts, Map<String, AdminHandover> handovers, List<Refusal> refusals)
@@ -163,6 +165,7 @@ public final class Planner {
         Set<Change.Reload> reloads = new LinkedHashSet<>();
         Set<Change.Rescue> rescues = new LinkedHashSet<>();
         Set<String> notes = new LinkedHashSet<>();
+        Set<String> gains = new LinkedHashSet<>();
         for (Proposal proposal : proposals) {
             boolean guarded = proposal.steps().risk() == FixRisk.GUARDED;
             notes.addAll(proposal.steps().notes());
@@ -178,6 +181,7 @@ public final class Planner {
                     }
                     case Change.Reload reload -> reloads.add(reload);
                     case Change.Precondition precondition -> {}
+                    case Change.Gain gain -> gains.add(gain.access());
                     case Change.Rescue rescue -> rescues.add(rescue);
                     case Change.SideEffect effect ->
                         commands.add(new PlannedCommand(
@@ -213,7 +217,8 @@ public final class Planner {
                 List.copyOf(rescues),
                 List.copyOf(notes),
                 Optional.empty(),
-                false);
+                false,
+                new AccessSummary(List.copyOf(gains), List.of(), List.of(), Optional.empty()));
     }
 
     /** Plans the files that are written or edited, and those that commands change. */

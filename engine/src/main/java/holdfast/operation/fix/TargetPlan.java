@@ -1,5 +1,6 @@
 package holdfast.operation.fix;
 
+import holdfast.base.text.PublicKeyLine;
 import holdfast.inventory.Assignment;
 import holdfast.operation.journal.Entry;
 import holdfast.remote.remedy.Change;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  * @param notes information for the operator
  * @param leftBy the interrupted run whose rollback script on the node is the only thing to run; empty for a normal plan
  * @param isUndo whether it undoes an earlier run
+ * @param access who gains or loses access
  */
 public record TargetPlan(
         String target,
@@ -47,7 +49,8 @@ public record TargetPlan(
         List<Change.Rescue> rescues,
         List<String> notes,
         Optional<String> leftBy,
-        boolean isUndo) {
+        boolean isUndo,
+        AccessSummary access) {
 
     /** The timeouts of many short commands would otherwise add up to hours, and a lockout would last as long. */
     private static final Duration MAX_EXTENSION = Duration.ofMinutes(10);
@@ -85,7 +88,8 @@ public record TargetPlan(
                 rescues,
                 notes,
                 leftBy,
-                isUndo);
+                isUndo,
+                access);
     }
 
     /** Returns the key under which changes are serialized: the cluster, or the node if it is standalone. */
@@ -146,6 +150,14 @@ public record TargetPlan(
                 || !reloads.isEmpty();
     }
 
+    /** Whether the plan may change an account, a key or a permission. Any command may. */
+    boolean mayChangeAccess() {
+        return commands.stream().anyMatch(command -> !command.isSideEffect())
+                || files.stream()
+                        .flatMap(file -> Stream.concat(file.before().stream(), file.after().stream()))
+                        .anyMatch(text -> !PublicKeyLine.in(text).isEmpty());
+    }
+
     /** Whether the plan sets up an administrator account or switches the inventory to one. */
     boolean changesLogins() {
         return stage() == Stage.ACCOUNT
@@ -154,6 +166,14 @@ public record TargetPlan(
     }
 
     TargetPlan noting(String note) {
+        return with(Stream.concat(notes.stream(), Stream.of(note)).toList(), access);
+    }
+
+    TargetPlan with(AccessSummary other) {
+        return with(notes, other);
+    }
+
+    private TargetPlan with(List<String> otherNotes, AccessSummary otherAccess) {
         return new TargetPlan(
                 target,
                 cluster,
@@ -168,9 +188,10 @@ public record TargetPlan(
                 validations,
                 reloads,
                 rescues,
-                Stream.concat(notes.stream(), Stream.of(note)).toList(),
+                otherNotes,
                 leftBy,
-                isUndo);
+                isUndo,
+                otherAccess);
     }
 
     /** Returns the plan as the journal and the node record it. */

@@ -3,6 +3,7 @@ package holdfast.operation.fix;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
 import holdfast.inventory.Assignment;
 import holdfast.model.proxmox.Membership;
@@ -27,10 +28,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Plans the undo of a recorded run: restores files and reverses commands, with the same validation, rollback timer and
- * verification as a fix. A file that has changed since the run is not overwritten. Changes nothing itself.
+ * verification as a fix. A file, account or permission that has changed since the run is left alone. Changes nothing itself.
  */
 public final class Undoer {
 
@@ -158,6 +160,13 @@ public final class Undoer {
                 // If the node confirmed the run and only the response was lost, this is a normal undo.
                 left = !outcome.equals("confirmed");
             }
+            // The rollback of an unconfirmed change is never refused.
+            Optional<UndoGuard> guard = left
+                    ? Optional.empty()
+                    : Optional.of(new UndoGuard(run.id(), entry, stage(entry), executor, session));
+            if (guard.isPresent()) {
+                guard.get().requireInEffect();
+            }
             List<PlannedFile> files = left ? List.of() : files(run, entry, session);
             List<String> notes = entry.files().stream()
                     .flatMap(file -> withdrawn(file.before()).map(old -> notRestored(file, old)).stream())
@@ -168,6 +177,7 @@ public final class Undoer {
             if (!left && isRestored(entry, files)) {
                 return Optional.empty();
             }
+            AccessSummary access = guard.isPresent() ? guard.get().access() : AccessSummary.NONE;
             List<PlannedCommand> commands = new ArrayList<>();
             if (!left) {
                 commands.addAll(commands(run, entry));
@@ -196,10 +206,17 @@ public final class Undoer {
                                     .map(one -> new Change.Reload(one.command(), one.purpose()))
                                     .toList(),
                     List.of(),
-                    notes,
+                    Stream.concat(notes.stream(), reverted(run, entry).stream()).toList(),
                     left ? Optional.of(kept) : Optional.empty(),
-                    true));
+                    true,
+                    access));
         }
+    }
+
+    private static Optional<String> reverted(RecordedRun run, Entry.Planned entry) {
+        return run.started().command().equals("fix") && !entry.checks().isEmpty()
+                ? Optional.of("reverts the fix of " + Plural.list(entry.checks(), 10))
+                : Optional.empty();
     }
 
     private static List<Assignment> verifiedOn(Entry.Planned entry, Map<String, Assignment> nodes)
@@ -375,7 +392,7 @@ public final class Undoer {
                 .formatted(NodeScript.BASE, NodeScript.state(run.id(), stage(entry)), NodeScript.number(file));
     }
 
-    private static String text(String base64) {
+    static String text(String base64) {
         return new String(Base64.getDecoder().decode(base64), UTF_8);
     }
 

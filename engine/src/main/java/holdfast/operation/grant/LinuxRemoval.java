@@ -3,6 +3,7 @@ package holdfast.operation.grant;
 import holdfast.base.text.PublicKeyLine;
 import holdfast.base.text.Shell;
 import holdfast.model.access.Principal;
+import holdfast.model.accounts.NodeKeys;
 import holdfast.model.policy.Policy;
 import holdfast.operation.fix.DirectPlans;
 import holdfast.operation.fix.PlannedCommand;

@@ -10,6 +10,7 @@ import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
 import holdfast.model.access.TemporaryRole;
 import holdfast.model.access.UserConfig;
+import holdfast.model.accounts.NodeKeys;
 import holdfast.model.quorum.MemberState;
 import holdfast.operation.fix.DirectPlans;
 import holdfast.operation.fix.PlannedCommand;

@@ -1,8 +1,9 @@
 package holdfast.operation.grant;
 
 import holdfast.base.text.Plural;
-import holdfast.operation.grant.NodeKeys.KeyLine;
-import holdfast.operation.grant.NodeKeys.Kind;
+import holdfast.model.accounts.NodeKeys;
+import holdfast.model.accounts.NodeKeys.KeyLine;
+import holdfast.model.accounts.NodeKeys.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -180,7 +181,7 @@ final class RemainingKeys {
                 all.add(FollowUp.step(
                         "the key %s has an open SSH session as %s on %s. End it as root on that node:"
                                 .formatted(key, session.account(), node.name()),
-                        "pkill -HUP -P %1$d; kill %1$d".formatted(session.pid())));
+                        session.endCommand()));
             }
         }
     }

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /**
  * What a departing user has on one node.
@@ -71,32 +70,19 @@ record Traces(List<Account> accounts, List<Use> uses, List<Running> processes, L
 
     private static Traces parse(Sections sections) {
         return new Traces(
-                rows(sections, "accounts", "[^\t]+\t\\d{1,10}\t(-?\\d{1,9}|directory)")
+                sections.rows("accounts", "[^\t]+\t\\d{1,10}\t(-?\\d{1,9}|directory)")
                         .map(row -> new Account(row[0], Long.parseLong(row[1]), row[2]))
                         .toList(),
-                rows(sections, "uses", "(target|job|crontab)\t[^\t]+")
+                sections.rows("uses", "(target|job|crontab)\t[^\t]+")
                         .map(row -> new Use(row[0], row[1]))
                         .toList(),
-                rows(sections, "processes", "[^\t]+\t(own|nested|session|started)\t\\d{1,9}\t[^\t]*")
+                sections.rows("processes", "[^\t]+\t(own|nested|session|started)\t\\d{1,9}\t[^\t]*")
                         .map(row -> new Running(
                                 row[0],
                                 Origin.valueOf(row[1].toUpperCase(Locale.ROOT)),
                                 Integer.parseInt(row[2]),
                                 row[3]))
                         .toList(),
-                rows(sections, "consoles", "UPID:[^\t\0]+").map(row -> row[0]).toList());
-    }
-
-    static Stream<String[]> rows(Sections sections, String name, String syntax) {
-        List<String> lines = sections.section(name)
-                .orElseThrow(() -> new IllegalArgumentException("the section %s is missing".formatted(name)))
-                .text()
-                .lines()
-                .filter(line -> !line.isEmpty())
-                .toList();
-        if (!lines.stream().allMatch(line -> line.matches(syntax))) {
-            throw new IllegalArgumentException("the section %s has an invalid line".formatted(name));
-        }
-        return lines.stream().map(line -> line.split("\t", -1));
+                sections.rows("consoles", "UPID:[^\t\0]+").map(row -> row[0]).toList());
     }
 }

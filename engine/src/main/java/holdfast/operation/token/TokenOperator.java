@@ -9,6 +9,8 @@ import holdfast.model.access.AccessFiles;
 import holdfast.model.access.Principal;
 import holdfast.model.access.Pveum;
 import holdfast.model.access.UserConfig;
+import holdfast.model.record.NodeRecord;
+import holdfast.operation.access.AccessRecord;
 import holdfast.operation.fix.Recorder;
 import holdfast.operation.journal.Entry;
 import holdfast.operation.journal.JournalException;
@@ -27,6 +29,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -65,6 +68,8 @@ public final class TokenOperator implements AutoCloseable {
     private final Map<String, String> unreachable;
     private final Clock time;
     private final Recorder journal;
+    private Optional<String> run = Optional.empty();
+    private Optional<Runnable> storeAccess = Optional.empty();
 
     private TokenOperator(
             String cluster, List<Member> members, Map<String, String> unreachable, Clock time, Recorder journal) {
@@ -174,6 +179,12 @@ public final class TokenOperator implements AutoCloseable {
                         .formatted(cluster, Clean.line(String.join("; ", why), 900)));
     }
 
+    /** Makes the changed member record how this run changes access, so that an undo can detect later changes. */
+    public TokenOperator recordingAccess(String id) {
+        run = Optional.of(id);
+        return this;
+    }
+
     void record(String purpose, Member member, List<Entry.CommandChange> commands) throws TokenException {
         try {
             journal.add(new Entry.Planned(
@@ -187,12 +198,20 @@ public final class TokenOperator implements AutoCloseable {
                     commands,
                     List.of(),
                     List.of()));
+            if (storeAccess.isEmpty()) {
+                AccessRecord.Start start = AccessRecord.Start.of(
+                        member.session(), member.assignment().policy(), /* withUsers= */ true);
+                storeAccess = run.map(id -> () -> start.finish(member.session(), NodeRecord.directoryOfNote(id)));
+            }
         } catch (JournalException e) {
             throw new TokenException(false, e.why() + "; nothing was changed");
         }
     }
 
     void finished(Entry.State state, String message) {
+        if (state == Entry.State.APPLIED) {
+            storeAccess.ifPresent(Runnable::run);
+        }
         try {
             journal.add(new Entry.Finished(time.instant(), cluster, state, Clean.line(message, 500)));
         } catch (JournalException e) {

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Several small outputs in one, so that a single process on the node is enough. Each section starts with {@code #:
@@ -161,5 +162,19 @@ public record Sections(Map<String, Section> all) {
             return Reading.known(Optional.empty());
         }
         return text(name).map(text -> Optional.of(text));
+    }
+
+    /** Returns the tab-separated fields of each line. Throws if a line does not have this syntax. */
+    public Stream<String[]> rows(String name, String syntax) {
+        List<String> lines = section(name)
+                .orElseThrow(() -> new IllegalArgumentException("the section %s is missing".formatted(name)))
+                .text()
+                .lines()
+                .filter(line -> !line.isEmpty())
+                .toList();
+        if (!lines.stream().allMatch(line -> line.matches(syntax))) {
+            throw new IllegalArgumentException("the section %s has an invalid line".formatted(name));
+        }
+        return lines.stream().map(line -> line.split("\t", -1));
     }
 }

@@ -81,6 +81,26 @@ public sealed interface Change {
         }
     }
 
+    /** Names an access that the other changes give. Nothing is run for it, and the plan's summary shows it. */
+    record Gain(String access) implements Change {
+
+        /**
+         * Describes the access of an account, or of some of its keys.
+         *
+         * @param isAccount whether the entire account is concerned, and not only these keys
+         */
+        public static String describe(String account, boolean isRoot, boolean isAccount, Collection<String> keys) {
+            String access = !isRoot
+                    ? "logins as " + account
+                    : account.equals("root")
+                            ? "root access"
+                            : "root access %s %s".formatted(isAccount ? "for the account" : "through", account);
+            return keys.isEmpty()
+                    ? access
+                    : "%s %s the SSH keys: %s".formatted(access, isAccount ? "with" : "for", String.join(", ", keys));
+        }
+    }
+
     /**
      * Writes a file that holdfast owns, rendered from a template. It takes effect with a {@link Reload}.
      *

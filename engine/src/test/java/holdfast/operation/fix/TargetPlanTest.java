@@ -47,6 +47,7 @@ final class TargetPlanTest {
                 List.of(),
                 List.of(),
                 Optional.empty(),
-                false);
+                false,
+                AccessSummary.NONE);
     }
 }

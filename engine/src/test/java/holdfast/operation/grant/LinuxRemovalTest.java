@@ -2,6 +2,7 @@ package holdfast.operation.grant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.model.accounts.NodeKeys;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

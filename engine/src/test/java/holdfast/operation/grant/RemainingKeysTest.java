@@ -2,8 +2,9 @@ package holdfast.operation.grant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.operation.grant.NodeKeys.KeyLine;
-import holdfast.operation.grant.NodeKeys.Kind;
+import holdfast.model.accounts.NodeKeys;
+import holdfast.model.accounts.NodeKeys.KeyLine;
+import holdfast.model.accounts.NodeKeys.Kind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,6 @@
-package holdfast.operation.grant;
+package holdfast.model.accounts;
 
+import holdfast.base.text.Clean;
 import holdfast.remote.probe.Perl;
 import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.ScriptFile;
@@ -17,13 +18,13 @@ import java.util.stream.Stream;
  * @param unread the files of accounts other than root that could not be read
  * @param limits why keys may also be accepted from elsewhere
  */
-record NodeKeys(
+public record NodeKeys(
         List<KeyLine> keys, List<Session> sessions, List<String> gaps, List<String> unread, List<String> limits) {
 
     private static final String SCRIPT = ScriptFile.beside(NodeKeys.class, "node-keys.pl");
     private static final String FINGERPRINT = "SHA256:[A-Za-z0-9+/]{43}";
 
-    enum Kind {
+    public enum Kind {
         PLAIN,
         /** Its comment names the root account of a member. */
         MEMBER,
@@ -40,12 +41,21 @@ record NodeKeys(
      *
      * @param accounts the accounts that use the file
      */
-    record KeyLine(String fingerprint, String path, List<String> accounts, Kind kind, String comment) {}
+    public record KeyLine(String fingerprint, String path, List<String> accounts, Kind kind, String comment) {
+        /** The fingerprint and the comment. */
+        public String describe() {
+            return fingerprint + (comment.isEmpty() ? "" : " (%s)".formatted(Clean.line(comment, 60)));
+        }
+    }
 
     /** An open SSH session, and the key with which it logged in. */
-    record Session(int pid, String account, String fingerprint) {}
+    public record Session(int pid, String account, String fingerprint) {
+        public String endCommand() {
+            return "pkill -HUP -P %1$d; kill %1$d".formatted(pid);
+        }
+    }
 
-    static Probe<NodeKeys> probe(Collection<String> accounts) {
+    public static Probe<NodeKeys> probe(Collection<String> accounts) {
         return Probe.command(
                 "access.keys",
                 Perl.command(SCRIPT, String.join(" ", accounts)),
@@ -56,7 +66,7 @@ record NodeKeys(
     private static NodeKeys parse(Sections sections) {
         String key = "(-|" + FINGERPRINT + ")\t/[^\t]+\t[^\t]+\t(plain|member|authority|identity|stored)\t[^\t]*";
         return new NodeKeys(
-                Traces.rows(sections, "keys", key)
+                sections.rows("keys", key)
                         .map(row -> new KeyLine(
                                 row[0],
                                 row[1],
@@ -64,21 +74,21 @@ record NodeKeys(
                                 Kind.valueOf(row[3].toUpperCase(Locale.ROOT)),
                                 row[4]))
                         .toList(),
-                Traces.rows(sections, "sessions", "\\d{1,9}\t[^\t]+\t" + FINGERPRINT)
+                sections.rows("sessions", "\\d{1,9}\t[^\t]+\t" + FINGERPRINT)
                         .map(row -> new Session(Integer.parseInt(row[0]), row[1], row[2]))
                         .toList(),
-                Traces.rows(sections, "gaps", "[^\t]+").map(row -> row[0]).toList(),
-                Traces.rows(sections, "unread", "[^\t]+").map(row -> row[0]).toList(),
-                Traces.rows(sections, "limits", "[^\t]+").map(row -> row[0]).toList());
+                sections.rows("gaps", "[^\t]+").map(row -> row[0]).toList(),
+                sections.rows("unread", "[^\t]+").map(row -> row[0]).toList(),
+                sections.rows("limits", "[^\t]+").map(row -> row[0]).toList());
     }
 
     /** The lines that authorize a login. */
-    Stream<KeyLine> authorized() {
+    public Stream<KeyLine> authorized() {
         return keys.stream().filter(key -> key.kind() != Kind.IDENTITY && key.kind() != Kind.STORED);
     }
 
     /** The fingerprint of the key with which root logs in to the other members. */
-    List<String> ofNode() {
+    public List<String> ofNode() {
         return keys.stream()
                 .filter(key -> key.kind() == Kind.IDENTITY && key.accounts().contains("root"))
                 .map(KeyLine::fingerprint)

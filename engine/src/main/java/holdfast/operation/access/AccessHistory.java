@@ -1,0 +1,164 @@
+package holdfast.operation.access;
+
+import holdfast.base.text.Clean;
+import holdfast.model.record.NodeRecord;
+import holdfast.operation.journal.Entry;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.ScriptFile;
+import holdfast.remote.session.RootSession;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What a node's records say about the runs that changed access. Root on the node can write anything there, so a record
+ * may refuse a change, but must never cause one.
+ *
+ * @param runs newest first
+ */
+public record AccessHistory(List<Run> runs) {
+
+    private static final String SCRIPT = ScriptFile.beside(AccessHistory.class, "records.sh");
+    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final int OUTPUT_LIMIT = 24 << 20;
+    private static final Pattern LINE =
+            Pattern.compile("(?:other/)?([\\w-]+)/(holder|access|plan):?(.*)", Pattern.DOTALL);
+
+    /** One stage of a run. */
+    public record Run(NodeRecord record, Optional<AccessRecord> access) {
+
+        /** Names the run, its operator and its time. The time is the one in its ID, which is the same on all nodes. */
+        public String describe() {
+            return "run %s by %s at %s UTC"
+                    .formatted(
+                            record.run(),
+                            record.operator(),
+                            record.run().replaceFirst("(....)(..)(..)T(..)(..).*", "$1-$2-$3 $4:$5"));
+        }
+
+        private boolean did(Predicate<AccessRecord> test) {
+            return access.filter(test).isPresent();
+        }
+    }
+
+    public static Reading<AccessHistory> read(RootSession session) throws NodeException {
+        Reading<List<NodeRecord>> records =
+                NodeRecord.PROBE.read(session.read(NodeRecord.PROBE.commands().toList()));
+        RootSession.ScriptResult details = session.query(SCRIPT, LIMIT, OUTPUT_LIMIT);
+        return details.ok()
+                ? records.map(all -> of(all, details.output()))
+                : Reading.unknown("%s", Clean.line(details.output().lines().reduce("", (earlier, last) -> last), 200));
+    }
+
+    static AccessHistory of(List<NodeRecord> records, String details) {
+        Map<String, Integer> order = new HashMap<>();
+        Map<String, List<String>> measured = new HashMap<>();
+        Map<String, String> plans = new HashMap<>();
+        for (Matcher line :
+                details.lines().map(LINE::matcher).filter(Matcher::matches).toList()) {
+            switch (line.group(2)) {
+                case "holder" -> order.put(line.group(1), order.size());
+                case "plan" -> plans.put(line.group(1), line.group(3));
+                default ->
+                    measured.computeIfAbsent(line.group(1), name -> new ArrayList<>())
+                            .add(line.group(3));
+            }
+        }
+        // Run IDs have the clocks of different controllers, so the node's own clock decides the order.
+        return new AccessHistory(records.stream()
+                .sorted(Comparator.comparing(NodeRecord::since)
+                        .thenComparing(record -> order.getOrDefault(name(record), 0))
+                        .reversed())
+                .map(record -> new Run(
+                        record,
+                        AccessRecord.parse(measured.getOrDefault(name(record), List.of()))
+                                .or(() -> Optional.ofNullable(plans.get(name(record)))
+                                        .flatMap(Entry.Planned::parse)
+                                        .map(PlannedAccess::of))))
+                .toList());
+    }
+
+    private static String name(NodeRecord record) {
+        return record.run() + record.part();
+    }
+
+    /**
+     * Returns the record of a stage.
+     *
+     * @param name the name of its directory on the node
+     */
+    public Optional<Run> named(String name) {
+        return runs.stream().filter(run -> name(run.record()).equals(name)).findFirst();
+    }
+
+    /** Returns the record of the last stage of a run that changed a subject. */
+    public Optional<AccessRecord> left(String run, String subject) {
+        return runs.stream()
+                .filter(stage -> stage.record().run().equals(run))
+                .flatMap(stage -> stage.access().stream())
+                .filter(access -> access.isMeasured() && access.subjects().contains(subject))
+                .findFirst();
+    }
+
+    /** Returns the undo that has reverted a run and was not undone itself. */
+    public Optional<Run> undoOf(Run run) {
+        return run.record().undoneBy(runs.stream().map(Run::record).toList()).flatMap(undo -> named(name(undo)));
+    }
+
+    /** Omits undos, rollbacks and the runs that were undone. */
+    private Stream<Run> inEffect(Predicate<AccessRecord> test) {
+        return runs.stream()
+                .filter(run -> run.did(test))
+                .filter(run -> run.record().state() == NodeRecord.State.CONFIRMED
+                        || run.record().state() == NodeRecord.State.NONE)
+                .filter(run -> run.record().undoes().isEmpty() && undoOf(run).isEmpty());
+    }
+
+    /** Returns the latest other run that changed a subject after this one. */
+    public Optional<Run> later(Run run, String subject) {
+        return inEffect(access -> access.subjects().contains(subject))
+                .filter(other -> runs.indexOf(other) < runs.indexOf(run)
+                        && !other.record().run().equals(run.record().run()))
+                .findFirst();
+    }
+
+    /** Returns the run that last gave an account a key, unless a later one removed it. */
+    public Optional<Run> added(String account, String key) {
+        return latest(account, key)
+                .filter(run -> run.did(access -> access.after().accepts(account, key)));
+    }
+
+    /** Returns the run that last removed a key from an account, unless a later one restored it. */
+    public Optional<Run> removed(String account, String key) {
+        return latest(account, key)
+                .filter(run -> run.did(access -> access.before().accepts(account, key)));
+    }
+
+    private Optional<Run> latest(String account, String key) {
+        return inEffect(access ->
+                        access.before().accepts(account, key) != access.after().accepts(account, key))
+                .findFirst();
+    }
+
+    /** Returns the offboarding of an account, unless a later run has set it up again. */
+    public Optional<Run> offboarded(String account) {
+        return inEffect(access -> access.accounts().contains(account))
+                .filter(run ->
+                        isOffboarding(run) || run.did(access -> access.after().isActive(account)))
+                .findFirst()
+                .filter(run -> run.did(access -> !access.after().isActive(account)));
+    }
+
+    private static boolean isOffboarding(Run run) {
+        return run.record().command().equals("access offboard");
+    }
+}

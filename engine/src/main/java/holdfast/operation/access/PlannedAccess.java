@@ -1,0 +1,93 @@
+package holdfast.operation.access;
+
+import static holdfast.operation.access.AccessState.ACCOUNT;
+import static holdfast.operation.access.AccessState.ACTIVE;
+import static holdfast.operation.access.AccessState.KEY;
+import static holdfast.operation.access.AccessState.NO;
+import static holdfast.operation.access.AccessState.ROOT;
+import static holdfast.operation.access.AccessState.TOKEN;
+import static holdfast.operation.access.AccessState.USER;
+import static holdfast.operation.access.AccessState.YES;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import holdfast.base.text.PublicKeyLine;
+import holdfast.operation.journal.Entry;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Derives what a run did to accounts from its plan, for the runs of versions that stored no {@link AccessRecord}. */
+public final class PlannedAccess {
+
+    private static final Pattern ADMIN = Pattern.compile("\\Auser='([^']+)'\\n");
+    private static final Pattern EXPIRY = Pattern.compile("\\Achage -E '?(-?\\d+)'? -- '([^']+)'");
+    private static final Pattern PRINCIPAL = Pattern.compile("'([^'\\s/!]+@[\\w.-]+)(![\\w.-]+)?'");
+    private static final Pattern KEY_FILE =
+            Pattern.compile("(?:/etc/pve/priv|/root/\\.ssh|.*/([^/]+)/\\.ssh)/authorized_keys2?");
+
+    private PlannedAccess() {}
+
+    public static AccessRecord of(Entry.Planned plan) {
+        AccessRecord record = new AccessRecord(new AccessState(), new AccessState(), false);
+        for (Entry.FileChange file : plan.files()) {
+            Matcher path = KEY_FILE.matcher(file.path());
+            if (path.matches()) {
+                String subject = account(record, path.group(1) == null ? "root" : path.group(1), true);
+                keys(record.before(), subject, text(file.before()));
+                keys(record.after(), subject, text(file.after()));
+            }
+        }
+        // In reverse, so that the creation of an account overrides what its later steps assume.
+        plan.commands().reversed().forEach(command -> add(record, command.command()));
+        return record;
+    }
+
+    private static void add(AccessRecord record, String command) {
+        Matcher admin = ADMIN.matcher(command);
+        Matcher expiry = EXPIRY.matcher(command);
+        if (admin.find()) {
+            String subject = account(record, admin.group(1), true);
+            keys(
+                    command.contains("grep -vxF") ? record.before() : record.after(),
+                    subject,
+                    command.replace('\'', '\n'));
+            if (command.contains("useradd ") || command.contains("visudo ")) {
+                record.before().put(subject, ROOT, NO);
+            } else if (command.contains("userdel ")) {
+                record.after().put(subject, ACTIVE, NO);
+            }
+        } else if (expiry.find()) {
+            // A fix uses day 0, and expires only accounts with root access. An offboarding uses day 1.
+            String subject = account(record, expiry.group(2), expiry.group(1).equals("0"));
+            (expiry.group(1).matches("[01]") ? record.after() : record.before()).put(subject, ACTIVE, NO);
+        } else if (command.contains("pveum ")) {
+            PRINCIPAL.matcher(command).results().forEach(id -> {
+                String subject = id.group(2) == null ? USER + id.group(1) : TOKEN + id.group(1) + id.group(2);
+                record.before().put(subject, "named", YES);
+                record.after().put(subject, "named", YES);
+            });
+        }
+    }
+
+    private static String account(AccessRecord record, String name, boolean isRoot) {
+        String subject = ACCOUNT + name;
+        if (!record.before().exists(name)) {
+            record.before().put(subject, ACTIVE, YES).put(subject, ROOT, isRoot ? YES : NO);
+            record.after().put(subject, ACTIVE, YES).put(subject, ROOT, isRoot ? YES : NO);
+        }
+        return subject;
+    }
+
+    private static void keys(AccessState state, String subject, String text) {
+        PublicKeyLine.in(text).forEach(key -> state.put(subject, KEY + key.fingerprint(), key.comment()));
+    }
+
+    private static String text(Optional<String> base64) {
+        try {
+            return new String(Base64.getDecoder().decode(base64.orElse("")), UTF_8);
+        } catch (IllegalArgumentException notBase64) {
+            return "";
+        }
+    }
+}

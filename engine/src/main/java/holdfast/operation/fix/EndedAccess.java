@@ -1,0 +1,238 @@
+package holdfast.operation.fix;
+
+import holdfast.audit.check.Check;
+import holdfast.audit.check.Evaluator;
+import holdfast.audit.check.Verdict;
+import holdfast.audit.result.Finding;
+import holdfast.audit.result.NodeResult;
+import holdfast.audit.scan.Scan;
+import holdfast.base.text.Clean;
+import holdfast.base.text.PublicKeyLine;
+import holdfast.base.text.Shell;
+import holdfast.inventory.Assignment;
+import holdfast.model.policy.Admin;
+import holdfast.model.policy.Policy;
+import holdfast.operation.access.AccessHistory;
+import holdfast.operation.access.AccessState;
+import holdfast.operation.fix.PlanException.RefusalReason;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.probe.Source;
+import holdfast.remote.remedy.Remedy;
+import holdfast.remote.session.Parallel;
+import holdfast.remote.session.RootSession;
+import holdfast.remote.session.Sessions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Keeps an outdated policy from restoring a key that a run removed, or an account that a run offboarded. The records of
+ * all selected members count, because a new member has none of its own.
+ *
+ * @param restored the fingerprints of the keys that the operator restores on purpose
+ */
+record EndedAccess(Sessions sessions, List<Check<?>> checks, Set<String> restored, int forks) {
+
+    private static final List<String> CHECKS = List.of(AdminHandover.CHECK, "sshd.authorized-keys");
+
+    private static final String UPDATE = "your policy may be outdated; update your clone, then try again: git pull";
+
+    private record Node(AccessHistory history, AccessState state) {}
+
+    /** Returns the scan with fixes that leave the affected accounts unchanged, and adds a refusal for each. */
+    Scan.Result withheld(Scan.Result scanned, List<Refusal> refusals) throws InterruptedException {
+        Map<String, List<String>> members = new HashMap<>();
+        scanned.clusters().forEach(cluster -> cluster.members().forEach(name -> members.put(name, cluster.members())));
+        Map<String, Scan.Seen> seen = new LinkedHashMap<>();
+        scanned.seen().forEach(one -> seen.put(one.assignment().target().name(), one));
+        Map<String, List<String>> witnesses = new HashMap<>();
+        for (NodeResult node : scanned.nodes()) {
+            if (node.findings().stream().anyMatch(EndedAccess::isConcerned)) {
+                witnesses.put(node.name(), members.getOrDefault(node.name(), List.of(node.name())));
+            }
+        }
+        Map<String, Reading<Node>> read = new HashMap<>();
+        Parallel.map(
+                        forks,
+                        witnesses.values().stream()
+                                .flatMap(List::stream)
+                                .distinct()
+                                .flatMap(name -> Stream.ofNullable(seen.get(name)))
+                                .filter(one -> one.source().isKnown()
+                                        && !one.assignment()
+                                                .policy()
+                                                .host()
+                                                .accounts()
+                                                .isEmpty())
+                                .toList(),
+                        one -> Map.entry(one.assignment().target().name(), read(one.assignment())))
+                .forEach(entry -> read.put(entry.getKey(), entry.getValue()));
+        List<NodeResult> nodes = new ArrayList<>(scanned.nodes());
+        List<Scan.Seen> all = new ArrayList<>(scanned.seen());
+        for (int i = 0; i < nodes.size(); i++) {
+            String name = nodes.get(i).name();
+            if (!witnesses.containsKey(name) || !read.containsKey(name)) {
+                continue;
+            }
+            Map<String, RefusalReason> held = held(
+                    all.get(i).assignment().policy(),
+                    read.getOrDefault(name, Reading.unknown("not read")),
+                    Stream.concat(Stream.of(name), witnesses.getOrDefault(name, List.of()).stream())
+                            .flatMap(member -> Stream.ofNullable(read.get(member)))
+                            .flatMap(Reading::stream)
+                            .toList());
+            if (!held.isEmpty()) {
+                held.values().stream()
+                        .distinct()
+                        .forEach(reason ->
+                                refusals.add(new Refusal(name, AdminHandover.CHECK, reason.why(), reason.instead())));
+                Scan.Seen old = all.get(i);
+                Scan.Seen holding = new Scan.Seen(
+                        new Assignment(
+                                old.assignment().target(),
+                                old.assignment().policy().holding(held.keySet())),
+                        old.source(),
+                        old.membership());
+                all.set(i, holding);
+                nodes.set(
+                        i,
+                        nodes.get(i)
+                                .withFindings(nodes.get(i).findings().stream()
+                                        .flatMap(finding -> isConcerned(finding)
+                                                ? replanned(
+                                                        finding,
+                                                        holding,
+                                                        held.values().iterator().next())
+                                                        .stream()
+                                                : Stream.of(finding))
+                                        .toList()));
+            }
+        }
+        return new Scan.Result(nodes, scanned.clusters(), all, scanned.aliases(), scanned.uses());
+    }
+
+    private static boolean isConcerned(Finding finding) {
+        return finding.status() == Finding.Status.FAIL && CHECKS.contains(finding.check());
+    }
+
+    private Reading<Node> read(Assignment node) {
+        try (RootSession session = sessions.open(node.target())) {
+            // An unknown state has no key, so every key that a run removed counts as still removed.
+            AccessState state = AccessState.read(session, node.policy(), /* withUsers= */ false)
+                    .orElse(new AccessState());
+            return AccessHistory.read(session).map(history -> new Node(history, state));
+        } catch (NodeException e) {
+            return new Reading.Unknown<>(e.why());
+        }
+    }
+
+    private Map<String, RefusalReason> held(Policy policy, Reading<Node> node, List<Node> members) {
+        Map<String, RefusalReason> held = new LinkedHashMap<>();
+        for (Admin admin : policy.host().accounts()) {
+            (switch (node) {
+                        case Reading.Known<Node>(var own) ->
+                            offboarded(admin, own, members).or(() -> removed(admin, own, members));
+                        case Reading.Unknown<Node>(var why) ->
+                            Optional.of(new RefusalReason(
+                                    "could not determine whether a run has ended the access of an administrator: "
+                                            + Clean.line(why, 300),
+                                    List.of("resolve the error, then try again")));
+                    })
+                    .ifPresent(reason -> held.put(admin.name(), reason));
+        }
+        return held;
+    }
+
+    private Optional<RefusalReason> offboarded(Admin admin, Node own, List<Node> members) {
+        String name = admin.name();
+        boolean exists = own.state().exists(name);
+        if (own.state().isActive(name) || (!exists && restored.containsAll(admin.fingerprints()))) {
+            return Optional.empty();
+        }
+        return first(
+                        members,
+                        node -> node.history()
+                                .offboarded(name)
+                                .filter(run -> !node.state().isActive(name)))
+                .map(run -> new RefusalReason(
+                        "%s offboarded the account %s, so it is not restored".formatted(run.describe(), name),
+                        List.of(
+                                UPDATE,
+                                exists
+                                        ? "or reverse the offboarding, on the machine that ran it: holdfast undo "
+                                                + run.record().run()
+                                        : "or, to create the account on purpose, add the option: "
+                                                + option(admin.keys()))));
+    }
+
+    private Optional<RefusalReason> removed(Admin admin, Node own, List<Node> members) {
+        String name = admin.name();
+        List<String> reasons = new ArrayList<>();
+        List<String> advice = new ArrayList<>(List.of(UPDATE));
+        for (PublicKeyLine key : admin.keys()) {
+            String fingerprint = key.fingerprint();
+            if (!own.state().accepts(name, fingerprint) && !restored.contains(fingerprint)) {
+                first(
+                                members,
+                                node -> node.history()
+                                        .removed(name, fingerprint)
+                                        .filter(run -> !node.state().accepts(name, fingerprint)))
+                        .ifPresent(run -> {
+                            reasons.add("%s removed the key %s".formatted(run.describe(), key.describe()));
+                            advice.add("or, to restore that key on purpose, add the option: " + option(List.of(key)));
+                        });
+            }
+        }
+        return reasons.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new RefusalReason(
+                        "%s from %s, so it is not restored, and the account and its other keys stay unchanged"
+                                .formatted(String.join(", and ", reasons), name),
+                        advice));
+    }
+
+    private static Optional<AccessHistory.Run> first(
+            List<Node> members, Function<Node, Optional<AccessHistory.Run>> query) {
+        return members.stream().map(query).flatMap(Optional::stream).findFirst();
+    }
+
+    private static String option(List<PublicKeyLine> keys) {
+        return String.join(
+                " ",
+                keys.stream()
+                        .map(key -> "--restore-key " + Shell.word(key.fingerprint()))
+                        .toList());
+    }
+
+    /** Evaluates a check without the held accounts. A run that sets up the operator's own account needs that one. */
+    private Optional<Finding> replanned(Finding finding, Scan.Seen seen, RefusalReason reason) {
+        Policy policy = seen.assignment().policy();
+        boolean lacksOwn = finding.check().equals(AdminHandover.CHECK)
+                && policy.host()
+                        .accountOf(Preconditions.login(seen))
+                        .map(Admin::name)
+                        .filter(own -> policy.host().held().contains(own)
+                                && !Preconditions.login(seen).user().equals(own))
+                        .isPresent();
+        Optional<Remedy> remedy = checks.stream()
+                .filter(check -> check.id().equals(finding.check()) && !lacksOwn)
+                .findFirst()
+                .flatMap(check -> check instanceof Check.OfNode<?> ofNode
+                                && seen.source() instanceof Reading.Known<Source>(var source)
+                                && Evaluator.node(ofNode, source, policy) instanceof Verdict.Fail fail
+                        ? fail.remedy()
+                        : Optional.empty());
+        return remedy.or(() -> finding.check().equals(AdminHandover.CHECK)
+                        ? Optional.of(
+                                Remedy.refused(reason.why(), reason.instead().toArray(String[]::new)))
+                        : Optional.empty())
+                .map(finding::withRemedy);
+    }
+}

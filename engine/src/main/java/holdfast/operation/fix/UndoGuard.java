@@ -1,0 +1,146 @@
+package holdfast.operation.fix;
+
+import holdfast.base.text.Clean;
+import holdfast.base.text.Plural;
+import holdfast.inventory.Assignment;
+import holdfast.operation.access.AccessHistory;
+import holdfast.operation.access.AccessRecord;
+import holdfast.operation.access.AccessState;
+import holdfast.operation.access.PlannedAccess;
+import holdfast.operation.access.Reversal;
+import holdfast.operation.journal.Entry;
+import holdfast.remote.node.NodeException;
+import holdfast.remote.probe.LoginUsed;
+import holdfast.remote.probe.Reading;
+import holdfast.remote.session.RootSession;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Refuses the undo of a confirmed change that is already undone, or whose accounts and permissions have changed since. */
+final class UndoGuard {
+
+    private static final Pattern NO_ROOT_LOGIN = Pattern.compile("(?im)^\\h*PermitRootLogin\\h+no\\b");
+
+    private final String run;
+    private final Entry.Planned entry;
+    private final Stage stage;
+    private final Assignment node;
+    private final RootSession session;
+    private final AccessHistory history;
+    private final Optional<AccessHistory.Run> own;
+
+    UndoGuard(String run, Entry.Planned entry, Stage stage, Assignment node, RootSession session)
+            throws NodeException, PlanException {
+        this.run = run;
+        this.entry = entry;
+        this.stage = stage;
+        this.node = node;
+        this.session = session;
+        // A file is compared by its content, so it can be restored without the records.
+        Reading<AccessHistory> read = AccessHistory.read(session);
+        this.history = entry.commands().isEmpty()
+                ? read.orElse(new AccessHistory(List.of()))
+                : known(read, "the records in " + NodeScript.BASE);
+        // The token commands have one record for all stages.
+        this.own = history.named(NodeScript.state(run, stage))
+                .or(() ->
+                        history.named(run).filter(one -> one.record().command().startsWith("token ")));
+    }
+
+    void requireInEffect() throws PlanException {
+        Optional<AccessHistory.Run> undo = own.flatMap(history::undoOf);
+        if (undo.isPresent()) {
+            throw new PlanException(
+                    "%s has already undone this change".formatted(undo.get().describe()),
+                    "list the runs of all operators: holdfast history --from-nodes");
+        }
+    }
+
+    /** Returns how the undo changes access, or refuses it. */
+    AccessSummary access() throws PlanException {
+        AccessRecord change = own.flatMap(AccessHistory.Run::access)
+                .filter(AccessRecord::isMeasured)
+                .orElseGet(() -> PlannedAccess.of(entry));
+        boolean wasClosed = closesRoot(Entry.FileChange::before);
+        boolean isClosed = closesRoot(Entry.FileChange::after);
+        if (change.subjects().isEmpty() && wasClosed == isClosed) {
+            return AccessSummary.NONE;
+        }
+        Reading<AccessState> now =
+                AccessState.read(session, node.policy(), AccessRecord.changesUsers(entry.commands()));
+        for (String subject : change.subjects()) {
+            requireUnchanged(subject, change, now);
+        }
+        requireLogin(change);
+        List<String> gains = new ArrayList<>(change.reversed().gained(/* withTokens= */ false));
+        List<String> ends = new ArrayList<>(change.gained(/* withTokens= */ true));
+        if (wasClosed != isClosed) {
+            List<String> keys = now.stream()
+                    .flatMap(state -> state.keys("root").stream().map(key -> state.describe("root", key)))
+                    .toList();
+            (isClosed ? gains : ends)
+                    .add("SSH login as root from hosts other than the members"
+                            + (keys.isEmpty() ? "" : ", for the SSH keys: " + String.join(", ", keys)));
+        }
+        return new AccessSummary(
+                gains,
+                ends,
+                List.of(),
+                now.toOptional()
+                        .filter(state -> !change.subjects().isEmpty())
+                        .map(state -> new Reversal(change, state)));
+    }
+
+    private boolean closesRoot(Function<Entry.FileChange, Optional<String>> version) {
+        return entry.files().stream()
+                .flatMap(file -> version.apply(file).stream())
+                .map(Undoer::text)
+                .anyMatch(NO_ROOT_LOGIN.asPredicate());
+    }
+
+    private void requireUnchanged(String subject, AccessRecord change, Reading<AccessState> now) throws PlanException {
+        Optional<AccessHistory.Run> later = own.flatMap(one -> history.later(one, subject));
+        List<String> differences = !change.isMeasured()
+                ? List.of()
+                : history.left(run, subject).orElse(change).differences(subject, change, known(now, "the " + subject));
+        if (later.isPresent() || !differences.isEmpty()) {
+            throw new PlanException(
+                    "the %s has changed since run %s%s%s"
+                            .formatted(
+                                    subject,
+                                    run,
+                                    differences.isEmpty() ? "" : " (%s)".formatted(Plural.list(differences, 5)),
+                                    later.map(other -> ", in " + other.describe())
+                                            .orElse("")),
+                    later.map(other -> "undo the later run first if you no longer need its changes")
+                            .orElse("reverse that change first if it is no longer needed"),
+                    "or keep it, and reach the state that you want with the policy and 'holdfast fix'");
+        }
+    }
+
+    /** The undo of the account stage logs in with another account, which {@link HandoverUndo} ensures. */
+    private void requireLogin(AccessRecord change) throws PlanException {
+        LoginUsed login = session.login();
+        Optional<String> key = login.key().filter(change.addedKeys(login.user())::contains);
+        if (stage != Stage.ACCOUNT && key.isPresent()) {
+            throw new PlanException(
+                    "the undo would remove the key %s, with which holdfast logs in as %s"
+                            .formatted(key.get(), login.user()),
+                    "log in with another key, or as another administrator: --private-key FILE");
+        }
+    }
+
+    private <T> T known(Reading<T> reading, String what) throws PlanException {
+        return switch (reading) {
+            case Reading.Known<T>(var value) -> value;
+            case Reading.Unknown<T>(var why) ->
+                throw new PlanException(
+                        "%s on %s could not be read, so later changes are unknown: %s"
+                                .formatted(what, entry.node(), Clean.line(why, 300)),
+                        "resolve the error, then try again");
+        };
+    }
+}
