@@ -2,6 +2,7 @@ package holdfast.cli.init;
 
 import holdfast.base.text.BackupTarget;
 import holdfast.base.text.Clean;
+import holdfast.base.text.PublicKeyLine;
 import holdfast.base.yaml.YamlWriter;
 import holdfast.checks.sshd.RootAccess;
 import java.util.LinkedHashMap;
@@ -59,7 +60,17 @@ record PolicyDraft(
 
     private String approvedKeys() {
         Map<String, String> lines = new LinkedHashMap<>();
+        List<String> personal = adminKeys.stream()
+                .filter(key -> adminUser.isPresent())
+                .flatMap(key -> PublicKeyLine.parse(key).stream())
+                .map(PublicKeyLine::fingerprint)
+                .toList();
         for (RootAccess.Key key : keys) {
+            if (personal.contains(key.fingerprint())) {
+                // A second entry would keep the key approved after its removal from host.admins.
+                lines.put("host.admins", "    - host.admins  # the administrators' keys\n");
+                continue;
+            }
             // The comment comes from a node, and YAML rejects some characters even in a comment.
             String comment = Clean.line(key.comment(), 60).replaceAll("[^ -~]", "?");
             lines.putIfAbsent(

@@ -72,13 +72,14 @@ final class PolicyOptionsTest {
                 List.of(node("root", "nas:/one /mnt/pve/one nfs rw 0 0\n" + shared), node("root", shared)), List.of());
         assertThat(policy(survey, List.of("", "", "", "", "none")))
                 .contains(
-                        OWN + "\"  # me@desk",
+                        "- host.admins",
                         OTHER,
                         "root_users: [anna]",
                         "name: anna",
                         PUBLIC_KEY,
                         "203.0.113.7/32",
-                        "to: /mnt/pve/nas/holdfast");
+                        "to: /mnt/pve/nas/holdfast")
+                .doesNotContain(OWN);
         assertThat(screen.toString(StandardCharsets.UTF_8)).doesNotContain("\033");
     }
 
@@ -94,7 +95,7 @@ final class PolicyOptionsTest {
     @Test
     void networksCanBeEditedAfterApproval() throws IOException {
         assertThat(policy(new Survey(List.of(node("anna", "")), List.of()), List.of("y", "192.0.2.0/24", "", "none")))
-                .contains("authorized_keys", "192.0.2.0/24")
+                .contains(OWN + "\"  # me@desk", "192.0.2.0/24")
                 .doesNotContain("203.0.113.7");
         assertThat(screen.toString(StandardCharsets.UTF_8))
                 .contains(

@@ -131,9 +131,9 @@ public final class PolicyKeys {
         SERVER("a host name or address", "host names or addresses", "^[A-Za-z0-9_:][A-Za-z0-9_.:-]*$"),
         ADDRESS("an IP address", "IP addresses", "^[0-9A-Fa-f.:]+$"),
         FINGERPRINT(
-                "an SSH key fingerprint such as SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU",
-                "SSH key fingerprints as printed by ssh-keygen -l",
-                "^SHA256:[A-Za-z0-9+/]{43}$"),
+                "an SSH key fingerprint such as SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU, or the word host.admins",
+                "SSH key fingerprints as printed by ssh-keygen -l, or the word host.admins",
+                "^(SHA256:[A-Za-z0-9+/]{43}|host[.]admins)$"),
         GUEST("a guest ID such as 100", "guest IDs such as 100", "^[1-9][0-9]{2,8}$"),
         BACKUP_KEY(
                 "a backup key fingerprint such as 4a:5b:6c:7d:8e:9f:a0:b1",
@@ -238,7 +238,10 @@ public final class PolicyKeys {
             }
             if (this == PUBLIC_KEY) {
                 // Do not repeat the value, which could be a private key.
-                return Optional.of("this item is not " + singular);
+                return Optional.of("this item is not " + singular
+                        + (text.matches("(?s).*(\\s(ssh|ecdsa|sk)-|-cert-v01@).*")
+                                ? "; for a key with options or a certificate, create the account yourself, then list it in host.root_users, and the fingerprint of the key or its CA in sshd.authorized_keys"
+                                : ""));
             }
             Optional<Cidr> network = this == NETWORK ? Cidr.enclosing(text) : Optional.empty();
             return Optional.of(network.map(enclosing -> text + " has host bits set: use " + enclosing)
@@ -444,7 +447,7 @@ public final class PolicyKeys {
                     "sshd.authorized_keys",
                     new Type.ListOf(Item.FINGERPRINT),
                     p -> p.sshd().authorizedKeys(),
-                    "The approved SSH keys for root and for users that can become root, in addition to one key per cluster member and the key that holdfast uses. If the list is empty, other keys are a low-severity finding."),
+                    "The approved SSH keys for root and for users that can become root, in addition to one key per cluster member and the key that holdfast uses. The keys in host.admins are approved too, so do not repeat them: the entry host.admins stands for them. If the list is empty, other keys are a low-severity finding, and a fix does not remove them."),
             new Key(
                     "time.servers",
                     new Type.ListOf(Item.SERVER),

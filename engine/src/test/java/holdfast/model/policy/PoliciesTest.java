@@ -192,6 +192,7 @@ final class PoliciesTest {
                 "`certificates: {fail_days: 31}` | `p:1:27: certificates.fail_days (31) must not exceed certificates.warn_days (30)`",
                 "`host: {admin_user: root}` | `p:1:20: host.admin_user must be a Linux user name other than root, such as ops, or an empty string, not \"root\"`",
                 "`host: {admin_user: ops}` | `p:1:20: host.admin_user needs at least one key in host.admin_keys: add the line from your .pub file`",
+                "`host: {admin_keys: [cert-authority ssh-ed25519 AAAA]}` | `p:1:21: host.admin_keys: this item is not an SSH public key without options, such as the line in ~/.ssh/id_ed25519.pub; for a key with options or a certificate, create the account yourself, then list it in host.root_users, and the fingerprint of the key or its CA in sshd.authorized_keys`",
                 "`host: {admin_keys: [ssh-ed25519 AAAA]}` | `p:1:21: host.admin_keys: this item is not an SSH public key without options, such as the line in ~/.ssh/id_ed25519.pub`",
                 "`cluster: {min_links: 9}` | `p:1:22: cluster.min_links must be an integer from 1 to 8, not \"9\"`",
                 "`backup: {to: '/mnt/my nas'}` | `p:1:14: backup.to must be a directory such as /mnt/pve/nas/holdfast or root@backup.example.com:/srv/pve, or an empty string, not \"/mnt/my nas\"`",
