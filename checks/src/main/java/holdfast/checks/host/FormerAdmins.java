@@ -15,6 +15,14 @@ import holdfast.model.accounts.Account;
 import holdfast.model.accounts.Accounts;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.Probe;
+import holdfast.model.access.AccessFiles;
+import holdfast.model.access.UserConfig;
+import holdfast.model.proxmox.NodeFacts;
+import holdfast.remote.probe.Reading;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,16 +38,30 @@ import java.util.Optional;
         references = {"chage(1)", "holdfast access offboard"})
 public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Facts>> {
 
-    record Facts(Accounts accounts, ManagedAccounts managed) {}
+    record Facts(Accounts accounts, ManagedAccounts managed, Reading<Set<String>> activeUsers) {}
+
+    /** The Proxmox VE users that are enabled and have not expired. */
+    private static final Probe<Set<String>> ACTIVE_USERS = Probe.both(
+            AccessFiles.PROBE,
+            new Probe.Now(),
+            (files, now) -> files.config().users().values().stream()
+                    .filter(user -> user.isActive(now.getEpochSecond()))
+                    .map(UserConfig.User::id)
+                    .collect(Collectors.toSet()));
+
+    private static final Probe<Reading<Set<String>>> ACTIVE_USERS_IF_PROXMOX = Probe.both(
+            Probe.attempt(NodeFacts.SOFTWARE),
+            Probe.attempt(ACTIVE_USERS),
+            (node, users) -> node.map(NodeFacts::isProxmox).orElse(true) ? users : Reading.known(Set.of()));
 
     @Override
     public Probe<Optional<Facts>> probe(Policy policy) {
         return policy.host().admins().isEmpty()
                 ? Probe.constant(Optional.empty())
                 : Probe.both(
-                        Accounts.probe(policy),
-                        ManagedAccounts.PROBE,
-                        (accounts, managed) -> Optional.of(new Facts(accounts, managed)));
+                        Probe.both(Accounts.probe(policy), ManagedAccounts.PROBE, Map::entry),
+                        ACTIVE_USERS_IF_PROXMOX,
+                        (both, users) -> Optional.of(new Facts(both.getKey(), both.getValue(), users)));
     }
 
     @Override
@@ -47,31 +69,49 @@ public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Fa
         if (read.isEmpty()) {
             return notApplicable("the policy lists no host.admins");
         }
-        ManagedAccounts managed = read.get().managed();
-        List<String> active = read.get().accounts().all().stream()
+        Facts facts = read.get();
+        List<String> active = facts.accounts().all().stream()
                 .filter(account -> !account.isExpired())
                 .map(Account::name)
-                .filter(name ->
-                        managed.created().contains(name) || managed.withRule().contains(name))
+                .filter(facts.managed()::contains)
                 .toList();
-        List<String> former = active.stream()
+        List<String> unlisted = Stream.concat(facts.managed().created().stream(), facts.managed().withRule().stream())
                 .filter(name -> policy.host().accounts().stream()
                         .noneMatch(admin -> admin.name().equals(name)))
+                .distinct()
+                .sorted()
+                .toList();
+        // The API tokens of a pam user still work after its Linux account has expired.
+        List<String> former = unlisted.stream()
+                .filter(name -> active.contains(name) || facts.activeUsers().orElse(Set.of()).contains(name + "@pam"))
                 .toList();
         if (former.isEmpty()) {
-            return read.get().accounts().isComplete()
+            if (!unlisted.isEmpty() && facts.activeUsers() instanceof Reading.Unknown<Set<String>>(var why)) {
+                return unknown("the Proxmox VE users could not be read: %s", why);
+            }
+            return facts.accounts().isComplete()
                     ? pass("every active account that holdfast set up is in host.admins")
                             .evidence("accounts", active, "/etc/passwd, /etc/sudoers.d/holdfast-*")
                     : unknown("the list of accounts is incomplete");
         }
-        return fail("active, but no longer in host.admins: %s", Plural.list(former, 8))
+        return fail(
+                        "active, but no longer in host.admins: %s",
+                        Plural.list(
+                                former.stream()
+                                        .map(name -> active.contains(name) ? name : name + "@pam")
+                                        .toList(),
+                                8))
                 .comparedOn("former-admin", former)
-                .expected("an expired account")
+                .expected("an expired account, and no active pam user")
                 .actual(Plural.count(former.size(), "active account"))
-                .advice(former.stream()
-                        .map(name ->
-                                "end the access, with the person's Proxmox VE user if it differs: holdfast access offboard %s --linux-user %s"
-                                        .formatted(Shell.word(name + "@pam"), Shell.word(name)))
-                        .toArray(String[]::new));
+                .advice(advice(former));
+    }
+
+    static String[] advice(List<String> former) {
+        return former.stream()
+                .map(name ->
+                        "end the access, with the person's Proxmox VE user if it differs: holdfast access offboard %s --linux-user %s"
+                                .formatted(Shell.word(name + "@pam"), Shell.word(name)))
+                .toArray(String[]::new);
     }
 }

@@ -27,6 +27,10 @@ record ManagedAccounts(Set<String> created, Set<String> withRule) {
             Duration.ofSeconds(5),
             output -> new ManagedAccounts(names(output.stdout(), "created"), names(output.stdout(), "rules")));
 
+    boolean contains(String name) {
+        return created.contains(name) || withRule.contains(name);
+    }
+
     private static Set<String> names(String output, String section) {
         return Sections.parse(output).required(section).lines().collect(Collectors.toSet());
     }

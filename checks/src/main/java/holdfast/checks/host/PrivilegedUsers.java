@@ -20,6 +20,7 @@ import holdfast.model.accounts.SudoRules.Rule;
 import holdfast.model.policy.Policy;
 import holdfast.remote.probe.LoginUsed;
 import holdfast.remote.probe.Probe;
+import holdfast.remote.probe.Reading;
 import holdfast.remote.remedy.Change;
 import holdfast.remote.remedy.Remedy;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -41,7 +43,7 @@ import java.util.stream.Collectors;
         references = {"sudoers(5), passwd(5), shadow(5)"})
 public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts> {
 
-    record Facts(Accounts accounts, LoginUsed login) {}
+    record Facts(Accounts accounts, LoginUsed login, Reading<ManagedAccounts> managed) {}
 
     /**
      * An account that fails the check.
@@ -56,11 +58,25 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
 
     @Override
     public Probe<Facts> probe(Policy policy) {
-        return Probe.both(Accounts.probe(policy), new Probe.Login(), Facts::new);
+        // Without either list, there is neither a fix nor a former administrator.
+        boolean isUnused = policy.host().rootUsers().isEmpty() && policy.host().admins().isEmpty();
+        return Probe.both(
+                Probe.both(Accounts.probe(policy), new Probe.Login(), Map::entry),
+                Probe.attempt(isUnused ? Probe.constant(ManagedAccounts.NONE) : ManagedAccounts.PROBE),
+                (both, managed) -> new Facts(both.getKey(), both.getValue(), managed));
+    }
+
+    @Override
+    public Verdict evaluateFixed(Facts facts, Policy policy) {
+        return evaluate(facts, policy, facts.managed().orElse(ManagedAccounts.NONE));
     }
 
     @Override
     public Verdict evaluate(Facts facts, Policy policy) {
+        return evaluate(facts, policy, ManagedAccounts.NONE);
+    }
+
+    private static Verdict evaluate(Facts facts, Policy policy, ManagedAccounts ignored) {
         Accounts accounts = facts.accounts();
         Set<String> named = new HashSet<>(policy.host().rootUsers());
         named.addAll(policy.loginUsers());
@@ -75,7 +91,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
         List<Violation> violations = new ArrayList<>();
         for (Account account : active) {
             violations.addAll(passwordViolations(account, privileged.contains(account.name())));
-            if (privileged.contains(account.name()) && !named.contains(account.name())) {
+            if (privileged.contains(account.name()) && !named.contains(account.name()) && !ignored.contains(account.name())) {
                 // An empty list usually means that the policy has not been written yet.
                 boolean isUnexpected =
                         account.isRoot() || !policy.host().rootUsers().isEmpty();
@@ -97,7 +113,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                             "only root, holdfast's login user, and the accounts in host.root_users and sshd.break_glass")
                     .actual(names(violations))
                     .evidence(violations.stream().map(Violation::message).toList())
-                    .remedy(remedy(violations, accounts, policy));
+                    .remedy(remedy(violations, facts, policy));
         }
         List<String> unread = accounts.withUnknownRules().stream()
                 .filter(user -> !named.contains(user))
@@ -204,9 +220,10 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                 done
             done""";
 
-    private static Remedy remedy(List<Violation> violations, Accounts accounts, Policy policy) {
+    private static Remedy remedy(List<Violation> all, Facts facts, Policy policy) {
+        Accounts accounts = facts.accounts();
         List<Violation> faults =
-                violations.stream().filter(violation -> !violation.isUnlisted()).toList();
+                all.stream().filter(violation -> !violation.isUnlisted()).toList();
         if (!faults.isEmpty()) {
             return refused(
                     "passwords must be set by the account's owner",
@@ -217,9 +234,26 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                             .limit(6)
                             .toArray(String[]::new));
         }
+        // Expiring an administrator would leave the API tokens active, and an outdated policy must not lock a person out.
+        ManagedAccounts managed = facts.managed().orElse(ManagedAccounts.NONE);
+        List<String> admins = all.stream()
+                .map(violation -> violation.account().name())
+                .filter(managed::contains)
+                .toList();
+        List<Violation> violations = all.stream()
+                .filter(violation -> !admins.contains(violation.account().name()))
+                .toList();
+        String kept = "a fix does not expire an administrator account that holdfast set up (%s)"
+                .formatted(name(String.join(", ", admins)));
+        if (violations.isEmpty()) {
+            return refused(kept, FormerAdmins.advice(admins));
+        }
         if (policy.host().rootUsers().isEmpty()) {
             return manual(
                     "the policy does not list the accounts that are allowed to become root", violations, accounts);
+        }
+        if (facts.managed() instanceof Reading.Unknown<ManagedAccounts>(var why)) {
+            return manual("the accounts that holdfast set up are unknown: " + why, violations, accounts);
         }
         for (Violation violation : violations) {
             Account account = violation.account();
@@ -237,7 +271,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                 .map(violation -> violation.account().name())
                 .distinct()
                 .toList();
-        return Remedy.steps(violations.stream()
+        Remedy.Steps steps = Remedy.steps(violations.stream()
                         .map(Violation::account)
                         .map(PrivilegedUsers::expire)
                         .toArray(Change[]::new))
@@ -252,6 +286,7 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                         "root access and every login, also in the realm pam",
                         users.stream().map(PrivilegedUsers::name).toList()))
                 .noting("open sessions stay active; to end them: loginctl terminate-user USER");
+        return admins.isEmpty() ? steps : steps.noting("%s; use holdfast access offboard", kept);
     }
 
     private static Remedy manual(String why, List<Violation> violations, Accounts accounts) {

@@ -3,25 +3,45 @@ package holdfast.checks.host;
 import static holdfast.testkit.CheckBench.bench;
 import static holdfast.testkit.SectionOutput.section;
 
+import holdfast.checks.access.AccessFixture;
+import holdfast.model.access.AccessFiles;
 import holdfast.testkit.CheckBench;
+import holdfast.testkit.FakeSource;
 import org.junit.jupiter.api.Test;
 
 final class FormerAdminsTest {
 
     private static CheckBench node(String listed, int isExpired, String created, String rules) {
-        return bench(
-                        new FormerAdmins(),
-                        AdminAccountTest.source(0, isExpired, "")
-                                .outputs(
-                                        "host.managed-accounts", section("created", created) + section("rules", rules)))
+        return node(listed, isExpired, created, rules, new FakeSource().unavailable("access.files", "timeout"));
+    }
+
+    private static CheckBench expired(String users) {
+        return node("ann", 1, "rescue", "rescue", AccessFixture.with(users).source());
+    }
+
+    private static CheckBench node(String listed, int isExpired, String created, String rules, FakeSource access) {
+        FakeSource source = AdminAccountTest.source(0, isExpired, "")
+                .unavailable("node.facts", "timeout")
+                .unavailable("access.files", "timeout")
+                .outputs("host.managed-accounts", section("created", created) + section("rules", rules));
+        AccessFiles.PROBE.commands().forEach(command -> access.output(command).ifKnown(output -> source.gives("access.files", output)));
+        return bench(new FormerAdmins(), source)
                 .under("host: { admins: [{name: %s, keys: ['%s']}] }".formatted(listed, AdminAccountTest.KEY));
     }
 
     @Test
-    void listedExpiredAndUnmanagedAccountsPass() {
-        node("rescue", 0, "rescue", "rescue").passes().detectsMutations();
-        node("ann", 1, "rescue", "rescue").passes();
-        node("ann", 0, "", "").passes();
+    void listedAndUnmanagedAccountsPass() {
+        node("rescue", 0, "rescue", "rescue").passesThoughUnread("every active account").detectsMutations();
+        node("ann", 0, "", "").passesThoughUnread("every active account");
+    }
+
+    @Test
+    void expiredAccountFailsUntilItsPamUserIsInactive() {
+        expired("user:rescue@pam:1:0::::::\n").fails("host.admins: rescue@pam").advising("offboard rescue@pam");
+        expired("user:rescue@pam:0:0::::::\n").passesThoughUnread("every active account");
+        expired("user:rescue@pam:1:1000::::::\n").passesThoughUnread("every active account");
+        expired("user:rescue@pve:1:0::::::\n").passesThoughUnread("every active account");
+        node("ann", 1, "rescue", "rescue").isUnknown("the Proxmox VE users could not be read");
     }
 
     @Test

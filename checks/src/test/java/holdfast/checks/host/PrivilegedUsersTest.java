@@ -54,13 +54,13 @@ final class PrivilegedUsersTest {
     }
 
     private static CheckBench on(String... accounts) {
-        return bench(new PrivilegedUsers(), source(0, accounts));
+        return managing("", accounts);
     }
 
     @Test
     void rootLoginUserAndApprovedUsersPass() {
         on(ROOT, OPS).passes("accounts with root access: root, ops").neverPassesUnread();
-        on(ROOT, OPS, ANNA).under("host: { root_users: [anna] }").passes();
+        on(ROOT, OPS, ANNA).under("host: { root_users: [anna] }").passesThoughUnread("anna");
         on(ROOT, OPS, ANNA).under("sshd: { break_glass: [anna] }").passes();
     }
 
@@ -70,6 +70,24 @@ final class PrivilegedUsersTest {
                 .failsAs(Severity.MEDIUM, "anna can become root with sudo")
                 .refusesToFix("the policy does not list the accounts that are allowed to become root")
                 .advising("host: { root_users: [anna] }");
+    }
+
+    private static CheckBench managing(String name, String... accounts) {
+        return bench(new PrivilegedUsers(), source(0, accounts).outputs("host.managed-accounts", section("created", name) + section("rules", "")));
+    }
+
+    @Test
+    void formerAdministratorIsLeftToOffboarding() {
+        String policy = "host: { root_users: [otto] }";
+        managing("anna", ROOT, ANNA).under(policy)
+                .refusesToFix("does not expire an administrator account")
+                .advising("holdfast access offboard anna@pam")
+                .notAdvising("root_users");
+        managing("anna", ROOT, ANNA, USER + "root;-;shell;ALL").under(policy)
+                .fixedBy(steps -> assertThat(Queries.actions(steps))
+                        .singleElement()
+                        .isInstanceOfSatisfying(Change.Run.class, run -> assertThat(run.command()).endsWith("'eve'")));
+        bench(new PrivilegedUsers(), source(0, ROOT, ANNA).unavailable("host.managed-accounts", "timeout")).under(policy).refusesToFix("the accounts that holdfast set up are unknown");
     }
 
     @Test
