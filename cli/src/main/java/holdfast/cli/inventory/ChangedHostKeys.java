@@ -53,15 +53,39 @@ final class ChangedHostKeys {
     private final Set<String> matched = new HashSet<>();
     private final Sessions sessions;
     private final Inventory inventory;
+    private final HostKeyFile shared;
     private final List<Scan.Seen> changed;
 
-    ChangedHostKeys(Sessions sessions, Inventory inventory, Scan.Result scan) {
+    ChangedHostKeys(Sessions sessions, Inventory inventory, HostKeyFile shared, Scan.Result scan) {
+        this.shared = shared;
         this.sessions = sessions;
         this.inventory = inventory;
         this.changed = scan.seen().stream()
-                .filter(node -> node.membership() instanceof Reading.Unknown<Membership>(var why)
-                        && why.contains(HostKeyScanner.CHANGED))
+                .filter(node -> failedWith(node, HostKeyScanner.CHANGED) || (refusesLogin(node) && isOutdated(node.assignment().target())))
                 .toList();
+    }
+
+    static boolean refusesLogin(Scan.Seen node) {
+        return failedWith(node, ": permission denied (");
+    }
+
+    private static boolean failedWith(Scan.Seen node, String error) {
+        return node.membership() instanceof Reading.Unknown<Membership>(var why) && why.contains(error);
+    }
+
+    /** Whether the shared file has only old keys. A login misses that once the user has accepted the new key in ssh. */
+    private boolean isOutdated(Target target) {
+        try {
+            List<HostKey> known = shared.keysOf(scanner().endpoint(target, OptionalInt.empty()).knownAs());
+            if (known.isEmpty()) {
+                return false;
+            }
+            List<ScannedHostKeys.Shown> shown = shown(target, known.stream().map(HostKey::type).distinct().toList());
+            return !shown.isEmpty() && shown.stream().noneMatch(one -> known.contains(one.key()));
+        } catch (NodeException e) {
+            // The caller reports that the node is unreachable.
+            return false;
+        }
     }
 
     List<Replacement> replacements() {
@@ -121,7 +145,7 @@ final class ChangedHostKeys {
     private void compare(Roster.Entry entry, Target target, Optional<Host> host, List<Roster> rosters) {
         try {
             List<ScannedHostKeys.Shown> shown = shown(target, KeyCheck.types(entry));
-            if (host.isEmpty() && shown.stream().noneMatch(ChangedHostKeys::isChanged)) {
+            if (host.isEmpty() && shown.stream().noneMatch(ChangedHostKeys::isChanged) && !isOutdated(target)) {
                 return;
             }
             Optional<HostKey> key = shown.stream()
@@ -152,7 +176,7 @@ final class ChangedHostKeys {
             if (!host.ringAddresses().isEmpty()) {
                 refuse(
                         host.name(),
-                        "its entry is that of a cluster member, but no member that was read lists it; select all hosts of its cluster, or join it with 'pvecm add', then try again");
+                        "its entry is that of a cluster member, but no member that was read lists it; select all hosts of its cluster, or join it with 'pvecm add', then try again. If no other member is left, verify the fingerprint on its console, and remove the old key with ssh-keygen -R");
                 continue;
             }
             try {
@@ -183,6 +207,8 @@ final class ChangedHostKeys {
     private List<ScannedHostKeys.Shown> shown(Target target, List<String> types) throws NodeException {
         return scanner().scanKeys(target, OptionalInt.empty(), types, phase -> {}).keys().values().stream()
                 .flatMap(result -> result instanceof ScannedHostKeys.Shown shown ? Stream.of(shown) : Stream.empty())
+                // A revoked key is never offered.
+                .filter(shown -> isChanged(shown) || !(shown.status() instanceof ScannedHostKeys.Refused))
                 .toList();
     }
 

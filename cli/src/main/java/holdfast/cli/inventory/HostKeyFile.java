@@ -43,6 +43,10 @@ record HostKeyFile(OutputFile output) {
         return added.size();
     }
 
+    List<HostKey> keysOf(String host) {
+        return read().keysOf(host);
+    }
+
     /** Replaces the keys that the file has for the line's host, and returns whether it had any. */
     boolean replace(String line) {
         if (!Files.isRegularFile(output.file())) {
@@ -51,7 +55,7 @@ record HostKeyFile(OutputFile output) {
         try {
             String before = Files.readString(output.file(), StandardCharsets.ISO_8859_1);
             String rest = KnownKeys.without(before, host(line));
-            if (rest.equals(before) || read().keysOf(host(line)).contains(key(line))) {
+            if (rest.equals(before) || keysOf(host(line)).equals(List.of(key(line)))) {
                 return false;
             }
             String between = rest.isEmpty() || rest.endsWith("\n") ? "" : "\n";

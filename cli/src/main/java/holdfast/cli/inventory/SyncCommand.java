@@ -135,7 +135,7 @@ final class SyncCommand implements Callable<Integer> {
                             new Templates(getClass().getClassLoader()))
                     .run(nodes);
             progress.close();
-            ChangedHostKeys changed = new ChangedHostKeys(sessions, loaded, scan);
+            ChangedHostKeys changed = new ChangedHostKeys(sessions, loaded, keys, scan);
             List<Host> withoutAccount = withoutAccount(scan, loaded, replaced);
             return new Found(plans(sessions, loaded, scan, keys, changed, withoutAccount, notices), changed, withoutAccount);
         });
@@ -189,8 +189,7 @@ final class SyncCommand implements Callable<Integer> {
     private static List<Host> withoutAccount(
             Scan.Result scan, Inventory loaded, List<ChangedHostKeys.Replacement> replaced) {
         return scan.seen().stream()
-                .filter(node -> node.membership() instanceof Reading.Unknown<Membership>(var why)
-                        && why.contains(": permission denied ("))
+                .filter(ChangedHostKeys::refusesLogin)
                 .flatMap(node -> loaded.host(node.assignment().target().name()).stream())
                 .filter(host -> replaced.stream()
                         .flatMap(change -> change.host().stream())

@@ -2,6 +2,7 @@ package holdfast.cli.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import holdfast.cli.console.OutputFile;
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
 import holdfast.lab.embedded.SimulatedCluster;
@@ -122,6 +123,47 @@ final class SyncTest extends OwnState {
 
             assertThat(run(cluster, 1, "inventory sync", "yes").out()).contains("updatecerts");
             assertThat(known).content().doesNotContain(key(cluster, 3));
+        }
+    }
+
+    @Test
+    void sharedKeyIsReplacedAfterTheUserAcceptedTheNewOneInSsh() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
+            String before = hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3);
+            Files.writeString(inventory(), before.replace("pve3: {", "pve3: { ansible_user: bob,"));
+            cluster.node(3).file("/state/refuse-bob", "");
+            Path shared = Files.writeString(directory.resolve("keys"), cluster.node(3).knownHostsLine().replace(key(cluster, 3), key(cluster, 1)));
+
+            assertThat(run(cluster, 0, "inventory sync", "yes").out()).contains("fix -k");
+
+            assertThat(shared).content().contains(key(cluster, 3)).doesNotContain(key(cluster, 1));
+            assertThat(inventory()).content().contains("ansible_user: root");
+        }
+    }
+
+    @Test
+    void oldKeyIsRemovedFromAFileThatAlreadyHasTheNewOne() throws IOException {
+        String type = "pve3 ssh-ed25519 ";
+        String current = type + "AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
+        Path file = Files.writeString(directory.resolve("keys"), current.replace("GKJl", "GKJm") + "\n" + current);
+
+        new HostKeyFile(new OutputFile("--known-hosts", file)).replace(current);
+
+        assertThat(file).hasContent(current);
+    }
+
+    @Test
+    void revokedKeyIsNeverOffered() throws IOException {
+        try (SimulatedCluster cluster = SimulatedCluster.start(2)) {
+            hosts(", ring0_addr: 192.0.2.1N", 1);
+            Path known = cluster.directory().resolve("known_hosts");
+            Files.writeString(known, "@revoked " + cluster.node(2).knownHostsLine() + "\n" + Files.readString(known));
+            String old = cluster.node(2).knownHostsLine().replace(key(cluster, 2), key(cluster, 1));
+            Files.writeString(directory.resolve("keys"), old);
+
+            run(cluster, 1, "inventory sync", "yes");
+
+            assertThat(directory.resolve("keys")).hasContent(old);
         }
     }
 

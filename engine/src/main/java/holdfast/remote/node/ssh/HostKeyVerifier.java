@@ -190,14 +190,16 @@ final class HostKeyVerifier {
                 .findFirst()
                 .orElse(plain.get(0));
         throw new UntrustedKeyException(
-                "%s%s: expected %s in known_hosts %s, got %s %s; if the node was reinstalled, verify and replace the key: holdfast inventory sync"
+                "%s%s: expected %s in known_hosts %s, got %s %s; for a reinstalled node in the inventory, run 'holdfast inventory sync'; for another host, verify the fingerprint on its console, then remove the old key: ssh-keygen -f %s -R '%s'"
                         .formatted(
                                 HostKeyScanner.CHANGED,
                                 host.alias(),
                                 Blobs.fingerprint(expected.blob()),
                                 expected.place(),
                                 type,
-                                Blobs.fingerprint(blob)));
+                                Blobs.fingerprint(blob),
+                                expected.file(),
+                                host.knownHostsName()));
     }
 
     private void refuseRevoked(

@@ -341,6 +341,7 @@ class OpenSshTest {
         for (HostKeys mode : HostKeys.values()) {
             assertThat(failure(ssh.options().withHostKeys(mode), ssh.target()))
                     .startsWith("host key changed for 127.0.0.1: expected SHA256:")
+                    .contains("holdfast inventory sync", "ssh-keygen -f " + ssh.path(".ssh/known_hosts"))
                     .contains("in known_hosts line 2 (" + ssh.path(".ssh/known_hosts") + ")");
         }
         ssh.keygen("othertype", "ecdsa");
