@@ -11,20 +11,20 @@ import holdfast.audit.check.Severity;
 import holdfast.audit.check.Verdict;
 import holdfast.base.text.Plural;
 import holdfast.base.text.Shell;
+import holdfast.model.access.AccessFiles;
+import holdfast.model.access.UserConfig;
 import holdfast.model.accounts.Account;
 import holdfast.model.accounts.Accounts;
 import holdfast.model.policy.Policy;
-import holdfast.remote.probe.Probe;
-import holdfast.model.access.AccessFiles;
-import holdfast.model.access.UserConfig;
 import holdfast.model.proxmox.NodeFacts;
+import holdfast.remote.probe.Probe;
 import holdfast.remote.probe.Reading;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.List;
-import java.util.Optional;
 
 /** Finds the administrator accounts that a fix set up and that the policy no longer lists. */
 @CheckInfo(
@@ -83,7 +83,8 @@ public final class FormerAdmins implements Check.OfNode<Optional<FormerAdmins.Fa
                 .toList();
         // The API tokens of a pam user still work after its Linux account has expired.
         List<String> former = unlisted.stream()
-                .filter(name -> active.contains(name) || facts.activeUsers().orElse(Set.of()).contains(name + "@pam"))
+                .filter(name -> active.contains(name)
+                        || facts.activeUsers().orElse(Set.of()).contains(name + "@pam"))
                 .toList();
         if (former.isEmpty()) {
             if (!unlisted.isEmpty() && facts.activeUsers() instanceof Reading.Unknown<Set<String>>(var why)) {

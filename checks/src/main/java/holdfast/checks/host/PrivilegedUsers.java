@@ -59,7 +59,8 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
     @Override
     public Probe<Facts> probe(Policy policy) {
         // Without either list, there is neither a fix nor a former administrator.
-        boolean isUnused = policy.host().rootUsers().isEmpty() && policy.host().admins().isEmpty();
+        boolean isUnused =
+                policy.host().rootUsers().isEmpty() && policy.host().admins().isEmpty();
         return Probe.both(
                 Probe.both(Accounts.probe(policy), new Probe.Login(), Map::entry),
                 Probe.attempt(isUnused ? Probe.constant(ManagedAccounts.NONE) : ManagedAccounts.PROBE),
@@ -91,7 +92,9 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
         List<Violation> violations = new ArrayList<>();
         for (Account account : active) {
             violations.addAll(passwordViolations(account, privileged.contains(account.name())));
-            if (privileged.contains(account.name()) && !named.contains(account.name()) && !ignored.contains(account.name())) {
+            if (privileged.contains(account.name())
+                    && !named.contains(account.name())
+                    && !ignored.contains(account.name())) {
                 // An empty list usually means that the policy has not been written yet.
                 boolean isUnexpected =
                         account.isRoot() || !policy.host().rootUsers().isEmpty();
@@ -234,7 +237,8 @@ public final class PrivilegedUsers implements Check.OfNode<PrivilegedUsers.Facts
                             .limit(6)
                             .toArray(String[]::new));
         }
-        // Expiring an administrator would leave the API tokens active, and an outdated policy must not lock a person out.
+        // Expiring an administrator would leave the API tokens active, and an outdated policy must not lock a person
+        // out.
         ManagedAccounts managed = facts.managed().orElse(ManagedAccounts.NONE);
         List<String> admins = all.stream()
                 .map(violation -> violation.account().name())

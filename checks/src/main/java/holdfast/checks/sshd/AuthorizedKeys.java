@@ -273,7 +273,8 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                         user,
                         file,
                         key,
-                        "is one of %d keys that claim to belong to the same member, whose own result names the outdated one".formatted(claimed),
+                        "is one of %d keys that claim to belong to the same member, whose own result names the outdated one"
+                                .formatted(claimed),
                         Severity.MEDIUM,
                         false));
             } else if (key.weakness().isPresent()) {

@@ -24,14 +24,18 @@ final class FormerAdminsTest {
                 .unavailable("node.facts", "timeout")
                 .unavailable("access.files", "timeout")
                 .outputs("host.managed-accounts", section("created", created) + section("rules", rules));
-        AccessFiles.PROBE.commands().forEach(command -> access.output(command).ifKnown(output -> source.gives("access.files", output)));
+        AccessFiles.PROBE
+                .commands()
+                .forEach(command -> access.output(command).ifKnown(output -> source.gives("access.files", output)));
         return bench(new FormerAdmins(), source)
                 .under("host: { admins: [{name: %s, keys: ['%s']}] }".formatted(listed, AdminAccountTest.KEY));
     }
 
     @Test
     void listedAndUnmanagedAccountsPass() {
-        node("rescue", 0, "rescue", "rescue").passesThoughUnread("every active account").detectsMutations();
+        node("rescue", 0, "rescue", "rescue")
+                .passesThoughUnread("every active account")
+                .detectsMutations();
         node("ann", 0, "", "").passesThoughUnread("every active account");
     }
 

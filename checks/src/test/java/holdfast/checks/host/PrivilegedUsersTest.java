@@ -73,21 +73,29 @@ final class PrivilegedUsersTest {
     }
 
     private static CheckBench managing(String name, String... accounts) {
-        return bench(new PrivilegedUsers(), source(0, accounts).outputs("host.managed-accounts", section("created", name) + section("rules", "")));
+        return bench(
+                new PrivilegedUsers(),
+                source(0, accounts).outputs("host.managed-accounts", section("created", name) + section("rules", "")));
     }
 
     @Test
     void formerAdministratorIsLeftToOffboarding() {
         String policy = "host: { root_users: [otto] }";
-        managing("anna", ROOT, ANNA).under(policy)
+        managing("anna", ROOT, ANNA)
+                .under(policy)
                 .refusesToFix("does not expire an administrator account")
                 .advising("holdfast access offboard anna@pam")
                 .notAdvising("root_users");
-        managing("anna", ROOT, ANNA, USER + "root;-;shell;ALL").under(policy)
+        managing("anna", ROOT, ANNA, USER + "root;-;shell;ALL")
+                .under(policy)
                 .fixedBy(steps -> assertThat(Queries.actions(steps))
                         .singleElement()
-                        .isInstanceOfSatisfying(Change.Run.class, run -> assertThat(run.command()).endsWith("'eve'")));
-        bench(new PrivilegedUsers(), source(0, ROOT, ANNA).unavailable("host.managed-accounts", "timeout")).under(policy).refusesToFix("the accounts that holdfast set up are unknown");
+                        .isInstanceOfSatisfying(
+                                Change.Run.class,
+                                run -> assertThat(run.command()).endsWith("'eve'")));
+        bench(new PrivilegedUsers(), source(0, ROOT, ANNA).unavailable("host.managed-accounts", "timeout"))
+                .under(policy)
+                .refusesToFix("the accounts that holdfast set up are unknown");
     }
 
     @Test

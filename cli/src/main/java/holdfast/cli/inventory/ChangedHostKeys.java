@@ -43,8 +43,8 @@ final class ChangedHostKeys {
 
         /** Returns the entry of the member that had this address before. Without ring addresses, it may be an alias. */
         Optional<Host> former() {
-            return host.filter(entry ->
-                    !witnesses.isEmpty() && !entry.ringAddresses().isEmpty() && !hasName(entry, name));
+            return host.filter(
+                    entry -> !witnesses.isEmpty() && !entry.ringAddresses().isEmpty() && !hasName(entry, name));
         }
     }
 
@@ -61,7 +61,8 @@ final class ChangedHostKeys {
         this.sessions = sessions;
         this.inventory = inventory;
         this.changed = scan.seen().stream()
-                .filter(node -> failedWith(node, HostKeyScanner.CHANGED) || (refusesLogin(node) && isOutdated(node.assignment().target())))
+                .filter(node -> failedWith(node, HostKeyScanner.CHANGED)
+                        || (refusesLogin(node) && isOutdated(node.assignment().target())))
                 .toList();
     }
 
@@ -76,11 +77,13 @@ final class ChangedHostKeys {
     /** Whether the shared file has only old keys. A login misses that once the user has accepted the new key in ssh. */
     private boolean isOutdated(Target target) {
         try {
-            List<HostKey> known = shared.keysOf(scanner().endpoint(target, OptionalInt.empty()).knownAs());
+            List<HostKey> known = shared.keysOf(
+                    scanner().endpoint(target, OptionalInt.empty()).knownAs());
             if (known.isEmpty()) {
                 return false;
             }
-            List<ScannedHostKeys.Shown> shown = shown(target, known.stream().map(HostKey::type).distinct().toList());
+            List<ScannedHostKeys.Shown> shown =
+                    shown(target, known.stream().map(HostKey::type).distinct().toList());
             return !shown.isEmpty() && shown.stream().noneMatch(one -> known.contains(one.key()));
         } catch (NodeException e) {
             // The caller reports that the node is unreachable.
@@ -132,7 +135,8 @@ final class ChangedHostKeys {
             node.ifPresent(one -> matched.add(host(one).name()));
             Optional<Target> target = node.map(one -> one.assignment().target())
                     .or(() -> missing.contains(entry.name())
-                            ? discovery.target(entry, members.getLast().assignment().target())
+                            ? discovery.target(
+                                    entry, members.getLast().assignment().target())
                             : Optional.empty());
             if (objection.isEmpty()) {
                 target.ifPresent(one -> compare(entry, one, node.map(this::host), rosters));
@@ -153,7 +157,12 @@ final class ChangedHostKeys {
                     .filter(one -> rosters.stream().allMatch(roster -> records(roster, entry.name(), one)))
                     .findFirst();
             if (key.isPresent()) {
-                add(entry.name(), host, target, key.get(), rosters.stream().map(Roster::self).toList());
+                add(
+                        entry.name(),
+                        host,
+                        target,
+                        key.get(),
+                        rosters.stream().map(Roster::self).toList());
             } else {
                 refuse(
                         entry.name(),
@@ -193,8 +202,8 @@ final class ChangedHostKeys {
     private void add(String name, Optional<Host> host, Target target, HostKey key, List<String> witnesses) {
         try {
             String knownAs = scanner().endpoint(target, OptionalInt.empty()).knownAs();
-            replacements.add(
-                    new Replacement(name, host, knownAs, key, witnesses, scanner().knownHostsFiles(target)));
+            replacements.add(new Replacement(
+                    name, host, knownAs, key, witnesses, scanner().knownHostsFiles(target)));
         } catch (NodeException e) {
             refuse(name, e.why());
         }
@@ -232,8 +241,8 @@ final class ChangedHostKeys {
     /** Another cluster may use the same node name, so the name counts only for an entry without ring addresses. */
     private static boolean isAt(Host host, Target target, Roster.Entry entry) {
         return Stream.concat(Stream.of(target.host()), host.ringAddresses().stream())
-                        .anyMatch(address ->
-                                entry.rings().contains(address) || entry.address().equals(Optional.of(address)))
+                        .anyMatch(address -> entry.rings().contains(address)
+                                || entry.address().equals(Optional.of(address)))
                 || (host.ringAddresses().isEmpty() && hasName(host, entry.name()));
     }
 

@@ -50,13 +50,17 @@ record MemberEditor(Supplier<Inventory> reload) {
     void logInAsRoot(Host host) throws EditException {
         Inventory before = reload.get();
         HostEntryFile own = HostEntryFile.of(current(before, host));
-        if (own.entry().get("ansible_user").isEmpty() || own.entry().get("ansible_become").isEmpty()) {
+        if (own.entry().get("ansible_user").isEmpty()
+                || own.entry().get("ansible_become").isEmpty()) {
             throw HostEntryFile.unsupported(own.file(), host.name());
         }
         own.entry().set("ansible_user", "root");
         own.entry().set("ansible_become", "");
-        write(own, before, host.name(), edited -> edited.flatMap(one -> one.access().user())
-                .equals(Optional.of("root")));
+        write(
+                own,
+                before,
+                host.name(),
+                edited -> edited.flatMap(one -> one.access().user()).equals(Optional.of("root")));
     }
 
     /** An earlier edit may have moved the entry. */

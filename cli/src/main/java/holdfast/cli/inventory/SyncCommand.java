@@ -137,7 +137,8 @@ final class SyncCommand implements Callable<Integer> {
             progress.close();
             ChangedHostKeys changed = new ChangedHostKeys(sessions, loaded, keys, scan);
             List<Host> withoutAccount = withoutAccount(scan, loaded, replaced);
-            return new Found(plans(sessions, loaded, scan, keys, changed, withoutAccount, notices), changed, withoutAccount);
+            return new Found(
+                    plans(sessions, loaded, scan, keys, changed, withoutAccount, notices), changed, withoutAccount);
         });
         SyncView view = new SyncView(terminal);
         if (replaced.isEmpty()) {
@@ -174,12 +175,16 @@ final class SyncCommand implements Callable<Integer> {
         if (isDryRun
                 || !terminal.canPrompt()
                 || !terminal.readLine("Type 'yes' to replace the host key: ").equals("yes")) {
-            view.line("the host key was not replaced; --yes does not confirm this, so run the command in a terminal and confirm the key there");
+            view.line(
+                    "the host key was not replaced; --yes does not confirm this, so run the command in a terminal and confirm the key there");
             return false;
         }
-        Stream.concat(Stream.of(keys), change.files().stream().map(file -> new HostKeyFile(new OutputFile("known_hosts", file))))
+        Stream.concat(
+                        Stream.of(keys),
+                        change.files().stream().map(file -> new HostKeyFile(new OutputFile("known_hosts", file))))
                 .filter(file -> file.replace(change.line()))
-                .forEach(file -> view.line("replaced the host key of %s in %s".formatted(change.name(), file.output().file())));
+                .forEach(file -> view.line("replaced the host key of %s in %s"
+                        .formatted(change.name(), file.output().file())));
         keys.add(List.of(change.line()));
         change.former().ifPresent(host -> remove(host, view));
         return true;
@@ -200,7 +205,8 @@ final class SyncCommand implements Callable<Integer> {
     private boolean logInAsRoot(Host host, SyncView view) {
         try {
             new MemberEditor(inventory::load).logInAsRoot(host);
-            view.line("%s refuses your login, so its entry has ansible_user: root until the fix".formatted(host.name()));
+            view.line(
+                    "%s refuses your login, so its entry has ansible_user: root until the fix".formatted(host.name()));
             isEdited = true;
             usesRoot = true;
             return true;
@@ -223,7 +229,13 @@ final class SyncCommand implements Callable<Integer> {
     }
 
     private List<SyncPlan> plans(
-            Sessions sessions, Inventory loaded, Scan.Result scan, HostKeyFile keys, ChangedHostKeys changed, List<Host> withoutAccount, Notices notices)
+            Sessions sessions,
+            Inventory loaded,
+            Scan.Result scan,
+            HostKeyFile keys,
+            ChangedHostKeys changed,
+            List<Host> withoutAccount,
+            Notices notices)
             throws InterruptedException {
         InventoryGaps gaps = new InventoryGaps(loaded.hosts(), scan);
         Map<String, Scan.Seen> seen = new HashMap<>();
@@ -283,7 +295,11 @@ final class SyncCommand implements Callable<Integer> {
 
     private Discovery discovery(Sessions sessions) {
         return new Discovery(
-                sessions, sessions.connector().scanner().orElseThrow(), forks.reads(), Progress.NONE, addresses.byNode());
+                sessions,
+                sessions.connector().scanner().orElseThrow(),
+                forks.reads(),
+                Progress.NONE,
+                addresses.byNode());
     }
 
     /** Returns whether every change was made. */

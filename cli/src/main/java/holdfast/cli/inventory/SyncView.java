@@ -70,7 +70,9 @@ record SyncView(Terminal terminal) {
     }
 
     void replacement(ChangedHostKeys.Replacement change) {
-        print("", "the host key of %s at %s has changed to %s".formatted(change.name(), change.knownAs(), change.key()));
+        print(
+                "",
+                "the host key of %s at %s has changed to %s".formatted(change.name(), change.knownAs(), change.key()));
         if (change.witnesses().isEmpty()) {
             print("  ! ", "no cluster member can verify it; compare the fingerprint on the node's console:");
             terminal.out().println("    for key in /etc/ssh/ssh_host_*.pub; do ssh-keygen -lf $key; done");

@@ -2,9 +2,9 @@ package holdfast.cli.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import holdfast.cli.console.OutputFile;
 import holdfast.cli.Invocation;
 import holdfast.cli.OwnState;
+import holdfast.cli.console.OutputFile;
 import holdfast.lab.embedded.SimulatedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +24,9 @@ final class SyncTest extends OwnState {
         if (line.startsWith("inventory")) {
             words.addAll(List.of("--known-hosts", directory.resolve("keys").toString()));
         }
-        Invocation run = answers.length == 0 ? program().run(words) : program().answering(List.of(answers), words.toArray(String[]::new));
+        Invocation run = answers.length == 0
+                ? program().run(words)
+                : program().answering(List.of(answers), words.toArray(String[]::new));
         assertThat(run.code()).as(run.out() + run.err()).isEqualTo(code);
         return run;
     }
@@ -132,7 +134,9 @@ final class SyncTest extends OwnState {
             String before = hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3);
             Files.writeString(inventory(), before.replace("pve3: {", "pve3: { ansible_user: bob,"));
             cluster.node(3).file("/state/refuse-bob", "");
-            Path shared = Files.writeString(directory.resolve("keys"), cluster.node(3).knownHostsLine().replace(key(cluster, 3), key(cluster, 1)));
+            Path shared = Files.writeString(
+                    directory.resolve("keys"),
+                    cluster.node(3).knownHostsLine().replace(key(cluster, 3), key(cluster, 1)));
 
             assertThat(run(cluster, 0, "inventory sync", "yes").out()).contains("fix -k");
 
@@ -170,7 +174,8 @@ final class SyncTest extends OwnState {
     @Test
     void memberWithANewNameReplacesTheEntryAtItsAddress() throws IOException {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
-            Files.writeString(inventory(), hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3).replace("pve3:", "old3:"));
+            Files.writeString(
+                    inventory(), hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3).replace("pve3:", "old3:"));
             outdate(cluster, 3);
 
             run(cluster, 0, "inventory sync", "yes", "yes");

@@ -14,7 +14,12 @@ import java.util.stream.Stream;
  * @param offered the algorithms that the server offered in the key exchange; empty for a local connection
  * @param refusedKeys after a password login, the fingerprints of this machine's keys, which identify the operator
  */
-public record LoginUsed(String user, boolean byKey, Optional<String> key, Optional<OfferedAlgorithms> offered, List<String> refusedKeys) {
+public record LoginUsed(
+        String user,
+        boolean byKey,
+        Optional<String> key,
+        Optional<OfferedAlgorithms> offered,
+        List<String> refusedKeys) {
 
     public LoginUsed(String user, boolean byKey, Optional<String> key, Optional<OfferedAlgorithms> offered) {
         this(user, byKey, key, offered, List.of());

@@ -217,7 +217,12 @@ public final class RootSession implements AutoCloseable {
 
     /** How this session authenticated. */
     public LoginUsed login() {
-        return new LoginUsed(connection.user(), connection.byKey(), connection.key(), connection.offered(), connection.refusedKeys());
+        return new LoginUsed(
+                connection.user(),
+                connection.byKey(),
+                connection.key(),
+                connection.offered(),
+                connection.refusedKeys());
     }
 
     /** See {@link Connection#publicKey}. */

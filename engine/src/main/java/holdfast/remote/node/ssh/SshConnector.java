@@ -373,7 +373,10 @@ public final class SshConnector implements Connector, HostKeyScanner {
             throws NodeException {
         try {
             // An administrator account has no password, so -k must not prompt for one while a key works.
-            if (options.askPassword() && host.publicKeys() && !host.user().equals("root") && !prompter.has(host.user())) {
+            if (options.askPassword()
+                    && host.publicKeys()
+                    && !host.user().equals("root")
+                    && !prompter.has(host.user())) {
                 List<Identity> keys = identities.of(host, privateKey, Identities.OFFER_LIMIT);
                 try {
                     if (!keys.isEmpty()) {
