@@ -37,6 +37,10 @@ final class ChangedHostKeys {
     record Replacement(
             String name, Optional<Host> host, String knownAs, HostKey key, List<String> witnesses, List<Path> files) {
 
+        boolean isOf(String inventoryName) {
+            return host.filter(entry -> entry.name().equals(inventoryName)).isPresent();
+        }
+
         String line() {
             return "%s %s %s".formatted(knownAs, key.type(), key.base64());
         }

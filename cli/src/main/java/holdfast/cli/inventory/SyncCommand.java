@@ -196,9 +196,7 @@ final class SyncCommand implements Callable<Integer> {
         return scan.seen().stream()
                 .filter(ChangedHostKeys::refusesLogin)
                 .flatMap(node -> loaded.host(node.assignment().target().name()).stream())
-                .filter(host -> replaced.stream()
-                        .flatMap(change -> change.host().stream())
-                        .anyMatch(old -> old.name().equals(host.name())))
+                .filter(host -> replaced.stream().anyMatch(change -> change.isOf(host.name())))
                 .toList();
     }
 
@@ -267,17 +265,21 @@ final class SyncCommand implements Callable<Integer> {
             }
         }
         changed.compareStandalone();
-        reportUnread(scan, gaps, withoutAccount, notices);
+        reportUnread(scan, gaps, changed, withoutAccount, notices);
         return plans;
     }
 
     /** An unread host leaves the result open only if it may belong to a cluster that was not read at all. */
-    private void reportUnread(Scan.Result scan, InventoryGaps gaps, List<Host> withoutAccount, Notices notices) {
+    private void reportUnread(
+            Scan.Result scan, InventoryGaps gaps, ChangedHostKeys changed, List<Host> withoutAccount, Notices notices) {
         for (Scan.Seen node : scan.seen()) {
             String name = node.assignment().target().name();
             if (node.membership() instanceof Reading.Unknown<Membership>(var why)
                     && withoutAccount.stream().noneMatch(host -> host.name().equals(name))) {
-                notices.accept("%s could not be read: %s".formatted(name, why));
+                // The error's advice would compete with the prompt that replaces the key.
+                if (changed.replacements().stream().noneMatch(change -> change.isOf(name))) {
+                    notices.accept("%s could not be read: %s".formatted(name, why));
+                }
                 isIncomplete |= !gaps.isInGroupOfCluster(name);
             }
         }

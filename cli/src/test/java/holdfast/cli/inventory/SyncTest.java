@@ -103,7 +103,7 @@ final class SyncTest extends OwnState {
         try (SimulatedCluster cluster = SimulatedCluster.start(3)) {
             String before = hosts(", ring0_addr: 192.0.2.1N", 1, 2, 3);
             Path known = outdate(cluster, 3);
-            run(cluster, 1, "inventory sync --yes");
+            assertThat(run(cluster, 1, "inventory sync --yes").err()).doesNotContain("ssh-keygen");
             run(cluster, 1, "inventory sync --yes", "no");
             run(cluster, 1, "inventory sync --check", "yes");
             assertThat(known).content().doesNotContain(key(cluster, 3));
