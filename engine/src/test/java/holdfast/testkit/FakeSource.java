@@ -14,6 +14,7 @@ import holdfast.remote.probe.Reading;
 import holdfast.remote.probe.Source;
 import java.time.Instant;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -142,6 +143,12 @@ public final class FakeSource implements Source {
     /** Sets the login of the run. The default is {@code ops} with a key. */
     public FakeSource login(String user, boolean byKey) {
         login = new LoginUsed(user, byKey);
+        return this;
+    }
+
+    /** Sets a password login as root, which refused this key. */
+    public FakeSource passwordLoginAfter(String fingerprint) {
+        login = new LoginUsed("root", false, Optional.empty(), Optional.empty(), List.of(fingerprint));
         return this;
     }
 

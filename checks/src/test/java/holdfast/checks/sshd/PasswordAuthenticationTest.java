@@ -7,6 +7,7 @@ import holdfast.audit.check.Evaluator;
 import holdfast.audit.check.Verdict;
 import holdfast.checks.Queries;
 import holdfast.model.policy.Policies;
+import holdfast.remote.remedy.Remedy;
 import holdfast.testkit.CheckBench;
 import holdfast.testkit.ScriptNode;
 import java.nio.file.Path;
@@ -154,6 +155,20 @@ final class PasswordAuthenticationTest {
                                 .end(MAIN)
                                 .source()
                                 .login("ops", false))
+                .refusesToFix("holdfast logged in with a password");
+    }
+
+    @Test
+    void fixAfterRootPasswordLoginNeedsTheOperatorsAccount() {
+        SshdNode node = node().setting("passwordauthentication", "yes")
+                .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
+                .end(MAIN);
+        String policy = "host: { admins: [{name: bob, keys: ['%s']}] }".formatted(AdminLoginTest.LINE);
+        bench(new PasswordAuthentication(), node.source().passwordLoginAfter(AdminLoginTest.FINGERPRINT))
+                .under(policy)
+                .fixedBy(steps -> assertThat(steps.needs()).contains(Remedy.Need.ADMIN_LOGIN));
+        bench(new PasswordAuthentication(), node.source().passwordLoginAfter("SHA256:other"))
+                .under(policy)
                 .refusesToFix("holdfast logged in with a password");
     }
 

@@ -447,7 +447,7 @@ public final class PolicyKeys {
                     "sshd.authorized_keys",
                     new Type.ListOf(Item.FINGERPRINT),
                     p -> p.sshd().authorizedKeys(),
-                    "The approved SSH keys for root and for users that can become root, in addition to one key per cluster member and the key that holdfast uses. The keys in host.admins are approved too, so do not repeat them: the entry host.admins stands for them. If the list is empty, other keys are a low-severity finding, and a fix does not remove them."),
+                    "The approved SSH keys for root and for users that can become root, in addition to one key per cluster member and the key that holdfast uses. The keys in host.admins are approved too, so do not repeat them: the entry host.admins represents them. If the list is empty, other keys are a low-severity finding, and a fix does not remove them."),
             new Key(
                     "time.servers",
                     new Type.ListOf(Item.SERVER),
