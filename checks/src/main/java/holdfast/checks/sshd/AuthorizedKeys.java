@@ -5,6 +5,7 @@ import static holdfast.audit.check.Verdict.pass;
 import static holdfast.audit.check.Verdict.unknown;
 import static holdfast.remote.remedy.Remedy.refused;
 
+import holdfast.base.text.Shell;
 import holdfast.audit.check.Check;
 import holdfast.audit.check.CheckInfo;
 import holdfast.audit.check.FaultId;
@@ -109,14 +110,26 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
 
     @Override
     public Verdict evaluateWritten(Facts facts, Policy policy) {
-        return evaluate(facts, policy, leftToAdminAccount(facts.sshd(), policy));
+        return evaluate(facts, policy, leftToOthers(facts, policy));
     }
 
-    /** The accounts that would lose their last key. host.admin-account adds the listed ones when it removes the others. */
-    private static Set<String> leftToAdminAccount(Sshd sshd, Policy policy) {
+    /**
+     * The accounts that would lose their last key, and must not block the removal of a lost key elsewhere. An
+     * administrator's keys are replaced by host.admin-account, and a former one is offboarded.
+     */
+    private static Set<String> leftToOthers(Facts facts, Policy policy) {
         Set<String> users = new HashSet<>(policy.host().held());
+        if (policy.host().admins().isEmpty()) {
+            return users;
+        }
+        Set<String> approved = new HashSet<>(policy.sshd().authorizedKeys());
+        facts.sshd().login().key().ifPresent(approved::add);
+        users(facts.accounts()).stream()
+                .filter(user -> !user.equals("root") && !user.equals(LoginKeys.AUTHORITIES))
+                .filter(user -> !policy.loginUsers().contains(user) && keysOf(facts.sshd(), user).noneMatch(approved::contains))
+                .forEach(users::add);
         policy.host().admins().stream()
-                .filter(admin -> keysOf(sshd, admin.name()).noneMatch(admin.fingerprints()::contains))
+                .filter(admin -> keysOf(facts.sshd(), admin.name()).noneMatch(admin.fingerprints()::contains))
                 .forEach(admin -> users.add(admin.name()));
         return users;
     }
@@ -184,14 +197,11 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
             if (decided.isEmpty()) {
                 return failure.advice("run the fix on all members; do not list these keys in the policy");
             }
-            Set<String> replaced = leftToAdminAccount(facts.sshd(), policy);
-            List<FailingKey> rest = decided.stream()
-                    .filter(failing -> !replaced.contains(failing.user()))
-                    .toList();
-            return rest.isEmpty()
-                    ? failure.advice(
-                            "replace these keys with those in host.admins: holdfast fix --checks host.admin-account")
-                    : failure.remedy(remedy(facts.sshd(), membership, rest, policy));
+            Set<String> left = leftToOthers(facts, policy);
+            List<FailingKey> rest = decided.stream().filter(failing -> !left.contains(failing.user())).toList();
+            return rest.isEmpty() && policy.loginUsers().containsAll(decided.stream().map(FailingKey::user).toList())
+                    ? failure.advice("replace these keys with those in host.admins: holdfast fix --checks host.admin-account")
+                    : failure.remedy(remedy(facts.sshd(), membership, rest.isEmpty() ? decided : rest, policy));
         }
         facts.accounts().withUnknownRules().stream()
                 .filter(user -> !keys.of(user).isEmpty() || !keys.commands(user).isEmpty())
@@ -421,7 +431,9 @@ public final class AuthorizedKeys implements Check.OfNode<AuthorizedKeys.Facts> 
                                     && !(file.isShared() && isOfNode(key, membership)))) {
                 return refused(
                         "no administrator key would remain for %s".formatted(user),
-                        "add a trusted key first: ssh-copy-id %s@NODE".formatted(user));
+                        policy.host().admins().isEmpty()
+                                ? "add a trusted key first: ssh-copy-id %s@NODE".formatted(user)
+                                : "list the person in host.admins, or end the access: holdfast access offboard %s --linux-user %s".formatted(Shell.word(user + "@pam"), Shell.word(user)));
             }
             changes.add(new Change.EditFile(
                             file.path(),

@@ -72,11 +72,15 @@ final class AuthorizedKeysTest {
                 .user("anna", 1, "set", "0\t0", "asked")
                 .keys("anna", "/home/anna/.ssh/authorized_keys", "read\t-", ANNA);
         on(node).under(policy).fails("for anna").advising("holdfast fix --checks host.admin-account");
+        String withoutAnna = policy.replace("anna", "bob");
+        on(node).under(withoutAnna).refusesToFix("would remain for anna").advising("access offboard anna@pam");
 
         on(node.keys("root", SHARED, "read\t-", PVE1, PVE2, ANNA)).under(policy).fixedBy(steps -> {
             assertThat(steps.changes().stream().flatMap(Change::paths)).containsExactly(SHARED);
             assertThat(steps.needs()).containsExactly(Remedy.Need.BREAK_GLASS);
         });
+
+        on(node).under(withoutAnna).fixedBy(steps -> assertThat(steps.changes().stream().flatMap(Change::paths)).containsExactly(SHARED));
     }
 
     @Test

@@ -105,10 +105,11 @@ final class TeamPropertyTest {
             log.append("\n=== ").append(before).append('\n').append(result.text());
             // A simulated node has no su, so the verification of an offboarding is unknown.
             assertThat(result.run().code()).as("%s", log).isIn(0, 1, 3);
-            Map<String, Set<Integer>> after = working();
             for (String person : PEOPLE) {
-                for (int key : after.get(person)) {
-                    if (!before.get(person).contains(key)) {
+                Set<Integer> had = before.getOrDefault(person, Set.of());
+                Set<Integer> has = team.working(1, person);
+                for (int key : has) {
+                    if (!had.contains(key)) {
                         assertThat(result.summary("grants")).as("%s", log).contains(fingerprint(key));
                         assertThat(isUndo || !ended.containsKey(key))
                                 .as("key %d returned: %s", key, log)
@@ -117,14 +118,14 @@ final class TeamPropertyTest {
                     }
                 }
                 boolean isOffboarded = result.text().contains("expire the Linux account " + person);
-                for (int key : before.get(person)) {
-                    if (!after.get(person).contains(key) && !isOffboarded) {
+                for (int key : had) {
+                    if (!has.contains(key) && !isOffboarded) {
                         assertThat(result.summary("ends")).as("%s", log).contains(fingerprint(key));
-                        assertThat(after.get(person)).as("%s", log).isNotEmpty();
+                        assertThat(has).as("%s", log).isNotEmpty();
                     }
                 }
             }
-            return !after.equals(before);
+            return !working().equals(before);
         }
     }
 }
