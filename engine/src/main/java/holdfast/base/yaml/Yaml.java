@@ -95,7 +95,10 @@ public final class Yaml {
             root = new org.yaml.snakeyaml.Yaml(new SafeConstructor(options)).compose(new StringReader(body));
         } catch (MarkedYAMLException e) {
             Mark mark = e.getProblemMark() == null ? e.getContextMark() : e.getProblemMark();
-            int conflict = body.lines().map(line -> line.startsWith("<<<<<<< ")).toList().indexOf(true);
+            int conflict = body.lines()
+                    .map(line -> line.startsWith("<<<<<<< "))
+                    .toList()
+                    .indexOf(true);
             if (conflict >= 0) {
                 problems.add(
                         where(conflict, 0),

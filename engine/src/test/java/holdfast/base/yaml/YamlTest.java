@@ -1,8 +1,8 @@
 package holdfast.base.yaml;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import holdfast.base.problem.Problem;
 import holdfast.base.problem.Problems;
