@@ -290,6 +290,16 @@ public final class RootLogin implements Check.OfNode<Sshd> {
         List<Sshd.Caller> restricted = failing.stream()
                 .filter(caller -> caller.rootLogin().compareTo(wanted(facts, caller, policy)) > 0)
                 .toList();
+        // The drop-in's own Match block is for members. The keys of other clients have lost their access already.
+        if (!restricted.isEmpty() && restricted.stream().allMatch(caller -> isFormerMember(facts, caller))) {
+            return steps.given(Change.Precondition.ends(
+                    "SSH login as root",
+                    restricted.stream()
+                            .map(caller ->
+                                    "clients at %s, which is no longer a cluster address".formatted(caller.address()))
+                            .distinct()
+                            .toList()));
+        }
         List<String> users = new ArrayList<>();
         if (restricted.stream().anyMatch(caller -> caller.rootLogin() == holdfast.model.policy.RootLogin.YES)) {
             users.add("everyone who uses root's password");
@@ -304,6 +314,15 @@ public final class RootLogin implements Check.OfNode<Sshd> {
                 ? steps
                 : steps.given(Change.Precondition.ends(
                         "SSH login as root", users.stream().distinct().toList()));
+    }
+
+    private static boolean isFormerMember(Sshd facts, Sshd.Caller caller) {
+        return !facts.fromCluster(caller)
+                && facts.written()
+                        .winner("permitrootlogin", caller.setting("permitrootlogin"), caller)
+                        .filter(line ->
+                                line.file().equals(DROP_IN) && line.match().startsWith("Address "))
+                        .isPresent();
     }
 
     /** Refuses a change that would break migration and replication, even if the policy requires it. */

@@ -524,4 +524,27 @@ final class RootLoginTest {
                 .fixedBy(steps -> assertThat(Queries.ends(steps))
                         .containsExactly("SSH login as root: everyone who uses root's password"));
     }
+
+    @Test
+    void fixAfterRemovalOfMemberNamesOnlyItsAddress() {
+        String former = "10.9.0.1";
+        SshdNode node = node().matched(former)
+                .setting("root", former, "permitrootlogin", "without-password")
+                .line(MAIN, 12, "Include /etc/ssh/sshd_config.d/*.conf")
+                .line(RootLogin.DROP_IN, 2, "PermitRootLogin no")
+                .line(RootLogin.DROP_IN, 5, "Match Address " + former + "/32")
+                .line(RootLogin.DROP_IN, 6, "PermitRootLogin prohibit-password")
+                .end(RootLogin.DROP_IN)
+                .end(MAIN)
+                .keys(
+                        "root",
+                        "/etc/pve/priv/authorized_keys",
+                        "read\t-",
+                        SshdNode.key("ED25519", 256, "SHA256:ann", "command", "ann@desk"));
+        on(node).fixedBy(steps -> assertThat(Queries.ends(steps))
+                .singleElement()
+                .asString()
+                .contains(former)
+                .doesNotContain("SHA256:ann"));
+    }
 }
