@@ -41,8 +41,11 @@ sub counted {
     my $watched = !$known ? 1 : $who =~ /\@.*!/ ? 0 : 2;
     # Proxmox VE reads names in user.cfg as one character per byte.
     utf8::encode($who);
-    return $uses{$start} = ["$who\t$address\t$year-$month-$day", 0, 0, $watched, {}];
+    return $uses{$start} = ["$who\t$address\t$year-$month-$day", 0, 0, $watched, {}, 0, !$watched && ($address eq "127.0.0.1" || $address eq "::1")];
 }
+
+# The requests with which holdfast tests a token on the node itself (ApiCall.java). They are no use of the token.
+my $own_test = qr{ "GET /api2/json/(?:version HTTP/1\.1" |(?:cluster/status|nodes/[^/ ]+/(?:syslog|apt/update)) HTTP/1\.1" 403 )};
 
 # Detects password logins outside a browser. A login line has no user name, so it is attributed to the next user from
 # that address. The web interface uses /api2/extjs; when idle, it renews its ticket through /api2/json and keeps polling
@@ -124,6 +127,7 @@ for my $file (@newer ? reverse @newer : (@plain, @packed ? [@packed] : ())) {
     while (<$in>) {
         my $start = substr $_, 0, 12 + index $_, " [";
         my $use = $uses{$start} // counted($start) // next;
+        next if $use->[6] && $_ =~ $own_test;
         $use->[1]++;
         my $status = substr $_, 2 + rindex($_, '"'), 3;
         $use->[2]++ if $status eq "401";
@@ -142,7 +146,7 @@ for my $file (@newer ? reverse @newer : (@plain, @packed ? [@packed] : ())) {
 }
 print "day\t$_\n" for keys %days;
 print "browser\t$_\n" for keys %browser;
-for my $use (values %uses) {
+for my $use (grep { $_->[1] } values %uses) {
     print join("\t", "use", @$use[0 .. 2]), "\n";
     print join("\t", "denied", @$use[0, 5]), "\n" if $use->[5] && $use->[0] !~ /^-\t/;
     my @at = sort keys %{$use->[4]};

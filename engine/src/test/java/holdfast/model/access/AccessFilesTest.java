@@ -586,4 +586,18 @@ final class AccessFilesTest {
                         "access.files, realms: a realm of an unknown type",
                         "access.files, factors: factor\ta@pve\tunknown-type\t0\t0\t1");
     }
+
+    @Test
+    void ownTokenTestsAreNoUse() throws Exception {
+        String version = "GET /api2/json/version";
+        String status = "GET /api2/json/cluster/status";
+        write(
+                LOG,
+                line("127.0.0.1", "a@pve!tested", "08:00:00", version)
+                        + line("127.0.0.1", "a@pve!tested", "08:00:01", status).replace(" 200 ", " 403 ")
+                        + line("127.0.0.1", "a@pve!local", "08:00:02", status)
+                        + line("192.0.2.7", "a@pve!remote", "08:00:03", version));
+        AccessLog log = known(AccessLog.parse(count("")));
+        assertThat(log.uses()).extracting(AccessLog.Use::who).containsExactlyInAnyOrder("a@pve!local", "a@pve!remote");
+    }
 }
