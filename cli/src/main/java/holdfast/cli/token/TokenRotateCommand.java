@@ -79,7 +79,10 @@ final class TokenRotateCommand implements Callable<Integer> {
                     "Rotate every token whose secret has reached its rotate_days or access.token_rotation_days; shows a plan and prompts first")
     private boolean due;
 
-    @Option(names = "--finish", description = "Revoke the old token now, regardless of the access log")
+    @Option(
+            names = "--finish",
+            description =
+                    "Revoke the old token now, regardless of the access log; prompts in a terminal if the log shows no use of the new token")
     private boolean finish;
 
     @Option(
@@ -326,6 +329,19 @@ final class TokenRotateCommand implements Callable<Integer> {
             view.next("if you never received the secret of %s, do not finish; revoke it, then rotate again:"
                     .formatted(successor.id()));
             view.command("holdfast token revoke " + Shell.quote(successor.id()) + RunOptions.targetOptions(spec, true));
+            return 1;
+        }
+        boolean isUsed = cluster.logs(calls)
+                .matches(logs -> !Rotation.uses(TokenCalls.merge(logs), successor, cluster.ownAddresses())
+                        .isEmpty());
+        if (!isUsed
+                && context.screen().canPrompt()
+                && !plan.confirmation()
+                        .confirms(
+                                context.screen(),
+                                "Revoke %s? Clients that still use it will fail."
+                                        .formatted(Clean.line(old.id(), 200)))) {
+            view.print("nothing was changed");
             return 1;
         }
         return TokenOperation.run(context, "token rotate", cluster, (operator, of, access) -> {

@@ -490,4 +490,22 @@ final class TokenCommandTest extends OwnState {
                     .contains("max-lifetime=604800");
         }
     }
+
+    @Test
+    void finishPromptsInATerminalIfTheNewTokenWasNeverUsed() throws IOException {
+        try (SimulatedCluster cluster = TokenNodes.start(1)) {
+            output(cluster, 0, TokenNodes.create(ID, "--secret-file", file("one")));
+            output(cluster, 0, "rotate", ID, "--secret-file", file("two"));
+            String[] finish = Stream.concat(
+                            Stream.of("token", "rotate", ID, "--finish"), TokenNodes.with(cluster).stream())
+                    .toArray(String[]::new);
+
+            assertThat(Program.of(cluster).answering(List.of("no"), finish).code())
+                    .isEqualTo(1);
+            assertThat(cluster.node(1).read("/etc/pve/user.cfg")).contains("token:" + ID + ":");
+            assertThat(Program.of(cluster).answering(List.of("yes"), finish).code())
+                    .isZero();
+            assertThat(cluster.node(1).read("/etc/pve/user.cfg")).doesNotContain("token:" + ID + ":");
+        }
+    }
 }

@@ -124,9 +124,7 @@ public final class Rotation {
                     "cannot determine whether %s is still in use: the access log has too many distinct requests"
                             .formatted(old.id()));
         }
-        List<TokenCalls.RequestSeries> moved = calls.calls().stream()
-                .filter(kind -> kind.token().equals(successor.id()) && !isVerification(kind, nodeAddresses))
-                .toList();
+        List<TokenCalls.RequestSeries> moved = uses(calls, successor, nodeAddresses);
         Optional<Instant> began =
                 moved.stream().map(TokenCalls.RequestSeries::first).min(Instant::compareTo);
         if (began.isEmpty()) {
@@ -179,6 +177,13 @@ public final class Rotation {
                         true,
                         "%s is in use (last seen at %s), and %s is no longer used"
                                 .formatted(successor.id(), last, old.id())));
+    }
+
+    /** Returns a token's requests, without holdfast's own tests. */
+    public static List<TokenCalls.RequestSeries> uses(TokenCalls calls, Token token, Set<String> nodeAddresses) {
+        return calls.calls().stream()
+                .filter(kind -> kind.token().equals(token.id()) && !isVerification(kind, nodeAddresses))
+                .toList();
     }
 
     /** A member that forwards a call logs the client's address; the member that receives it logs the first member's. */
