@@ -5,6 +5,7 @@ import holdfast.cli.access.AclPath;
 import holdfast.cli.console.UsageError;
 import holdfast.cli.options.DurationConverter;
 import holdfast.model.access.Principal;
+import holdfast.model.access.TemporaryRole;
 import holdfast.operation.fix.Share;
 import holdfast.operation.grant.TemporaryGrant;
 import java.security.SecureRandom;
@@ -46,7 +47,6 @@ import picocli.CommandLine.Spec;
 public final class AccessGrantCommand implements Callable<Integer> {
 
     private static final Duration SHORTEST = Duration.ofMinutes(2);
-    private static final Duration LONGEST = Duration.ofDays(30);
 
     @Parameters(index = "0", paramLabel = "USER", description = "User, such as alice@pve")
     private String user = "";
@@ -82,7 +82,7 @@ public final class AccessGrantCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (duration.compareTo(SHORTEST) < 0 || duration.compareTo(LONGEST) > 0) {
+        if (duration.compareTo(SHORTEST) < 0 || duration.compareTo(TemporaryRole.LONGEST) > 0) {
             throw new UsageError("--for must be between 2m and 30d");
         }
         if (reason.isBlank() || !Clean.line(reason, 200).equals(reason)) {

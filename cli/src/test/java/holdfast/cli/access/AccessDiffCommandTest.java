@@ -7,10 +7,13 @@ import holdfast.cli.Invocation;
 import holdfast.cli.replay.Replay;
 import holdfast.lab.embedded.Fault;
 import holdfast.lab.embedded.SimulatedCluster;
+import holdfast.model.access.TemporaryRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -240,5 +243,23 @@ final class AccessDiffCommandTest {
                 files.resolve("a.json").toString());
         assertThat(json.code()).isEqualTo(2);
         assertThat(json.err()).contains("is read as JSON");
+    }
+
+    @Test
+    void activeGrantIsNotedButIsNoDifference() {
+        Replay cluster = AccessNodes.recorded(files, AccessNodes.USER_CFG).only("pve1", "pve2");
+        Path list = adopt(cluster, "access.yml");
+        Map.of(Duration.ofHours(2), 0, Duration.ofHours(-2), 1, Duration.ofDays(40), 1)
+                .forEach((left, code) -> {
+                    String role = TemporaryRole.of(
+                                    cluster.program().clock().instant().plus(left), "R", "x", "3f9c01ab")
+                            .name();
+                    AccessNodes.with(
+                            cluster,
+                            AccessNodes.USER_CFG + "role:%1$s:VM.Audit:\nacl:1:/vms:bob@pve:%1$s:\n".formatted(role));
+                    Invocation run = AccessNodes.access(cluster, "diff", "--policy", list.toString());
+                    assertThat(run.code()).as(run.out()).isEqualTo(code);
+                    assertThat(run.out()).contains("3f9c01ab", "bob@pve");
+                });
     }
 }

@@ -7,9 +7,11 @@ import holdfast.model.access.AccessFiles;
 import holdfast.model.access.AccessList;
 import holdfast.model.access.AccessMatrix;
 import holdfast.model.access.ClusterAccess;
+import holdfast.model.access.ConfigEdit;
 import holdfast.model.access.PermissionDecision;
 import holdfast.model.access.Permissions;
 import holdfast.model.access.Principal;
+import holdfast.model.access.TemporaryRole;
 import holdfast.model.access.UserConfig;
 import holdfast.model.proxmox.Guest;
 import holdfast.remote.probe.Reading;
@@ -250,16 +252,37 @@ public record AccessRun(Instant queriedAt, long millis, AccessPoll.Result polled
                         new Compared(cluster, Optional.empty(), List.of(), List.of());
                     case Reading.Known<ClusterAccess>(var known) -> {
                         Optional<AccessList> list = cluster.policy().access().list(known.names());
+                        List<String> notes = new ArrayList<>(notes(cluster));
+                        UserConfig config = withoutGrants(known.files().config(), queriedAt, notes);
                         yield new Compared(
                                 cluster,
                                 list,
-                                list.map(wanted -> AccessDiff.of(
-                                                wanted, known.files().config()))
+                                list.map(wanted -> AccessDiff.of(wanted, config))
                                         .orElseGet(List::of),
-                                notes(cluster));
+                                notes);
                     }
                 })
                 .toList();
+    }
+
+    /** An export omits temporary grants. Any role can have such a name, so only a plausible end counts, with a note. */
+    private static UserConfig withoutGrants(UserConfig config, Instant now, List<String> notes) {
+        ConfigEdit edit = new ConfigEdit(config);
+        List<TemporaryRole> active = TemporaryRole.all(config).stream()
+                .filter(role -> role.end().isAfter(now) && !role.end().isAfter(now.plus(TemporaryRole.LONGEST)))
+                .toList();
+        for (TemporaryRole role : active) {
+            edit.removeRole(role.name());
+            notes.add("the temporary grant %s (%s) is not compared; it ends at %s: %s"
+                    .formatted(
+                            role.id(),
+                            role.label(),
+                            role.end(),
+                            role.entries(config).stream()
+                                    .map(entry -> entry.subject() + " on " + entry.path())
+                                    .collect(Collectors.joining(", "))));
+        }
+        return active.isEmpty() ? config : edit.result();
     }
 
     /**

@@ -1,5 +1,6 @@
 package holdfast.model.access;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -14,6 +15,9 @@ import java.util.regex.Pattern;
  * the role ends the grant, and cannot affect an entry that names any other role.
  */
 public record TemporaryRole(String name, Instant end) {
+
+    /** The maximum duration of a grant. */
+    public static final Duration LONGEST = Duration.ofDays(30);
 
     private static final String PREFIX = "holdfast-until-";
     private static final Pattern NAME = Pattern.compile(PREFIX + "(\\d{8}T\\d{6}Z)-.*");
