@@ -154,8 +154,7 @@ final class OperationRecordsTest {
         assertThat(run.code()).as(run.output()).isEqualTo(143);
         newEntries().stream()
                 .filter(entry -> entry.path("type").asString().matches("started|finished|ended"))
-                .forEach(entry -> record.append(
-                        outline(entry).replaceFirst(" (refused|rolled-back)$|(?<=ended) [14]$", "") + "\n"));
+                .forEach(entry -> record.append(outline(entry).replaceFirst(" (refused|rolled-back)$", "") + "\n"));
         record.append('\n');
     }
 

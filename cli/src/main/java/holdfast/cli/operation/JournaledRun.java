@@ -144,7 +144,7 @@ public final class JournaledRun implements AutoCloseable {
     public Optional<String> end(int code) {
         try (Journal open = Objects.requireNonNull(journal, "the run has begun and not ended")) {
             journal = null;
-            open.add(new Entry.Ended(fleet.environment().now(), code));
+            open.add(new Entry.Ended(fleet.environment().now(), isInterrupted() ? 130 : code));
             return Optional.empty();
         } catch (JournalException e) {
             return Optional.of(e.why());

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A run as recorded in its journal, after every line has been verified.
@@ -104,7 +105,8 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
             return Outcome.UNCONFIRMED;
         }
         Optional<Entry.Ended> ended = ended();
-        if (ended.isEmpty() || ended.get().exitCode() == INTERRUPTED) {
+        // A rollback after Ctrl-C is complete, so it is reported as one.
+        if (ended.isEmpty() || (ended.get().exitCode() == INTERRUPTED && !states.contains(Entry.State.ROLLED_BACK))) {
             return Outcome.INTERRUPTED;
         }
         if (started().check()) {
@@ -176,9 +178,22 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
         return List.copyOf(failed);
     }
 
+    /** Returns the nodes that were or may have been changed, or that a dry run would change. */
+    public List<String> changedNodes() {
+        return planned().values().stream()
+                .filter(plan -> stateOf(plan.target())
+                        .map(state -> state == Entry.State.APPLIED || state == Entry.State.UNCONFIRMED)
+                        .orElseGet(
+                                () -> started().check() || !steps(plan.target()).isEmpty()))
+                .flatMap(plan -> plan.members().isEmpty() ? Stream.of(plan.node()) : plan.members().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     /** Returns a summary without the entries. */
     public Summary summary() {
-        return new Summary(id, started(), outcome(), isPartlyApplied(), failedNodes(), torn);
+        return new Summary(id, started(), outcome(), isPartlyApplied(), failedNodes(), changedNodes(), torn);
     }
 
     /**
@@ -192,9 +207,11 @@ public record RecordedRun(String id, List<Entry> entries, boolean torn) {
             Outcome outcome,
             boolean partlyApplied,
             List<String> failedNodes,
+            List<String> changedNodes,
             boolean torn) {
         public Summary {
             failedNodes = List.copyOf(failedNodes);
+            changedNodes = List.copyOf(changedNodes);
         }
 
         /** Returns the outcome for a reader, who would take "rolled-back" to mean that nothing changed. */

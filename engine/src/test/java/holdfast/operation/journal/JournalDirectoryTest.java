@@ -454,6 +454,7 @@ final class JournalDirectoryTest {
         "APPLIED, ROLLED_BACK, 4, ROLLED_BACK",
         "ROLLED_BACK, UNCONFIRMED, 5, UNCONFIRMED",
         "APPLIED, APPLIED, 130, INTERRUPTED",
+        "APPLIED, ROLLED_BACK, 130, ROLLED_BACK",
         "UNCONFIRMED, APPLIED, 130, UNCONFIRMED"
     })
     void worstOutcomeWins(Entry.State one, Entry.State other, int exitCode, Outcome outcome) throws JournalException {
